@@ -6,6 +6,8 @@
 
 use rustc_hash::FxHashSet;
 
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::component::{PortId, TransitionId, TypeId};
 use paramcheck_model::rule::{Combination, Interaction, InteractionId, Rule, RuleId};
 use paramcheck_model::system::System;
 
@@ -16,23 +18,35 @@ pub struct InteractionFiring {
     pub rule: RuleId,
     /// Which of the rule's interactions.
     pub interaction: InteractionId,
-    /// What its participants do.
+    /// What its named and its picked participants do; empty where there is a `choice`.
     pub combination: Combination,
+    /// In place of a combination: whatever the others do, somebody whom an `all` covers does this.
+    pub choice: Option<Choice>,
+}
+
+/// One transition on the menu of an `all`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Choice {
+    /// The position of the `all` in `Interaction::quantified`.
+    pub quantified: usize,
+    /// The component type.
+    pub component: TypeId,
+    /// Its transition.
+    pub transition: TransitionId,
 }
 
 /// Interactions known to fire in some instance. Any subset of those that do is right, the empty one too.
 pub type Alive = FxHashSet<InteractionFiring>;
 
 /// Every interaction of every reachable rule, in every combination that the types of its variables allow,
-/// without those known to fire.
+/// and then with every choice; without those known to fire.
 pub(crate) fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
     let reachable = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
-    let all = reachable.flat_map(|(id, rule)| {
-        rule.interactions.enumerate().flat_map(move |(interaction, definition)| {
-            let combinations = combinations(system, rule, definition).into_iter();
-            combinations.map(move |combination| InteractionFiring { rule: id, interaction, combination })
-        })
-    });
+    let interactions: Vec<_> =
+        reachable.flat_map(|(id, rule)| rule.interactions.indices().map(move |one| (id, one))).collect();
+    let all = interactions.iter().flat_map(|&(rule, interaction)| firings(system, rule, interaction));
+    let all =
+        all.chain(interactions.iter().flat_map(|&(rule, interaction)| choices(system, rule, interaction)));
     all.filter(|firing| !alive.contains(firing)).collect()
 }
 
@@ -40,19 +54,40 @@ pub(crate) fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring>
 pub fn firings(system: &System, rule: RuleId, interaction: InteractionId) -> Vec<InteractionFiring> {
     let definition = &system.rules[rule];
     let combinations = combinations(system, definition, &definition.interactions[interaction]).into_iter();
-    combinations.map(|combination| InteractionFiring { rule, interaction, combination }).collect()
+    combinations
+        .map(|combination| InteractionFiring { rule, interaction, combination, choice: None })
+        .collect()
 }
 
-/// One transition for each participant, in all combinations.
+/// An interaction of a rule with every transition of each of its `all`.
+fn choices(system: &System, rule: RuleId, interaction: InteractionId) -> Vec<InteractionFiring> {
+    let all = system.rules[rule].interactions[interaction].quantified.iter().enumerate();
+    let all = all.filter(|(_, one)| one.quantifier == Quantifier::All).flat_map(|(quantified, one)| {
+        let menu = menu(system, system.types.indices(), one.port).into_iter();
+        menu.map(move |(component, transition)| Some(Choice { quantified, component, transition }))
+    });
+    all.map(|choice| InteractionFiring { rule, interaction, combination: Vec::new(), choice }).collect()
+}
+
+/// The transitions of these types on a port.
+pub(crate) fn menu(
+    system: &System,
+    types: impl Iterator<Item = TypeId>,
+    port: PortId,
+) -> Vec<(TypeId, TransitionId)> {
+    let on_port =
+        |component: TypeId| system.types[component].transitions_on(port).map(move |(id, _)| (component, id));
+    types.flat_map(on_port).collect()
+}
+
+/// One transition for each named and each picked participant, in all combinations.
 fn combinations(system: &System, rule: &Rule, interaction: &Interaction) -> Vec<Combination> {
     let mut combinations: Vec<Combination> = vec![vec![]];
-    for &(port, variable) in &interaction.participants {
-        let types = rule.variables[variable].types.iter();
-        let choices: Combination = types
-            .flat_map(|&component| {
-                system.types[component].transitions_on(port).map(move |(id, _)| (component, id))
-            })
-            .collect();
+    let named = interaction.participants.iter();
+    let named =
+        named.map(|&(port, variable)| menu(system, rule.variables[variable].types.iter().copied(), port));
+    let picked = interaction.picked().map(|picked| menu(system, system.types.indices(), picked.port));
+    for choices in named.chain(picked) {
         let longer = |begun: &Combination| {
             let longer = choices.iter().map(|&choice| [begun.as_slice(), &[choice]].concat());
             longer.collect::<Vec<_>>()

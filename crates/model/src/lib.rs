@@ -36,6 +36,7 @@
 /// How the files of rewriting systems end. No editor takes the first for Rust; the second is read for ever.
 pub const ENDINGS: [&str; 2] = ["rws", "rs"];
 
+pub mod collective;
 pub mod component;
 pub mod error;
 pub mod history;

@@ -190,6 +190,7 @@ impl Phases {
         let Some(first) = sets.next() else { return vec![interaction.clone()] };
         let common = sets.fold(first, |common, phases| &common & &phases);
         let of_phase = |phase: usize| Interaction {
+            quantified: interaction.quantified.clone(),
             participants: interaction
                 .participants
                 .iter()

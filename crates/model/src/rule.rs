@@ -7,6 +7,7 @@
 //! atom at an owned position), except borrowed parameters, which have none; every participant can be
 //! of a type that has the port.
 
+use crate::collective::{Quantified, Quantifier};
 use crate::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
@@ -120,9 +121,23 @@ pub struct PredicateAtom {
 pub struct Interaction {
     /// Port and variable, in source order; the variables are distinct.
     pub participants: Vec<(PortId, VariableId)>,
+    /// `all p` and `some p`, in source order.
+    pub quantified: Vec<Quantified>,
 }
 
-/// The component type and transition of each participant of an interaction, in its order.
+impl Interaction {
+    /// Whether it has quantified participants.
+    pub fn is_collective(&self) -> bool {
+        !self.quantified.is_empty()
+    }
+
+    /// Its `some`, in source order.
+    pub fn picked(&self) -> impl Iterator<Item = &Quantified> {
+        self.quantified.iter().filter(|quantified| quantified.quantifier == Quantifier::Some)
+    }
+}
+
+/// The component type and transition of each named participant of an interaction, then of each picked one.
 pub type Combination = Vec<(TypeId, TransitionId)>;
 
 /// A local pattern: it occurs where every variable's component is in one of the places given.

@@ -2,7 +2,7 @@
 
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
-use crate::rule::{PatternGroupId, Predicate, PredicateId, Rule, RuleId};
+use crate::rule::{Interaction, PatternGroupId, Predicate, PredicateId, Rule, RuleId};
 use paramcheck_text::index::IndexVec;
 
 /// A rewriting system. Made by `model::lower` only; every reader may rely on the invariants stated at
@@ -48,6 +48,11 @@ impl System {
     /// of rewriting trees.
     pub fn kappa(&self) -> usize {
         self.rules.iter().map(|rule| rule.predicate_atoms().count()).max().unwrap_or(0)
+    }
+
+    /// Whether some interaction has quantified participants.
+    pub fn has_collectives(&self) -> bool {
+        self.rules.iter().flat_map(|rule| &rule.interactions).any(Interaction::is_collective)
     }
 
     /// A state's name with its type, as in `Node.busy`.

@@ -7,6 +7,7 @@
 //! formulas in markings. Which markings are reachable is left to `explore`; nothing here searches.
 
 pub mod census;
+pub mod collective;
 pub mod enumerate;
 pub mod isomorphism;
 pub mod marking;

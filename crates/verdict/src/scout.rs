@@ -221,7 +221,12 @@ impl Scout for Explorer<'_> {
                     let transition = &net.transitions()[id];
                     if let Some(interaction) = transition.interaction {
                         let combination = combination(net, transition);
-                        alive.insert(InteractionFiring { rule: transition.rule, interaction, combination });
+                        alive.insert(InteractionFiring {
+                            rule: transition.rule,
+                            interaction,
+                            combination,
+                            choice: None,
+                        });
                     }
                 }
             });

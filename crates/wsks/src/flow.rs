@@ -74,6 +74,7 @@ impl Firing {
             _ => None,
         });
         Some(InteractionFiring {
+            choice: None,
             rule: self.rule,
             interaction: self.interaction?,
             combination: cases.collect::<Option<_>>()?,

@@ -46,7 +46,7 @@ pub fn excluded(
     budget: &Budget,
 ) -> Result<Excluded, Stop> {
     let mut dead = DeadInteractions::default();
-    for InteractionFiring { rule, interaction, combination } in dropped {
+    for InteractionFiring { rule, interaction, combination, .. } in dropped {
         dead.insert(*rule, *interaction, combination.clone());
     }
     let size = net.components().len();

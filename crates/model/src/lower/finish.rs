@@ -137,6 +137,7 @@ impl Findings<'_, '_> {
             types: self.types.of_variable(id, variable),
         });
         let interactions = rule.interactions.iter().map(|interaction| Interaction {
+            quantified: Vec::new(),
             participants: interaction.participants.iter().map(|part| (part.port, part.variable)).collect(),
         });
         let patterns = rule.patterns.iter().zip(&self.conditions[id]);

@@ -7,6 +7,7 @@
 //! Rejected: places as numbers of their own. Nearly every reader needs a component's state, not
 //! a set of marked places; [`Net::place`] numbers the places for those who need it.
 
+use crate::instance::collective::Collective;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
@@ -85,6 +86,7 @@ pub struct PatternOccurrence {
 pub struct Net {
     components: IndexVec<ComponentId, Component>,
     transitions: IndexVec<NetTransitionId, NetTransition>,
+    collectives: Vec<Collective>,
     patterns: Vec<PatternOccurrence>,
     /// The number of each component's first place; one more at the end.
     first_place: Vec<usize>,
@@ -125,7 +127,18 @@ impl Net {
             .collect();
         let starting = Lists::new(places, &starting);
         let moving = Lists::new(components.len(), &moving);
-        Net { components, transitions, patterns, first_place, starting, moving, first_of_node }
+        let collectives = Vec::new();
+        Net { components, transitions, collectives, patterns, first_place, starting, moving, first_of_node }
+    }
+
+    /// The same net with these collectives.
+    pub(crate) fn with_collectives(self, collectives: Vec<Collective>) -> Net {
+        Net { collectives, ..self }
+    }
+
+    /// The collectives, in preorder of the tree. Their choices are not among [`Net::transitions`].
+    pub fn collectives(&self) -> &[Collective] {
+        &self.collectives
     }
 
     /// The components, in preorder of the tree.

@@ -83,6 +83,7 @@ pub(crate) fn system(
                 .interactions
                 .iter()
                 .map(|participants| Interaction {
+                    quantified: Vec::new(),
                     participants: participants
                         .iter()
                         .map(|&(port, variable)| (PortId::new(port), VariableId::new(variable)))

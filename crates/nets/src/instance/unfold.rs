@@ -18,6 +18,7 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
+mod collective;
 #[cfg(test)]
 mod tests;
 
@@ -214,14 +215,17 @@ impl Layout {
             step()?;
             let rule_id = tree.nodes[node].rule;
             let rule = &system.rules[rule_id];
-            for interaction in rule.interactions.indices() {
+            for interaction in
+                rule.interactions.indices().filter(|&id| !rule.interactions[id].is_collective())
+            {
                 let number = (node, rule_id, interaction);
                 self.add_interaction(system, rule, number, &mut transitions, step)?;
             }
             self.add_internal(system, (node, rule_id), &mut transitions);
             patterns.extend(rule.patterns.iter().filter_map(|pattern| self.occurrence(node, pattern)));
         }
-        Ok(Net::new(self.components, transitions, patterns, self.first_of_node))
+        let collectives = collective::collectives(system, tree, &self, step)?;
+        Ok(Net::new(self.components, transitions, patterns, self.first_of_node).with_collectives(collectives))
     }
 
     /// The number of transitions, saturating.

@@ -189,7 +189,12 @@ fn explore(
                 let transition = &net.transitions()[id];
                 if let Some(interaction) = transition.interaction {
                     let combination = combination(net, transition);
-                    alive.insert(InteractionFiring { rule: transition.rule, interaction, combination });
+                    alive.insert(InteractionFiring {
+                        rule: transition.rule,
+                        interaction,
+                        combination,
+                        choice: None,
+                    });
                 }
             }
         });

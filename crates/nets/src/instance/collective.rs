@@ -1,0 +1,60 @@
+//! Collectives of one instance: who may take part, and by which moves.
+//!
+//! A [`Collective`] stands for one net transition per *choice*: a component for each `some`, and a move for
+//! everybody who takes part. There are exponentially many, so a net keeps the lists, not their product.
+//! [`Collective::choices`] is the definition, for naive twins and for formats that need every transition.
+
+use itertools::Itertools;
+
+use crate::instance::net::{ComponentId, Move};
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::rule::{InteractionId, RuleId};
+
+/// An interaction with quantified participants, at one node of the rewriting tree.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Collective {
+    /// The node.
+    pub node: usize,
+    /// Its rule.
+    pub rule: RuleId,
+    /// The interaction of the rule.
+    pub interaction: InteractionId,
+    /// The named participants, in the interaction's order.
+    pub named: Vec<Menu>,
+    /// Whom each quantified participant covers, in the interaction's order.
+    pub quantified: Vec<Covered>,
+}
+
+/// What one component can do on one port.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Menu {
+    /// The component.
+    pub component: ComponentId,
+    /// Its transitions on the port; at least one.
+    pub moves: Vec<Move>,
+}
+
+/// The components of a region that have the port and are not named.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Covered {
+    /// Whether all of them take part (but those picked), or one.
+    pub quantifier: Quantifier,
+    /// The components, ascending.
+    pub members: Vec<Menu>,
+}
+
+impl Collective {
+    /// Every choice with at least one participant: the moves of the named, then of the picked, then of all others.
+    pub fn choices(&self) -> impl Iterator<Item = Vec<Move>> + '_ {
+        let by = |quantifier| self.quantified.iter().filter(move |covered| covered.quantifier == quantifier);
+        let picks = by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
+        let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());
+        let choices = picks.flat_map(move |picked| {
+            let others = by(Quantifier::All).flat_map(|covered| &covered.members);
+            let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+            let menus = self.named.iter().chain(picked.iter().copied()).chain(others);
+            menus.map(|menu| menu.moves.iter().copied()).multi_cartesian_product()
+        });
+        choices.filter(|moves| !moves.is_empty())
+    }
+}
