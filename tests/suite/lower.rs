@@ -12,6 +12,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
 
+mod collectives;
 mod invariants;
 
 /// The model files of a folder of the corpus, by name.
@@ -286,7 +287,7 @@ proptest! {
         ),
     ) {
         static CORPUS: LazyLock<Vec<(PathBuf, String)>> = LazyLock::new(|| {
-            ["table1", "more", "classic", "bad"].iter().flat_map(|folder| models(folder)).collect()
+            ["table1", "more", "classic", "bad", "collectives"].iter().flat_map(|folder| models(folder)).collect()
         });
         let text = if is_from_corpus { &model.get(&CORPUS).1 } else { FEATURES };
         let mut tokens = tokens(text);

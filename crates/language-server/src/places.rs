@@ -3,7 +3,7 @@
 //! In: a [`Place`], by names. Out: a span of the tree; where a step can't be found, that of what it belongs
 //! to.
 
-use paramcheck_model::syntax::ast::{Body, ComponentItem, Interaction, Item, Link, Model};
+use paramcheck_model::syntax::ast::{Body, ComponentItem, Interaction, Item, Link, Model, Region};
 use paramcheck_process::ast::{Item as ProcessItem, Model as ProcessModel};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
@@ -79,10 +79,20 @@ fn stands_for(
         let arguments = atom.arguments.iter().map(|name| put(&name.text));
         format!("{}({})", atom.name.text, itertools::join(arguments, ", "))
     });
-    if itertools::join(atoms, " ") == text {
+    // A trace has the arguments behind `in` only where they tell atoms apart.
+    let quantified = one.quantified.iter().cloned().map(|mut one| {
+        let is_as_written = text.contains(&one.to_string());
+        match &mut one.region {
+            Region::In { arguments, .. } if !is_as_written => *arguments = None,
+            Region::Around { side: Some((_, variable)), .. } => variable.text = put(&variable.text),
+            _ => {}
+        }
+        one.to_string()
+    });
+    if itertools::join(atoms.chain(quantified), " ") == text {
         return true;
     }
-    let [atom] = one.atoms.as_slice() else { return false };
+    let Some(atom) = one.single() else { return false };
     let Some(link) = links.get(atom.name.text.as_str()).filter(|_| depth > 0) else { return false };
     let arguments: Vec<String> = atom.arguments.iter().map(|name| put(&name.text)).collect();
     let inner: FxHashMap<&str, &str> = link
@@ -102,7 +112,7 @@ fn transition(tree: &Model, component: &str, from: &str, to: &str) -> Option<Spa
         }
         let found = one.items.iter().find_map(|item| match item {
             ComponentItem::Transition(one)
-                if one.port.is_none() && one.from.text == from && one.to.text == to =>
+                if one.port.is_none() && one.from.contains(from) && one.to.text == to =>
             {
                 Some(one.span)
             }

@@ -8,11 +8,16 @@
 //! two `all` of one interaction; the variable of `left of` and `right of` is created by an instance atom of the
 //! rule; the atoms of `in` are predicate atoms.
 
+pub mod print;
+
 use crate::component::PortId;
 use crate::rule::PredicateId;
 
 /// How many `some` one interaction may have: summaries tell apart which of them were picked.
 pub const MAX_PICKED: usize = 8;
+
+/// How many `all` and `some` one interaction may have together.
+pub const MAX_QUANTIFIED: usize = 16;
 
 /// `all p left of x`, `some p`: participants that are not named.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -87,7 +92,25 @@ impl Region {
     }
 }
 
+impl Quantifier {
+    /// Its spelling.
+    pub fn word(self) -> &'static str {
+        match self {
+            Quantifier::All => "all",
+            Quantifier::Some => "some",
+        }
+    }
+}
+
 impl Side {
+    /// Its spelling.
+    pub fn word(self) -> &'static str {
+        match self {
+            Side::Left => "left",
+            Side::Right => "right",
+        }
+    }
+
     /// Whether `atom` stands on this side of the atom `of` of the same rule.
     pub fn holds(self, atom: usize, of: usize) -> bool {
         match self {

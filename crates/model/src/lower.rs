@@ -7,15 +7,16 @@
 //! (`types`); `error`s. A broken part is reported once and marked, so that later steps do not
 //! complain of its consequences. Only without any error a system is made (`finish`), and only then
 //! merely `unused` things are looked for, and what `never` happens. `exclusion`: errors in which no marking
-//! is. `wsks`: formulas over components, for `error`.
+//! is. `wsks`: formulas over components, for `error`. `collective`: the regions of `all` and `some`.
 //!
-//! All steps take time near-linear in the text and in the result, and none recurses over what the
-//! user wrote, except over an error's formula, whose depth is bounded.
+//! All steps but the last take time near-linear in the text and in the result, and none recurses over what
+//! the user wrote, except over an error's formula, whose depth is bounded.
 
 use crate::syntax::{ast, parser};
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 
+mod collective;
 mod component;
 mod draft;
 mod duplicate;
@@ -64,11 +65,13 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let owners = &ownership::infer(&draft, derivable, &mut report);
     let types = &types::infer(&draft, derivable, owners, &mut report);
     let conditions = &types::check(&draft, types, &mut report);
+    collective::check(&draft, &mut report);
     let errors = error::lower_errors(model, &draft, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
     let system = finish::finish(&findings, errors, &mut report);
     if system.is_some() {
         unused::warn(&draft, &links, derivable, types, &mut report);
+        collective::warn(&draft, derivable, &mut report);
         never::warn(&draft, derivable, types, &mut report);
     }
     let mut diagnostics = report.into_diagnostics();

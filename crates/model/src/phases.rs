@@ -5,9 +5,12 @@
 //! that fire together, directly or by way of others, are in one. A transition that never fired keeps its
 //! partners of every phase, so nothing but mixed combinations is lost. The split system has every run of the
 //! given one in which no mixed combination fires; whether one ever does is not known here.
+//!
+//! All transitions on the ports of a collective are one phase: who lost the port of an `all` would not be asked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collective::Quantified;
 use crate::component::{ComponentType, PortId, Transition, TransitionId, TypeId};
 use crate::rule::{Combination, Interaction, Rule};
 use crate::system::System;
@@ -44,6 +47,11 @@ impl Phases {
             for &local in combination {
                 groups.unite(combination[0], local);
             }
+        }
+        let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
+        for collective in interactions.filter(|one| one.is_collective()) {
+            let locals = transitions_of(system, collective);
+            locals.iter().for_each(|&local| groups.unite(locals[0], local));
         }
         let mut apart: BTreeMap<Local, BTreeSet<Local>> = BTreeMap::new();
         for combination in never {
@@ -186,11 +194,17 @@ impl Phases {
         wanted: &IndexVec<PortId, BTreeSet<usize>>,
         ports: &mut Ports<'_>,
     ) -> Vec<Interaction> {
-        let mut sets = interaction.participants.iter().map(|&(port, _)| wanted[port].clone());
+        let named = interaction.participants.iter().map(|&(port, _)| wanted[port].clone());
+        let quantified = interaction.quantified.iter();
+        let mut sets = named.chain(quantified.map(|one| self.ports[one.port].iter().copied().collect()));
         let Some(first) = sets.next() else { return vec![interaction.clone()] };
         let common = sets.fold(first, |common, phases| &common & &phases);
         let of_phase = |phase: usize| Interaction {
-            quantified: interaction.quantified.clone(),
+            quantified: interaction
+                .quantified
+                .iter()
+                .map(|one| Quantified { port: ports.number(one.port, phase), ..one.clone() })
+                .collect(),
             participants: interaction
                 .participants
                 .iter()
@@ -199,6 +213,18 @@ impl Phases {
         };
         common.into_iter().map(of_phase).collect()
     }
+}
+
+/// The transitions of all types on the ports of an interaction.
+fn transitions_of(system: &System, interaction: &Interaction) -> Vec<Local> {
+    let named = interaction.participants.iter().map(|&(port, _)| port);
+    let mut locals = Vec::new();
+    for port in named.chain(interaction.quantified.iter().map(|one| one.port)) {
+        for (component, definition) in system.types.enumerate() {
+            locals.extend(definition.transitions_on(port).map(|(id, _)| (component, id)));
+        }
+    }
+    locals
 }
 
 /// Whether every participant of an interaction can be of a type that has the port.

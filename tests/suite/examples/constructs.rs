@@ -154,6 +154,9 @@ impl Found {
         for item in &component.items {
             match item {
                 ComponentItem::States(_) => {}
+                ComponentItem::Guard(guard) => {
+                    ports.insert(guard.port.text.as_str());
+                }
                 ComponentItem::Init(StateSet::All(_)) => self.note(true, "init *"),
                 ComponentItem::Init(StateSet::Names(states)) => {
                     self.note(states.len() == 1, "init of one state");
@@ -190,7 +193,7 @@ impl Found {
 
     fn interactions(&mut self, interactions: &[Interaction]) {
         self.note(interactions.len() > 1, "several interactions");
-        for interaction in interactions {
+        for interaction in interactions.iter().filter(|one| one.quantified.is_empty()) {
             match interaction.atoms.len() {
                 1 => self.note(interaction.atoms[0].arguments.len() == 1, "interaction of one"),
                 2 => self.note(true, "interaction of two"),

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_model::collective::Region;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
@@ -49,6 +50,16 @@ fn check_components(system: &System) {
     }
 }
 
+fn check_region(rule: &Rule, region: &Region) {
+    let is_instance = |atom: &usize| matches!(rule.atoms[*atom], Atom::Instance(_));
+    match region {
+        Region::In(atoms) => {
+            assert!(!atoms.is_empty() && is_ascending(atoms) && !atoms.iter().any(is_instance))
+        }
+        Region::Around { side, .. } => assert!(side.is_none_or(|(_, atom)| is_instance(&atom))),
+    }
+}
+
 fn check_rule(system: &System, id: RuleId, rule: &Rule) {
     let predicate = &system.predicates[rule.head];
     assert_eq!(rule.parameter_count, predicate.parameters.len());
@@ -78,11 +89,14 @@ fn check_rule(system: &System, id: RuleId, rule: &Rule) {
     }
     let mut seen = BTreeSet::new();
     for interaction in &rule.interactions {
-        assert!(!interaction.participants.is_empty());
+        assert!(!interaction.participants.is_empty() || interaction.is_collective());
+        interaction.quantified.iter().for_each(|one| check_region(rule, &one.region));
         assert!(is_distinct(interaction.participants.iter().map(|&(_, variable)| variable)));
         let mut sorted = interaction.participants.clone();
         sorted.sort();
-        assert!(seen.insert(sorted), "an interaction is there once");
+        let mut quantified = interaction.quantified.clone();
+        quantified.sort();
+        assert!(seen.insert((sorted, quantified)), "an interaction is there once");
         for &(port, variable) in &interaction.participants {
             let types = &rule.variables[variable].types;
             assert!(

@@ -14,6 +14,8 @@ use std::fmt::Write as _;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
+pub(crate) mod collective;
+
 /// A generator of numbers (splitmix64).
 pub(crate) struct Random(u64);
 
@@ -92,10 +94,19 @@ pub(crate) fn text(seed: u64) -> String {
     } else {
         random_grammar(&mut random, &kinds)
     };
-    let types = possible_types(&predicates);
+    write_system(random, &kinds, &predicates, false)
+}
+
+fn write_system(
+    mut random: Random,
+    kinds: &[Kind],
+    predicates: &[Predicate],
+    has_collectives: bool,
+) -> String {
+    let types = possible_types(predicates);
     let mut text = String::new();
     let has_final = random.chance(30);
-    for kind in &kinds {
+    for kind in kinds {
         write_component(&mut text, &mut random, kind, has_final);
     }
     let mut has_patterns = false;
@@ -104,14 +115,15 @@ pub(crate) fn text(seed: u64) -> String {
             write_rule(
                 &mut text,
                 &mut random,
-                (&predicates, predicate),
+                (predicates, number),
                 (body, types),
-                &kinds,
+                kinds,
+                has_collectives,
                 &mut has_patterns,
             );
         }
     }
-    write_errors(&mut text, &mut random, &kinds, has_patterns);
+    write_errors(&mut text, &mut random, kinds, has_patterns);
     text
 }
 
@@ -385,11 +397,13 @@ fn write_component(text: &mut String, random: &mut Random, kind: &Kind, has_fina
 fn write_rule(
     text: &mut String,
     random: &mut Random,
-    (predicates, predicate): (&[Predicate], &Predicate),
+    (predicates, head): (&[Predicate], usize),
     (body, types): (&Body, &[u8]),
     kinds: &[Kind],
+    has_collectives: bool,
     has_patterns: &mut bool,
 ) {
+    let predicate = &predicates[head];
     let names =
         |variables: &[usize]| variables.iter().map(|v| format!("x{v}")).collect::<Vec<_>>().join(", ");
     let parameters = predicate.owned.len();
@@ -406,9 +420,12 @@ fn write_rule(
         let kinds = kinds.iter().enumerate().filter(|(kind, _)| types[variable] >> kind & 1 == 1);
         kinds.flat_map(|(_, kind)| kind.states.iter().map(String::as_str)).collect()
     };
-    if body.variables > 0 {
+    if body.variables > 0 || has_collectives {
         let count = [0, 1, 1, 2, 2, 3][random.below(6)];
-        let interactions = meetings(random, body.variables, count, &ports);
+        let mut interactions = meetings(random, body.variables, count, &ports);
+        if has_collectives {
+            collective::Site { kinds, predicates, head, body }.quantify(random, &mut interactions);
+        }
         if !interactions.is_empty() {
             write!(text, "<{}> ", interactions.join(" + ")).unwrap();
         }

@@ -2,10 +2,12 @@
 //!
 //! All places are empty: only what the printer shows matters here.
 
+use paramcheck_model::collective::{self, Side};
 use paramcheck_model::syntax::ast::{
     Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
-    ErrorExpression, Forbid, Interaction, Item, Link, Model, PortAtom, Quantifier, Rule, StateSet,
-    SystemDeclaration, Transition, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
+    ErrorExpression, Forbid, Guard, Interaction, Item, Link, Model, PortAtom, Quantified, Quantifier, Region,
+    Rule, StateSet, SystemDeclaration, Transition, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified,
+    WsksRelation,
 };
 use paramcheck_model::syntax::vocabulary::Keyword;
 use paramcheck_text::reading::Ident;
@@ -28,6 +30,7 @@ fn name() -> impl Strategy<Value = Ident> {
         1 => "[αλνπ漢é][a-zα-ω0-9]{0,3}",
         1 => prop::sample::select(vec!["wsks", "forbidden", "and", "or", "not", "deadlock_", "νx", "éa"])
             .prop_map(str::to_owned),
+        1 => "all|some|in|left|right|of|within|guard",
     ]
     .prop_filter("reserved", |text| Keyword::find(text).is_none() && text != "deadlock")
     .prop_map(identifier)
@@ -46,17 +49,39 @@ fn component() -> impl Strategy<Value = Component> {
         vec(name(), 1..20).prop_map(ComponentItem::States),
         state_set().prop_map(ComponentItem::Init),
         state_set().prop_map(ComponentItem::Final),
-        (name(), option::of(name()), name()).prop_map(|(from, port, to)| {
+        (name(), state_set()).prop_map(|(port, states)| ComponentItem::Guard(Guard {
+            port,
+            states,
+            span: NOWHERE
+        })),
+        (state_set(), option::of(name()), name()).prop_map(|(from, port, to)| {
             ComponentItem::Transition(Transition { from, port, to, span: NOWHERE })
         }),
     ];
     (name(), vec(statement, 0..6)).prop_map(|(name, items)| Component { name, items, span: NOWHERE })
 }
 
+fn quantified() -> impl Strategy<Value = Quantified> {
+    let side = (prop::sample::select(vec![Side::Left, Side::Right]), name());
+    let below =
+        (name(), option::of(names(0))).prop_map(|(predicate, arguments)| Region::In { predicate, arguments });
+    let around =
+        (option::of(side), option::of(name())).prop_map(|(side, within)| Region::Around { side, within });
+    let quantifier = prop::sample::select(vec![collective::Quantifier::All, collective::Quantifier::Some]);
+    (quantifier, name(), prop_oneof![below, around])
+        .prop_map(|(quantifier, port, region)| Quantified { quantifier, port, region, span: NOWHERE })
+        .boxed()
+}
+
 fn interactions(least: usize) -> impl Strategy<Value = Vec<Interaction>> {
     let atom = (option::weighted(0.2, name()), name(), names(0))
         .prop_map(|(qualifier, name, arguments)| PortAtom { qualifier, name, arguments, span: NOWHERE });
-    vec(vec(atom, 1..4).prop_map(|atoms| Interaction { atoms, span: NOWHERE }), least..5)
+    let parts = (vec(atom, 0..4), vec(quantified(), 0..3))
+        .prop_filter("empty", |(atoms, quantified)| atoms.len() + quantified.len() > 0);
+    vec(
+        parts.prop_map(|(atoms, quantified)| Interaction { atoms, quantified, span: NOWHERE }).boxed(),
+        least..5,
+    )
 }
 
 fn forbids() -> impl Strategy<Value = Vec<Forbid>> {

@@ -7,7 +7,7 @@ use paramcheck_model::component::ComponentType;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::rule::{Ownership, Rule};
 use paramcheck_model::statistics::Statistics;
-use paramcheck_model::syntax::ast::{ComponentItem, Item, Model};
+use paramcheck_model::syntax::ast::{ComponentItem, Item, Model, StateSet};
 use paramcheck_model::syntax::print;
 use paramcheck_model::system::System;
 use paramcheck_text::source::Span;
@@ -49,17 +49,22 @@ pub(super) fn describe(
     }
 }
 
-/// The transitions of all component types that are as wanted, a line each.
-fn transitions(tree: &Model, is_wanted: impl Fn(&str, &str, Option<&str>, &str) -> bool) -> String {
+/// The transitions of all component types that are as wanted, a line each. A guard enters no state.
+fn transitions(
+    tree: &Model,
+    is_wanted: impl Fn(&str, &StateSet, Option<&str>, Option<&str>) -> bool,
+) -> String {
     let mut lines = Vec::new();
     for item in &tree.items {
         let Item::Component(component) = item else { continue };
         for item in &component.items {
-            let ComponentItem::Transition(one) = item else { continue };
-            let port = one.port.as_ref().map(|port| port.text.as_str());
-            if is_wanted(&component.name.text, &one.from.text, port, &one.to.text) {
-                let arrow = port.map_or("->".to_owned(), |port| format!("-{port}->"));
-                lines.push(format!("{}: {} {arrow} {}", component.name.text, one.from.text, one.to.text));
+            let (from, port, to) = match item {
+                ComponentItem::Transition(one) => (&one.from, one.port.as_ref(), Some(one.to.text.as_str())),
+                ComponentItem::Guard(one) => (&one.states, Some(&one.port), None),
+                _ => continue,
+            };
+            if is_wanted(&component.name.text, from, port.map(|port| port.text.as_str()), to) {
+                lines.push(format!("{}: {}", component.name.text, print::statement(item)));
             }
         }
     }
@@ -68,8 +73,9 @@ fn transitions(tree: &Model, is_wanted: impl Fn(&str, &str, Option<&str>, &str) 
 
 fn state(symbol: &Symbol, tree: &Model) -> String {
     let Symbol { name, container, .. } = symbol;
-    let lines =
-        transitions(tree, |component, from, _, to| component == container && (from == name || to == name));
+    let lines = transitions(tree, |component, from, _, to| {
+        component == container && (from.contains(name) || to == Some(name))
+    });
     let head = format!("state `{name}` of `{container}`");
     if lines.is_empty() {
         format!("{head}, with no transition")

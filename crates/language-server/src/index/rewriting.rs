@@ -7,8 +7,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Builder, Index, Kind};
 use paramcheck_model::syntax::ast::{
-    Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Rule,
-    StateSet, WsksAtom, WsksFormula, WsksName,
+    Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
+    Region, Rule, StateSet, WsksAtom, WsksFormula, WsksName,
 };
 use paramcheck_text::reading::Ident;
 
@@ -59,6 +59,9 @@ impl<'a> Names<'a> {
                 }
                 ComponentItem::Transition(transition) => {
                     self.ports.extend(transition.port.as_ref().map(|port| port.text.as_str()));
+                }
+                ComponentItem::Guard(guard) => {
+                    self.ports.insert(&guard.port.text);
                 }
                 ComponentItem::Init(_) | ComponentItem::Final(_) => {}
             }
@@ -122,8 +125,12 @@ impl Walk<'_> {
                     states.iter().for_each(|state| self.builder.define(Kind::State, name, state));
                 }
                 ComponentItem::Init(set) | ComponentItem::Final(set) => self.states(set, name),
+                ComponentItem::Guard(guard) => {
+                    self.builder.define(Kind::Port, "", &guard.port);
+                    self.states(&guard.states, name);
+                }
                 ComponentItem::Transition(transition) => {
-                    self.builder.mention(Kind::State, name, &transition.from);
+                    self.states(&transition.from, name);
                     if let Some(port) = &transition.port {
                         self.builder.define(Kind::Port, "", port);
                     }
@@ -172,7 +179,7 @@ impl Walk<'_> {
     }
 
     fn interaction(&mut self, interaction: &Interaction, scope: &Scope) {
-        let is_alone = interaction.atoms.len() == 1;
+        let is_alone = interaction.single().is_some();
         for atom in &interaction.atoms {
             let name = atom.name.text.as_str();
             let is_link = is_alone && self.names.links.contains(name) && !self.names.ports.contains(name);
@@ -181,6 +188,21 @@ impl Walk<'_> {
             }
             self.builder.mention(if is_link { Kind::Link } else { Kind::Port }, "", &atom.name);
             atom.arguments.iter().for_each(|name| self.variable(name, scope));
+        }
+        interaction.quantified.iter().for_each(|one| self.quantified(one, scope));
+    }
+
+    fn quantified(&mut self, quantified: &Quantified, scope: &Scope) {
+        self.builder.mention(Kind::Port, "", &quantified.port);
+        match &quantified.region {
+            Region::In { predicate, arguments } => {
+                self.builder.mention(Kind::Predicate, "", predicate);
+                arguments.iter().flatten().for_each(|name| self.variable(name, scope));
+            }
+            Region::Around { side, within } => {
+                side.iter().for_each(|(_, name)| self.variable(name, scope));
+                within.iter().for_each(|name| self.builder.mention(Kind::Predicate, "", name));
+            }
         }
     }
 

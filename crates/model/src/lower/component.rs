@@ -1,5 +1,7 @@
 //! Component types: states, initial and final states, transitions, ports.
 
+use std::collections::hash_map::Entry;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::names::{Report, with_help};
@@ -11,6 +13,9 @@ use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
+
+/// How many more transitions than statements a text may have.
+const MAX_ABBREVIATED: usize = 1_000_000;
 
 /// The component types and the names in them.
 #[derive(Default)]
@@ -33,6 +38,8 @@ pub(super) struct Components<'a> {
     pub(crate) states_named: FxHashMap<&'a str, Vec<(TypeId, StateId)>>,
     /// The types of which some rule creates a component; known once the rules are.
     pub(crate) created: FxHashSet<TypeId>,
+    /// How many more transitions than statements there are so far.
+    abbreviated: usize,
 }
 
 /// Lowers all component types.
@@ -137,7 +144,17 @@ impl<'a> Components<'a> {
                     }
                 }
                 ComponentItem::Transition(transition) => {
-                    self.add_transition(id, transition, &mut transitions, report);
+                    let port = transition.port.as_ref().map(|port| self.offer(id, port));
+                    let sources = self.resolve_set(id, &transition.from, report).into_iter();
+                    let Some(to) = self.state_of(id, &transition.to, report) else { continue };
+                    let all = sources.map(|from| Transition { from, port, to });
+                    self.add_transitions(id, all, transition.span, &mut transitions, report);
+                }
+                ComponentItem::Guard(guard) => {
+                    let port = Some(self.offer(id, &guard.port));
+                    let states = self.resolve_set(id, &guard.states, report).into_iter();
+                    let loops = states.map(|state| Transition { from: state, port, to: state });
+                    self.add_transitions(id, loops, guard.span, &mut transitions, report);
                 }
             }
         }
@@ -170,38 +187,54 @@ impl<'a> Components<'a> {
         false
     }
 
-    /// Adds a transition, unless its states are unknown or it is there already.
-    fn add_transition(
+    /// The port of this name, which the type offers from now on.
+    fn offer(&mut self, id: TypeId, port: &'a Ident) -> PortId {
+        let ports = &mut self.ports;
+        let entry = self.port_named.entry(&port.text);
+        let &mut (port_id, _) = entry.or_insert_with(|| (ports.push(port.text.clone()), port.span));
+        self.offers.entry((id, port_id)).or_insert(port.span);
+        port_id
+    }
+
+    /// Adds the transitions of the statement at `span`, but for those that are there already.
+    fn add_transitions(
         &mut self,
         id: TypeId,
-        transition: &'a ast::Transition,
+        transitions: impl ExactSizeIterator<Item = Transition>,
+        span: Span,
         places: &mut FxHashMap<(StateId, Option<PortId>, StateId), Span>,
         report: &mut Report,
     ) {
-        let port = transition.port.as_ref().map(|port| {
-            let ports = &mut self.ports;
-            let entry = self.port_named.entry(&port.text);
-            let &mut (port_id, _) = entry.or_insert_with(|| (ports.push(port.text.clone()), port.span));
-            self.offers.entry((id, port_id)).or_insert(port.span);
-            port_id
-        });
-        let from = self.state_of(id, &transition.from, report);
-        let to = self.state_of(id, &transition.to, report);
-        let (Some(from), Some(to)) = (from, to) else { return };
-        if let Some(&first) = places.get(&(from, port, to)) {
-            report.add(
-                Diagnostic::new(
-                    &warnings::DUPLICATE_TRANSITION,
-                    "this transition is written twice",
-                    transition.span,
-                    "left out",
-                )
-                .label(first, "first written here"),
-            );
+        let is_single = transitions.len() == 1;
+        self.abbreviated += transitions.len().saturating_sub(1);
+        if self.abbreviated > MAX_ABBREVIATED {
+            if report.is_first(&errors::TOO_LARGE, "transitions") {
+                let message =
+                    format!("lists of states and `*` stand for more than {MAX_ABBREVIATED} transitions");
+                report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "the limit is reached here"));
+            }
             return;
         }
-        places.insert((from, port, to), transition.span);
-        self.types[id].transitions.push(Transition { from, port, to });
+        let mut repeated = None;
+        for transition in transitions {
+            match places.entry((transition.from, transition.port, transition.to)) {
+                Entry::Occupied(first) => repeated = repeated.or(Some((transition.from, *first.get()))),
+                Entry::Vacant(place) => {
+                    place.insert(span);
+                    self.types[id].transitions.push(transition);
+                }
+            }
+        }
+        let Some((from, first)) = repeated else { return };
+        let (message, label) = match is_single {
+            true => ("this transition is written twice".to_owned(), "left out"),
+            false => (
+                format!("the transition from `{}` is written twice", self.types[id].states[from].name),
+                "again here",
+            ),
+        };
+        let diagnostic = Diagnostic::new(&warnings::DUPLICATE_TRANSITION, message, span, label);
+        report.add(diagnostic.label(first, "first written here"));
     }
 
     /// The states of a set, ascending.

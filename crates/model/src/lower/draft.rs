@@ -3,11 +3,12 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
+use crate::collective::{Quantified, Quantifier, Region, Side};
 use crate::component::{PortId, StateId, TypeId};
 use crate::rule::{PatternGroupId, PredicateId, RuleId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -100,8 +101,10 @@ pub(super) enum Target {
 /// An interaction.
 #[derive(Clone)]
 pub(super) struct InteractionDraft {
-    /// Who takes part.
+    /// Who is named.
     pub(crate) participants: Vec<Participant>,
+    /// Its `all` and `some`.
+    pub(crate) quantified: Vec<QuantifiedDraft>,
     /// Where it stands, or where the link is used that it comes from.
     pub(crate) span: Span,
 }
@@ -117,6 +120,64 @@ pub(super) struct Participant {
     pub(crate) span: Span,
     /// Where it stands in the link that it comes from.
     pub(crate) link: Option<Span>,
+}
+
+/// A quantified participant.
+#[derive(Clone)]
+pub(super) struct QuantifiedDraft {
+    /// `all` or `some`.
+    pub(crate) quantifier: Quantifier,
+    /// The port.
+    pub(crate) port: PortId,
+    /// The region.
+    pub(crate) region: RegionDraft,
+    /// Where it is written, in a rule or in a link.
+    pub(crate) span: Span,
+    /// Where the link is used that it comes from.
+    pub(crate) link_use: Option<Span>,
+}
+
+/// A [`Region`] whose side is that of a variable: a link has no atoms.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum RegionDraft {
+    /// The positions of the atoms, ascending.
+    In(Vec<usize>),
+    /// `left of x within P`
+    Around { side: Option<(Side, VariableId)>, within: Option<PredicateId> },
+}
+
+impl RuleDraft<'_> {
+    /// The quantified participants of all its interactions.
+    pub(crate) fn quantified(&self) -> impl Iterator<Item = &QuantifiedDraft> {
+        self.interactions.iter().flat_map(|interaction| &interaction.quantified)
+    }
+
+    /// What a quantified participant means here; `None` if no instance atom has the variable of its side.
+    pub(crate) fn place(&self, draft: &QuantifiedDraft) -> Option<Quantified> {
+        let region = match draft.region {
+            RegionDraft::In(ref atoms) => Region::In(atoms.clone()),
+            RegionDraft::Around { side: None, within } => Region::Around { side: None, within },
+            RegionDraft::Around { side: Some((side, variable)), within } => {
+                let creates = |atom: &AtomDraft| {
+                    matches!(atom.target, Target::Instance(..)) && atom.arguments == [variable]
+                };
+                Region::Around { side: Some((side, self.atoms.iter().position(creates)?)), within }
+            }
+        };
+        Some(Quantified { quantifier: draft.quantifier, port: draft.port, region })
+    }
+}
+
+/// The predicates by name, numbered by their first rules. Links name them before any rule is drafted.
+pub(super) fn predicates_by_name(model: &ast::Model) -> FxHashMap<&str, PredicateId> {
+    let mut named = FxHashMap::default();
+    for item in &model.items {
+        if let ast::Item::Rule(rule) = item {
+            let next = PredicateId::new(named.len());
+            named.entry(rule.head.text.as_str()).or_insert(next);
+        }
+    }
+    named
 }
 
 /// A pattern.

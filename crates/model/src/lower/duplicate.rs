@@ -3,13 +3,15 @@
 //! A rule is brought into a form in which its variables are numbered and everything is sorted; rules of
 //! equal form are the same. The numbering follows *colours* (hashes of how a variable is used, refined
 //! a few times), so that it seldom depends on names and order. Where it does, because different
-//! variables look alike, a duplicate may be missed; that only costs a warning.
+//! variables look alike, a duplicate may be missed; that only costs a warning. Where a model speaks of
+//! left and right, atoms keep their order.
 
 use std::hash::{Hash, Hasher};
 
 use rustc_hash::FxHasher;
 
-use super::draft::{RuleDraft, Target};
+use super::draft::{Draft, RegionDraft, RuleDraft, Target};
+use crate::collective::{Quantified, Region};
 use crate::component::{PortId, StateId, TypeId};
 use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -22,9 +24,12 @@ const ROUNDS: usize = 3;
 pub(super) struct Canonical<'a> {
     head: PredicateId,
     atoms: Vec<(AtomKey, Vec<usize>)>,
-    interactions: Vec<Vec<(PortId, usize)>>,
+    interactions: Vec<InteractionForm>,
     patterns: Vec<PatternForm<'a>>,
 }
+
+/// An interaction with numbered variables and atoms.
+type InteractionForm = (Vec<(PortId, usize)>, Vec<Quantified>);
 
 /// A pattern with numbered variables.
 type PatternForm<'a> = (PatternGroupId, Vec<(usize, Option<TypeId>, &'a str)>);
@@ -37,10 +42,16 @@ enum AtomKey {
     Unknown,
 }
 
+/// Whether the order of atoms has a meaning: some rule says `left of` or `right of`.
+pub(super) fn is_ordered(draft: &Draft) -> bool {
+    let mut quantified = draft.rules.iter().flat_map(|rule| rule.quantified());
+    quantified.any(|one| matches!(one.region, RegionDraft::Around { side: Some(_), .. }))
+}
+
 /// The canonical form of a rule.
-pub(super) fn canonical<'a>(rule: &RuleDraft<'a>) -> Canonical<'a> {
+pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical<'a> {
     let colours = colours(rule);
-    let mut atoms: Vec<(AtomKey, Vec<u64>, &[VariableId])> = rule
+    let atoms: Vec<(AtomKey, Vec<u64>, &[VariableId])> = rule
         .atoms
         .iter()
         .map(|atom| {
@@ -48,8 +59,12 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>) -> Canonical<'a> {
             (key(&atom.target), colours, atom.arguments.as_slice())
         })
         .collect();
-    // Stable: what looks alike stays in source order.
-    atoms.sort_by(|one, other| (&one.0, &one.1).cmp(&(&other.0, &other.1)));
+    let mut order: Vec<usize> = (0..atoms.len()).collect();
+    if !is_ordered {
+        // Stable: what looks alike stays in source order.
+        order.sort_by_key(|&atom| (&atoms[atom].0, &atoms[atom].1));
+    }
+    let atoms: Vec<_> = order.iter().map(|&atom| atoms[atom].clone()).collect();
     let mut numbers: IndexVec<VariableId, usize> = rule.variables.iter().map(|_| usize::MAX).collect();
     let parameters = rule.variables.indices().take(rule.parameter_count);
     let in_atoms = atoms.iter().flat_map(|(_, _, arguments)| arguments.iter().copied());
@@ -63,12 +78,16 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>) -> Canonical<'a> {
     let atoms = atoms
         .into_iter()
         .map(|(key, _, arguments)| (key, arguments.iter().map(|&argument| numbers[argument]).collect()));
-    let mut interactions: Vec<Vec<(PortId, usize)>> = rule
+    let mut interactions: Vec<InteractionForm> = rule
         .interactions
         .iter()
         .map(|interaction| {
             let parts = interaction.participants.iter();
-            sorted(parts.map(|part| (part.port, numbers[part.variable])).collect())
+            let quantified = interaction.quantified.iter().filter_map(|one| rule.place(one));
+            (
+                sorted(parts.map(|part| (part.port, numbers[part.variable])).collect()),
+                sorted(quantified.map(|one| reordered(one, &order)).collect()),
+            )
         })
         .collect();
     interactions.sort_unstable();
@@ -83,6 +102,14 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>) -> Canonical<'a> {
         .collect();
     patterns.sort_unstable();
     Canonical { head: rule.head, atoms: atoms.collect(), interactions, patterns }
+}
+
+/// The same once the atoms stand in this order. With a side they have not moved.
+fn reordered(mut quantified: Quantified, order: &[usize]) -> Quantified {
+    if let Region::In(atoms) = &mut quantified.region {
+        *atoms = (0..order.len()).filter(|&new| atoms.binary_search(&order[new]).is_ok()).collect();
+    }
+    quantified
 }
 
 /// A colour for every variable, independent of names and order.

@@ -8,6 +8,7 @@ use super::names::Report;
 use super::ownership::Owners;
 use super::productive::Derivable;
 use super::types::{Matches, Types};
+use crate::collective::Quantifier;
 use crate::error::NamedError;
 use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
@@ -39,13 +40,14 @@ pub(super) fn finish(findings: &Findings, named: Vec<NamedError>, report: &mut R
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
+    let is_ordered = duplicate::is_ordered(draft);
     let mut seen = FxHashMap::default();
     let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
     for (id, rule) in draft.rules.enumerate() {
         // Numbers are those of the source: a rule left out keeps its own.
         let ordinal = ordinals.entry(rule.head).or_default();
         *ordinal += 1;
-        if let Some(first) = seen.insert(duplicate::canonical(rule), id) {
+        if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
             let (span, first_span) = (rule_span(rule), rule_span(&draft.rules[first]));
             let message =
                 format!("this rule of `{}` is written twice", draft.predicates[rule.head].head.text);
@@ -94,10 +96,11 @@ impl Findings<'_, '_> {
                         .map(|&component| types[component].transitions_on(participant.port).count())
                         .sum()
                 };
-                let combinations = interaction
-                    .participants
-                    .iter()
-                    .fold(1usize, |product, participant| product.saturating_mul(choices(participant).max(1)));
+                let picked = interaction.quantified.iter().filter(|one| one.quantifier == Quantifier::Some);
+                let picked =
+                    picked.map(|one| types.iter().flat_map(|any| any.transitions_on(one.port)).count());
+                let counts = interaction.participants.iter().map(choices).chain(picked);
+                let combinations = counts.fold(1usize, |product, count| product.saturating_mul(count.max(1)));
                 if combinations > MAX_COMBINATIONS {
                     let message =
                         format!("this interaction stands for more than {MAX_COMBINATIONS} transitions");
@@ -137,7 +140,7 @@ impl Findings<'_, '_> {
             types: self.types.of_variable(id, variable),
         });
         let interactions = rule.interactions.iter().map(|interaction| Interaction {
-            quantified: Vec::new(),
+            quantified: interaction.quantified.iter().filter_map(|one| rule.place(one)).collect(),
             participants: interaction.participants.iter().map(|part| (part.port, part.variable)).collect(),
         });
         let patterns = rule.patterns.iter().zip(&self.conditions[id]);

@@ -5,10 +5,10 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
-use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft};
+use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft, RegionDraft, predicates_by_name};
 use super::names::Report;
 use super::resolve::{Collector, LinkUse, Resolved, Resolver, Scope};
-use crate::rule::VariableId;
+use crate::rule::{PredicateId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
@@ -67,14 +67,10 @@ pub(super) fn expand_links<'a>(
     let uses: IndexVec<LinkId, Vec<LinkId>> = declarations
         .iter()
         .map(|link| {
-            let single =
-                link.interactions.iter().filter_map(|interaction| match interaction.atoms.as_slice() {
-                    // What is also a port has been reported; no more of it.
-                    [atom] if components.port_named.contains_key(atom.name.text.as_str()) => None,
-                    [atom] => named.get(atom.name.text.as_str()).copied(),
-                    _ => None,
-                });
-            single.collect()
+            let names = link.interactions.iter().filter_map(|one| Some(one.single()?.name.text.as_str()));
+            // What is also a port has been reported; no more of it.
+            let names = names.filter(|name| !components.port_named.contains_key(name));
+            names.filter_map(|name| named.get(name).copied()).collect()
         })
         .collect();
     let mut links = Links {
@@ -85,8 +81,9 @@ pub(super) fn expand_links<'a>(
         unused_parameters: Vec::new(),
     };
     let order = callees_first(&links, report);
+    let predicate_named = predicates_by_name(model);
     for id in order {
-        links.expand(id, components, groups, budget, report);
+        links.expand(id, components, groups, &predicate_named, budget, report);
     }
     links
 }
@@ -206,12 +203,20 @@ impl<'a> Links<'a> {
         id: LinkId,
         components: &Components<'a>,
         groups: &Groups<'a>,
+        predicate_named: &FxHashMap<&'a str, PredicateId>,
         budget: &mut Budget,
         report: &mut Report,
     ) {
         let link = self.declarations[id];
         let mut scope = Scope::new(&link.parameters, " of the link", report);
-        let resolver = Resolver { components, groups, link_named: &self.named, links: &self.declarations };
+        let resolver = Resolver {
+            components,
+            groups,
+            link_named: &self.named,
+            links: &self.declarations,
+            predicate_named,
+            atoms: None,
+        };
         let mut collector = Collector::default();
         for interaction in &link.interactions {
             match resolver.interaction(interaction, &mut scope, report) {
@@ -259,11 +264,18 @@ impl<'a> Links<'a> {
             is_good
         };
         for interaction in &expanded.interactions {
-            if budget.left < interaction.participants.len() {
+            let size = interaction.participants.len() + interaction.quantified.len();
+            if budget.left < size {
                 return self.too_large(link_use, budget, report);
             }
-            budget.left -= interaction.participants.len();
+            budget.left -= size;
             let mut interaction = InteractionDraft { span: link_use.span, ..interaction.clone() };
+            for quantified in &mut interaction.quantified {
+                quantified.link_use = Some(link_use.span);
+                if let RegionDraft::Around { side: Some((_, variable)), .. } = &mut quantified.region {
+                    *variable = link_use.arguments[variable.index()];
+                }
+            }
             let parts = &mut interaction.participants;
             let is_good = substitute(
                 &mut parts.iter_mut().map(|part| (&mut part.variable, &mut part.span, &mut part.link)),

@@ -14,10 +14,11 @@ use std::collections::BTreeSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::states_of;
-use super::draft::{Draft, Target};
+use super::draft::{Draft, QuantifiedDraft, Target};
 use super::names::Report;
 use super::productive::Derivable;
 use super::types::Types;
+use crate::collective::Quantifier;
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::rule::RuleId;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -195,6 +196,12 @@ struct Demand {
     waiting: Vec<usize>,
 }
 
+impl Demand {
+    fn ports(&self) -> impl Iterator<Item = (TypeId, PortId)> {
+        self.types.iter().map(|&component| (component, self.port))
+    }
+}
+
 /// An interaction that waits until all its demands are met.
 struct Wait {
     span: Span,
@@ -297,8 +304,24 @@ impl May {
                     demand.waiting.push(number);
                 }
             }
-            self.waits.push(Wait { span: interaction.span, open: own.len(), demands: own });
+            own.extend(interaction.quantified.iter().map(|one| self.add_quantified(draft, one, number)));
+            let demands = || own.iter().map(|&demand| &self.demands[demand]);
+            let open = demands().filter(|demand| !demand.is_met).count();
+            if open == 0 {
+                self.fires.extend(demands().flat_map(Demand::ports));
+            }
+            self.waits.push(Wait { span: interaction.span, open, demands: own });
         }
+    }
+
+    /// Adds what a quantified participant of the interaction `wait` demands, and gives its position. An `all` is
+    /// met from the start, for it may cover nobody.
+    fn add_quantified(&mut self, draft: &Draft, quantified: &QuantifiedDraft, wait: usize) -> usize {
+        let (components, port) = (&draft.components, quantified.port);
+        let types = components.types.indices().filter(|&id| components.offers(id, port)).collect();
+        let is_met = quantified.quantifier == Quantifier::All;
+        self.demands.push(Demand { port, types, is_met, waiting: vec![wait] });
+        self.demands.len() - 1
     }
 
     /// Meets a demand; the ports that now fire for the first time.
@@ -315,8 +338,7 @@ impl May {
                 continue;
             }
             for demand in wait.demands.iter().filter_map(|&demand| self.demands.get(demand)) {
-                let ports = demand.types.iter().map(|&component| (component, demand.port));
-                fired.extend(ports.filter(|port| self.fires.insert(*port)));
+                fired.extend(demand.ports().filter(|port| self.fires.insert(*port)));
             }
         }
         fired

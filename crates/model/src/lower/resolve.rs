@@ -1,18 +1,24 @@
 //! Interactions, uses of links and patterns, as they stand in rules and in links alike.
 
+use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
-use super::draft::{Condition, Groups, InteractionDraft, LinkId, Participant, PatternDraft, VariableDraft};
+use super::draft::{
+    Condition, Groups, InteractionDraft, LinkId, Participant, PatternDraft, RegionDraft, VariableDraft,
+};
 use super::names::{Report, counted, listed, with_help};
+use crate::collective::Quantifier;
 use crate::component::{PortId, TypeId};
-use crate::rule::{PatternGroupId, VariableId};
+use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
+
+mod quantified;
 
 /// The variables in scope.
 pub(super) struct Scope<'a> {
@@ -136,6 +142,10 @@ pub(super) struct Resolver<'d, 'a> {
     pub(crate) link_named: &'d FxHashMap<&'a str, LinkId>,
     /// Links.
     pub(crate) links: &'d IndexVec<LinkId, &'a ast::Link>,
+    /// Predicates by name.
+    pub(crate) predicate_named: &'d FxHashMap<&'a str, PredicateId>,
+    /// The atoms of the rule; `None` in a link.
+    pub(crate) atoms: Option<&'a [ast::Atom]>,
 }
 
 impl<'a> Resolver<'_, 'a> {
@@ -146,13 +156,13 @@ impl<'a> Resolver<'_, 'a> {
         scope: &mut Scope<'a>,
         report: &mut Report,
     ) -> Option<Resolved> {
-        if let [atom] = interaction.atoms.as_slice()
+        if let Some(atom) = interaction.single()
             && let Some(&link) = self.link_named.get(atom.name.text.as_str())
             && atom.qualifier.is_none()
         {
             return self.link_use(link, atom, scope, report).map(Resolved::Use);
         }
-        let is_alone = interaction.atoms.len() == 1;
+        let is_alone = interaction.single().is_some();
         let mut participants = Vec::new();
         for atom in &interaction.atoms {
             let port = self.port(atom, is_alone, report);
@@ -163,11 +173,17 @@ impl<'a> Resolver<'_, 'a> {
         }
         let places = participants.iter().map(|participant| (participant.variable, participant.span));
         let is_distinct = all_distinct(places, scope, "in one interaction", report);
-        let is_whole = participants.len() == interaction.atoms.len() && !participants.is_empty();
+        let quantified = self.quantified(interaction, scope, report)?;
+        let is_whole =
+            participants.len() == interaction.atoms.len() && participants.len() + quantified.len() > 0;
         let is_good = is_distinct
             && is_whole
             && scope.are_bound(participants.iter().map(|participant| participant.variable));
-        is_good.then_some(Resolved::Interaction(InteractionDraft { participants, span: interaction.span }))
+        is_good.then_some(Resolved::Interaction(InteractionDraft {
+            participants,
+            quantified,
+            span: interaction.span,
+        }))
     }
 
     /// Resolves a pattern of a group; `None` if it is broken (reported).
@@ -178,6 +194,9 @@ impl<'a> Resolver<'_, 'a> {
         scope: &mut Scope<'a>,
         report: &mut Report,
     ) -> Option<PatternDraft<'a>> {
+        if let Some(first) = pattern.quantified.first() {
+            report.add(quantified::in_pattern(first));
+        }
         let mut conditions = Vec::new();
         for atom in &pattern.atoms {
             let component = match &atom.qualifier {
@@ -408,10 +427,13 @@ pub(super) struct Collector<'a> {
     pub(crate) interactions: Vec<InteractionDraft>,
     /// The patterns.
     pub(crate) patterns: Vec<PatternDraft<'a>>,
-    seen: FxHashMap<Vec<(PortId, VariableId)>, Span>,
+    seen: FxHashMap<InteractionKey, Span>,
     seen_patterns: FxHashMap<PatternKey<'a>, Span>,
     warned: Option<Span>,
 }
+
+/// An interaction, the order of its participants forgotten.
+type InteractionKey = (Vec<(PortId, VariableId)>, Vec<(Quantifier, PortId, RegionDraft)>);
 
 /// A pattern, the order of its conditions forgotten.
 type PatternKey<'a> = (PatternGroupId, Vec<(VariableId, Option<TypeId>, &'a str)>);
@@ -419,10 +441,12 @@ type PatternKey<'a> = (PatternGroupId, Vec<(VariableId, Option<TypeId>, &'a str)
 impl<'a> Collector<'a> {
     /// Adds an interaction that is not there yet.
     pub(crate) fn add_interaction(&mut self, interaction: InteractionDraft, report: &mut Report) {
-        let mut key: Vec<(PortId, VariableId)> =
-            interaction.participants.iter().map(|part| (part.port, part.variable)).collect();
-        key.sort_unstable();
-        let is_from_link = interaction.participants.iter().any(|part| part.link.is_some());
+        let named = interaction.participants.iter().map(|part| (part.port, part.variable));
+        let quantified =
+            interaction.quantified.iter().map(|one| (one.quantifier, one.port, one.region.clone()));
+        let key = (named.sorted().collect(), quantified.sorted().collect());
+        let is_from_link = interaction.participants.iter().any(|part| part.link.is_some())
+            || interaction.quantified.iter().any(|one| one.link_use.is_some());
         match self.seen.get(&key) {
             Some(&first) => self.warn("interaction", interaction.span, first, is_from_link, report),
             None => {

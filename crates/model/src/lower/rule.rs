@@ -3,7 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::{Components, set_span};
-use super::draft::{AtomDraft, Draft, Groups, LinkId, PredicateDraft, RuleDraft, Target};
+use super::draft::{AtomDraft, Draft, Groups, LinkId, PredicateDraft, RuleDraft, Target, predicates_by_name};
 use super::link::{Budget, Links};
 use super::names::{Report, counted};
 use super::resolve::{Collector, Resolved, Resolver, Scope};
@@ -29,7 +29,7 @@ pub(super) fn draft_rules<'a>(
         components,
         groups,
         predicates: IndexVec::new(),
-        predicate_named: FxHashMap::default(),
+        predicate_named: predicates_by_name(model),
         rules: IndexVec::new(),
         used_links: FxHashSet::default(),
         root: None,
@@ -60,6 +60,8 @@ pub(super) fn draft_rules<'a>(
                 groups: &draft.groups,
                 link_named: &links.named,
                 links: &links.declarations,
+                predicate_named: &draft.predicate_named,
+                atoms: Some(&body.atoms),
             };
             let mut used_links = Vec::new();
             let collector =
@@ -146,16 +148,16 @@ impl<'a> Draft<'a> {
             );
         }
         let arity = rule.parameters.len();
-        let Some(&known) = self.predicate_named.get(name.text.as_str()) else {
-            let id = self.predicates.push(PredicateDraft {
+        let known = self.predicate_named[name.text.as_str()];
+        if self.predicates.get(known).is_none() {
+            self.predicates.push(PredicateDraft {
                 head: name,
                 arity,
                 other_arities: Vec::new(),
                 rules: Vec::new(),
             });
-            self.predicate_named.insert(&name.text, id);
             return;
-        };
+        }
         let predicate = &mut self.predicates[known];
         if predicate.arity != arity {
             predicate.other_arities.push(arity);

@@ -113,6 +113,10 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
             used.extend(types.of_variable(id, variable).into_iter().map(|component| (component, port)));
         }
     }
+    let rules = draft.rules.iter().filter(|rule| is_reachable(rule.head));
+    let quantified: FxHashSet<PortId> =
+        rules.flat_map(|rule| rule.quantified()).map(|one| one.port).collect();
+    used.extend(draft.components.offers.keys().filter(|(_, port)| quantified.contains(port)));
     let created = created_types(draft, is_reachable);
     let used_by_any: FxHashSet<PortId> = used
         .iter()

@@ -5,9 +5,11 @@
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+mod collective;
 pub mod property;
 mod wsks;
 
+pub use collective::{Quantified, Region};
 pub use wsks::{Order, Quantifier, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation};
 
 /// A whole file: its items in order.
@@ -56,6 +58,8 @@ pub enum ComponentItem {
     Final(StateSet),
     /// `busy -out-> idle;`, or `a -> b;` without a port.
     Transition(Transition),
+    /// `guard free: idle, done;`
+    Guard(Guard),
 }
 
 /// A set of states: named ones, or all.
@@ -67,11 +71,32 @@ pub enum StateSet {
     Names(Vec<Ident>),
 }
 
+impl StateSet {
+    /// Whether it has the state of this name, given that its component type has.
+    pub fn contains(&self, state: &str) -> bool {
+        match self {
+            StateSet::All(_) => true,
+            StateSet::Names(names) => names.iter().any(|name| name.text == state),
+        }
+    }
+}
+
+/// `guard port: a, b;`: a self-loop on the port in each of the states.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Guard {
+    /// The port.
+    pub port: Ident,
+    /// The states.
+    pub states: StateSet,
+    /// The whole statement.
+    pub span: Span,
+}
+
 /// `from -port-> to;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The state left.
-    pub from: Ident,
+    /// The states left: it stands for one transition from each.
+    pub from: StateSet,
     /// The port, or `None` for an internal transition.
     pub port: Option<Ident>,
     /// The state entered.
@@ -111,10 +136,19 @@ pub struct Body {
 /// `out(x) in(y)`: an interaction, the use of a link (a single atom), or a pattern of states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interaction {
-    /// Its atoms; at least one.
+    /// Its atoms; at least one, unless there are quantified participants.
     pub atoms: Vec<PortAtom>,
+    /// Its `all` and `some`. Where they stand among the atoms is not kept.
+    pub quantified: Vec<Quantified>,
     /// The whole interaction.
     pub span: Span,
+}
+
+impl Interaction {
+    /// Its atom, if that is all there is: only then it may be the use of a link.
+    pub fn single(&self) -> Option<&PortAtom> {
+        self.atoms.first().filter(|_| self.atoms.len() == 1 && self.quantified.is_empty())
+    }
 }
 
 /// `out(x)`, `pass(x, y)` (a link), `eat(p)` or `Phil.eat(p)` (a state, in patterns only).

@@ -4,7 +4,7 @@
 //! for the rest, in linear time and with bounded recursion. After an error reading goes on behind
 //! the next `;` or `}`, or at the next token that can only begin an item. One parser per construct:
 //! `item` (components, links, …, heads of rules), `body` (bodies of rules), `error` (formulas), `wsks`
-//! (formulas over components); `input` has what they share.
+//! (formulas over components), `collective` (`all`, `some`, `guard`); `input` has what they share.
 //!
 //! What is wrong beyond doubt in a small way (`=` for `<-`, a missing `)`) is reported and read as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is thus a
@@ -20,6 +20,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{self, Comment};
 
 mod body;
+mod collective;
 mod error;
 mod input;
 mod item;

@@ -11,7 +11,7 @@
 //! its comments when the result is read again. Weaving comments into a general pretty-printer was
 //! rejected: the tree does not keep punctuation, so there is nothing finer to attach them to.
 
-use crate::syntax::ast::{Model, Wsks};
+use crate::syntax::ast::{ComponentItem, Model, Wsks};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
 
@@ -26,6 +26,12 @@ use layout::Writer;
 /// The canonical text of a tree.
 pub fn print(model: &Model) -> String {
     write(model, Writer::new("", &[]))
+}
+
+/// The canonical text of a statement of a component, in one line and without its `;`.
+pub fn statement(item: &ComponentItem) -> String {
+    let construct = pieces::statement(item);
+    construct.pieces().fold(construct.head.clone(), |text, piece| text + " " + &piece.text)
 }
 
 /// The canonical text of a formula over components, in one line.

@@ -3,8 +3,8 @@
 //! Derived equality compares spans too, which differ as soon as a text is formatted.
 
 use crate::syntax::ast::{
-    Atom, Body, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, StateSet,
-    WsksFormula, WsksName,
+    Atom, Body, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
+    Region, StateSet, WsksFormula, WsksName,
 };
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -77,9 +77,14 @@ fn component_item(item: &mut ComponentItem) {
     match item {
         ComponentItem::States(names) => names.iter_mut().for_each(name),
         ComponentItem::Init(set) | ComponentItem::Final(set) => state_set(set),
+        ComponentItem::Guard(guard) => {
+            clear(&mut guard.span);
+            name(&mut guard.port);
+            state_set(&mut guard.states);
+        }
         ComponentItem::Transition(transition) => {
             clear(&mut transition.span);
-            name(&mut transition.from);
+            state_set(&mut transition.from);
             transition.port.iter_mut().for_each(name);
             name(&mut transition.to);
         }
@@ -96,11 +101,25 @@ fn body(body: &mut Body) {
 
 fn interaction(interaction: &mut Interaction) {
     clear(&mut interaction.span);
+    interaction.quantified.iter_mut().for_each(quantified);
     for atom in &mut interaction.atoms {
         clear(&mut atom.span);
         atom.qualifier.iter_mut().for_each(name);
         name(&mut atom.name);
         atom.arguments.iter_mut().for_each(name);
+    }
+}
+
+fn quantified(quantified: &mut Quantified) {
+    clear(&mut quantified.span);
+    name(&mut quantified.port);
+    match &mut quantified.region {
+        Region::In { predicate, arguments } => {
+            arguments.iter_mut().flatten().chain([predicate]).for_each(name)
+        }
+        Region::Around { side, within } => {
+            side.iter_mut().map(|(_, variable)| variable).chain(within).for_each(name)
+        }
     }
 }
 

@@ -83,6 +83,7 @@ pub mod syntax {
         MALFORMED_CONDITION = Error "E0128" "malformed condition on components";
         MIXED_ARROWS = Error "E0129" "arrows that need parentheses";
         OTHER_LANGUAGE = Error "E0130" "text in another language";
+        MALFORMED_QUANTIFIED = Error "E0131" "malformed `all` or `some`";
     }
 }
 
@@ -124,6 +125,11 @@ pub mod model {
             QUALIFIED_PORT = Error "E0230" "a port named with its type";
             WRONG_ORDER = Error "E0231" "a component where a set is needed, or the reverse";
             AMBIGUOUS_SET = Error "E0232" "a name is a state and a component type";
+            NO_SUCH_ATOM = Error "E0233" "`in` names no predicate atom of the rule";
+            CREATED_ELSEWHERE = Error "E0234" "left or right of a component that the rule does not create";
+            NOT_WITHIN = Error "E0235" "`within` names no predicate that is always around the rule";
+            COVERED_TWICE = Error "E0236" "a component could take part twice, by two `all`";
+            QUANTIFIED_PATTERN = Error "E0237" "`all` or `some` in a pattern";
         }
     }
 
@@ -148,6 +154,7 @@ pub mod model {
             EXCLUDED = Warning "W0214" "conditions that exclude each other";
             NEVER_ENTERED = Warning "W0215" "a state that is never entered";
             NEVER_FIRES = Warning "W0216" "a port whose partner is never ready";
+            COVERS_NOBODY = Warning "W0217" "`all` or `some` covers nobody";
         }
     }
 }

@@ -5,7 +5,7 @@ use nom::combinator::cut;
 
 use super::input::{Input, ParseResult, arguments, keyword, name, names, symbol};
 use super::item::{begins_item, qualified, state_set};
-use super::while_at;
+use super::{collective, while_at};
 use crate::syntax::ast::{Atom, Body, Forbid, Interaction, PortAtom};
 use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::{Diagnostic, codes};
@@ -214,12 +214,20 @@ fn begins_port_atom(input: Input<'_>) -> bool {
     }
 }
 
-/// Port atoms side by side, `·` between them or not.
-fn interaction(input: Input<'_>) -> ParseResult<'_, Interaction> {
+/// Port atoms and quantified participants side by side, `·` between them or not.
+fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     let start = input.peek().span;
-    let (mut input, first) = port_atom(input)?;
-    let mut atoms = vec![first];
+    let (mut atoms, mut quantified) = (Vec::new(), Vec::new());
     loop {
+        input = if let Some(quantifier) = collective::quantifier(input) {
+            let (rest, next) = collective::quantified(quantifier, input)?;
+            quantified.push(next);
+            rest
+        } else {
+            let (rest, next) = cut(port_atom).parse(input)?;
+            atoms.push(next);
+            rest
+        };
         if input.at(Symbol::Comma) && input.peek_at(1).kind == TokenKind::Name {
             input.report(wrong_separator(input, "no `,` between ports or interactions"));
             input = input.advance();
@@ -228,11 +236,8 @@ fn interaction(input: Input<'_>) -> ParseResult<'_, Interaction> {
         } else if !begins_port_atom(input) {
             break;
         }
-        let (rest, next) = cut(port_atom).parse(input)?;
-        atoms.push(next);
-        input = rest;
     }
-    Ok((input, Interaction { atoms, span: input.span_from(start) }))
+    Ok((input, Interaction { atoms, quantified, span: input.span_from(start) }))
 }
 
 fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {

@@ -4,6 +4,7 @@ use nom::Parser;
 use nom::combinator::cut;
 
 use super::body::{body, forbids, group};
+use super::collective::{begins_guard, guard};
 use super::error::definition;
 use super::input::{Input, ParseResult, SyntaxError, arguments, keyword, name, names, semicolon, symbol};
 use crate::syntax::ast::{
@@ -198,7 +199,10 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
         TokenKind::Keyword(Keyword::States) => listed(input, names("a state").map(ComponentItem::States))?,
         TokenKind::Keyword(Keyword::Init) => listed(input, state_set.map(ComponentItem::Init))?,
         TokenKind::Keyword(Keyword::Final) => listed(input, state_set.map(ComponentItem::Final))?,
-        TokenKind::Name => transition.map(ComponentItem::Transition).parse(input)?,
+        TokenKind::Name if begins_guard(input) => guard.map(ComponentItem::Guard).parse(input)?,
+        TokenKind::Name | TokenKind::Symbol(Symbol::Star) => {
+            transition.map(ComponentItem::Transition).parse(input)?
+        }
         _ => return input.expected("`states`, `init`, `final`, a transition or `}`"),
     };
     let (input, ()) = semicolon(input)?;
@@ -261,16 +265,31 @@ fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic 
         .help("a transition is written `from -port-> to`, or `from -> to` without a port")
 }
 
+/// `*`, or names of states. A name without a comma before it is left for the arrow: it may be the port.
+fn sources(input: Input<'_>) -> ParseResult<'_, StateSet> {
+    if input.at(Symbol::Star) {
+        return state_set(input);
+    }
+    let (mut input, first) = name("a state").parse(input)?;
+    let mut states = vec![first];
+    while input.at(Symbol::Comma) {
+        let (rest, next) = cut(name("a state")).parse(input.advance())?;
+        states.push(next);
+        input = rest;
+    }
+    Ok((input, StateSet::Names(states)))
+}
+
 fn transition(input: Input<'_>) -> ParseResult<'_, Transition> {
     let statement = input;
-    let (input, from) = name("a state").parse(input)?;
+    let (input, from) = sources(input)?;
     let (input, port) = transition_arrow(statement, input)?;
     let (input, to) = cut(name("the state that is entered")).parse(input)?;
     if input.at(Symbol::RightArrow) || input.at(Symbol::Dash) {
         let message = format!("unexpected {} after a transition", input.found());
         return input.fail(malformed(message, input.peek().span, "a transition ends before this"));
     }
-    let span = input.span_from(from.span);
+    let span = input.span_from(statement.peek().span);
     Ok((input, Transition { from, port, to, span }))
 }
 
@@ -293,7 +312,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         return Ok((input.advance().advance(), Some(port)));
     }
     if next.kind == TokenKind::Name && !next.starts_line {
-        return input.fail(unknown(statement, "statement", &["states", "init", "final"]));
+        return input.fail(unknown(statement, "statement", &["states", "init", "final", "guard"]));
     }
     if !input.at(Symbol::Dash) {
         let message = format!("expected the arrow of a transition, found {}", input.found());

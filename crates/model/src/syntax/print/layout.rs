@@ -76,6 +76,7 @@ impl<'a> Writer<'a> {
         for statement in &component.items {
             let start = match statement {
                 ComponentItem::Transition(transition) => transition.span.start,
+                ComponentItem::Guard(guard) => guard.span.start,
                 ComponentItem::States(names) => self.keyword_before(names_start(names), "states"),
                 ComponentItem::Init(set) => self.keyword_before(set_start(set), "init"),
                 ComponentItem::Final(set) => self.keyword_before(set_start(set), "final"),

@@ -67,6 +67,9 @@ pub(crate) fn statement(item: &ComponentItem) -> Construct {
         ComponentItem::Init(set) => Construct::filled("init", set_pieces(set)),
         ComponentItem::Final(set) => Construct::filled("final", set_pieces(set)),
         ComponentItem::Transition(transition) => Construct::filled(transition_text(transition), Vec::new()),
+        ComponentItem::Guard(guard) => {
+            Construct::filled(format!("guard {}:", guard.port.text), set_pieces(&guard.states))
+        }
     }
 }
 
@@ -143,8 +146,15 @@ fn with_commas(mut pieces: Segment) -> Segment {
     pieces
 }
 
+fn set_text(set: &StateSet) -> String {
+    match set {
+        StateSet::All(_) => "*".to_owned(),
+        StateSet::Names(states) => names(states),
+    }
+}
+
 fn transition_text(transition: &Transition) -> String {
-    let (from, to) = (&transition.from.text, &transition.to.text);
+    let (from, to) = (set_text(&transition.from), &transition.to.text);
     match &transition.port {
         Some(port) => format!("{from} -{}-> {to}", port.text),
         None => format!("{from} -> {to}"),
@@ -190,7 +200,9 @@ fn group(prefix: &str, at: usize, interactions: &[Interaction]) -> Segment {
         .enumerate()
         .map(|(position, interaction)| {
             let before = if position == 0 { format!("{prefix}<") } else { "+ ".to_owned() };
-            Piece::new(interaction.span.start, before + &interaction.atoms.iter().map(port_atom).join(" "))
+            let quantified = interaction.quantified.iter().map(ToString::to_string);
+            let text = interaction.atoms.iter().map(port_atom).chain(quantified).join(" ");
+            Piece::new(interaction.span.start, before + &text)
         })
         .collect();
     if pieces.is_empty() {
@@ -213,8 +225,7 @@ fn port_atom(atom: &PortAtom) -> String {
 fn atom(atom: &Atom) -> String {
     let initial = match &atom.initial {
         None => String::new(),
-        Some(StateSet::All(_)) => "[*]".to_owned(),
-        Some(StateSet::Names(states)) => format!("[{}]", names(states)),
+        Some(set) => format!("[{}]", set_text(set)),
     };
     format!("{}{initial}({})", atom.name.text, names(&atom.arguments))
 }

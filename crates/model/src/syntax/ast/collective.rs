@@ -1,0 +1,59 @@
+//! Quantified participants as written, and their canonical text.
+
+use std::fmt;
+
+use itertools::Itertools;
+
+use crate::collective::{Quantifier, Side};
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+/// `all free left of x`, `some supply`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Quantified {
+    /// `all` or `some`.
+    pub quantifier: Quantifier,
+    /// The port.
+    pub port: Ident,
+    /// What follows the port.
+    pub region: Region,
+    /// From the quantifier to the end of the region.
+    pub span: Span,
+}
+
+/// The region of a quantified participant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Region {
+    /// `in A` or `in A(y)`
+    In {
+        /// The predicate.
+        predicate: Ident,
+        /// The arguments, if there are parentheses.
+        arguments: Option<Vec<Ident>>,
+    },
+    /// `left of x within P`; both parts may be missing.
+    Around {
+        /// The side and the variable.
+        side: Option<(Side, Ident)>,
+        /// The predicate.
+        within: Option<Ident>,
+    },
+}
+
+impl fmt::Display for Quantified {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.quantifier.word(), self.port.text)?;
+        match &self.region {
+            Region::In { predicate, arguments: None } => write!(f, " in {}", predicate.text),
+            Region::In { predicate, arguments: Some(names) } => {
+                write!(f, " in {}({})", predicate.text, names.iter().map(|name| &name.text).format(", "))
+            }
+            Region::Around { side, within } => {
+                if let Some((side, variable)) = side {
+                    write!(f, " {} of {}", side.word(), variable.text)?;
+                }
+                within.iter().try_for_each(|predicate| write!(f, " within {}", predicate.text))
+            }
+        }
+    }
+}
