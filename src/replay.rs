@@ -25,7 +25,7 @@ use paramcheck_model::error::print::print_formula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_nets::instance::net::{Net, NetTransition};
 use paramcheck_nets::instance::unfold::TreeError;
 
 pub use self::candidate::{CandidateError, StandingCandidate, candidate};
@@ -39,7 +39,7 @@ pub struct Replayed {
     /// The instance.
     pub net: Net,
     /// The transitions fired.
-    pub steps: Vec<NetTransitionId>,
+    pub steps: Vec<NetTransition>,
     /// The markings passed: the initial one, and one after each step.
     pub markings: Vec<Marking>,
 }
@@ -118,8 +118,8 @@ pub fn replay(system: &System, document: &TraceDocument) -> Result<Replayed, Rep
     for (position, claimed) in document.trace.iter().enumerate() {
         let failed = |reason| ReplayError::Step { step: position + 1, reason };
         let instance = step::Instance { system, tree: &replayed.tree, net: &replayed.net, by_name: &by_name };
-        let transition = instance.resolve(claimed).map_err(failed)?;
-        marking = instance.fire(transition, &marking).map_err(failed)?;
+        let transition = instance.resolve(claimed, &marking).map_err(failed)?;
+        marking = instance.fire(&transition, &marking).map_err(failed)?;
         replayed.steps.push(transition);
         replayed.markings.push(marking.clone());
     }

@@ -251,8 +251,31 @@ pub struct Step {
     pub interaction: Option<usize>,
     /// The interaction as in the model, links inserted: `out(x1) in(y)`. Empty where internal.
     pub text: String,
-    /// Who takes part and what changes, in the order of the interaction.
+    /// Who takes part and what changes, in the order of the interaction: the named, then those picked by `some`.
     pub participants: Vec<Participant>,
+    /// Who else takes part: an entry for each `all` of the interaction.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub all: Vec<Everybody>,
+}
+
+impl Step {
+    /// Everybody whose state changes.
+    pub fn changed(&self) -> impl Iterator<Item = &Participant> {
+        let others = self.all.iter().flat_map(|all| &all.changed);
+        self.participants.iter().chain(others).filter(|one| one.from != one.to)
+    }
+}
+
+/// Those who take part in a step because one `all` covers them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(expecting = "an object")]
+pub struct Everybody {
+    /// The port.
+    pub port: String,
+    /// How many they are.
+    pub count: usize,
+    /// Those whose state changes, in the order of the instance's components.
+    pub changed: Vec<Participant>,
 }
 
 /// What a step does to one component.

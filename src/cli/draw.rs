@@ -143,8 +143,8 @@ fn shown(
     if arguments.step.is_some() && what == DrawSubject::Architecture {
         view.caption.push(match after.checked_sub(1).and_then(|last| one.steps.get(last)) {
             None => format!("step 0 of {length}: the initial states"),
-            Some(&step) => {
-                format!("after step {after} of {length}: {}", one.net.transition_name(system, step))
+            Some(step) => {
+                format!("after step {after} of {length}: {}", one.net.step_name(system, step))
             }
         });
     }

@@ -14,7 +14,7 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{NotEven, most_even, nearest_sizes, smallest_size, trees_within};
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_nets::instance::net::{Net, NetTransition};
 use paramcheck_nets::instance::select::{MAX_TRANSITIONS, Selection};
 use paramcheck_nets::instance::term::{parse_term, print_term};
 use paramcheck_nets::instance::unfold::unfold_within;
@@ -40,7 +40,7 @@ pub(super) struct SelectedInstance {
     /// The instance.
     pub net: Net,
     /// The steps.
-    pub steps: Vec<NetTransitionId>,
+    pub steps: Vec<NetTransition>,
     /// The error that the trace or candidate is about, if there is one and it names one: its name and its
     /// definition.
     pub error: Option<(String, String)>,
@@ -57,9 +57,7 @@ impl SelectedInstance {
     /// Where the first `count` steps end.
     pub(super) fn after(&self, count: usize) -> Marking {
         let mut marking = self.net.initial();
-        for change in self.steps.iter().take(count).flat_map(|&step| &self.net.transitions()[step].moves) {
-            marking[change.component] = change.to;
-        }
+        self.steps.iter().take(count).for_each(|step| step.apply(&mut marking));
         marking
     }
 }

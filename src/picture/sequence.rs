@@ -17,7 +17,7 @@ use super::{MAX_LIFELINES, MAX_STEPS, TooLarge};
 use crate::report::text::plural;
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::{ComponentId, Net, NetTransitionId};
+use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
 use paramcheck_text::index::{Idx, IndexVec};
 
 pub(super) use chart::{Chart, Form, Life, Mode, Move, Step};
@@ -51,11 +51,11 @@ pub(super) fn left_out(steps: usize, all: bool) -> Result<Option<Range<usize>>, 
 pub fn sequence(
     system: &System,
     net: &Net,
-    steps: &[NetTransitionId],
+    steps: &[NetTransition],
     view: &View,
 ) -> Result<String, TooLarge> {
     let cut = left_out(steps.len(), view.all)?;
-    let shown: Vec<NetTransitionId> = match &cut {
+    let shown: Vec<NetTransition> = match &cut {
         Some(cut) => [&steps[..cut.start], &steps[cut.end..]].concat(),
         None => steps.to_vec(),
     };
@@ -81,8 +81,7 @@ pub fn sequence(
     let lives: Vec<Life> = lives.collect();
     let steps: Vec<Step> = steps
         .iter()
-        .map(|&step| {
-            let transition = &net.transitions()[step];
+        .map(|transition| {
             let moves = transition.moves.iter().filter_map(|one| {
                 let component_type = &system.types[net.components()[one.component].component_type];
                 let port = component_type.transitions[one.transition].port;
@@ -93,7 +92,7 @@ pub fn sequence(
             let label = system.rules[transition.rule].label.clone();
             Step {
                 label,
-                words: net.transition_name(system, step),
+                words: net.step_name(system, transition),
                 moves: moves.collect(),
                 form: Form::Together,
             }
@@ -113,11 +112,9 @@ pub fn sequence(
 /// the bars are shortest together, as long as that helps.
 ///
 /// Those pointed out are among them, unless there are too many.
-fn order(net: &Net, steps: &[NetTransitionId], marked: &BTreeSet<ComponentId>) -> Vec<ComponentId> {
-    let mut order: Vec<ComponentId> = steps
-        .iter()
-        .flat_map(|&step| net.transitions()[step].moves.iter().map(|one| one.component))
-        .collect();
+fn order(net: &Net, steps: &[NetTransition], marked: &BTreeSet<ComponentId>) -> Vec<ComponentId> {
+    let mut order: Vec<ComponentId> =
+        steps.iter().flat_map(|step| step.moves.iter().map(|one| one.component)).collect();
     order.sort();
     order.dedup();
     let mut with_marked = order.clone();
@@ -132,9 +129,8 @@ fn order(net: &Net, steps: &[NetTransitionId], marked: &BTreeSet<ComponentId>) -
         return order;
     }
     let mut groups: Vec<(Vec<ComponentId>, usize)> = Vec::new();
-    for &step in steps {
-        let mut group: Vec<ComponentId> =
-            net.transitions()[step].moves.iter().map(|one| one.component).collect();
+    for step in steps {
+        let mut group: Vec<ComponentId> = step.moves.iter().map(|one| one.component).collect();
         group.sort();
         match groups.iter_mut().find(|(known, _)| *known == group) {
             Some((_, count)) => *count += 1,

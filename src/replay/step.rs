@@ -4,12 +4,14 @@ use rustc_hash::FxHashMap;
 use thiserror::Error;
 
 use super::instance::state_name;
-use crate::report::{Participant, Step, names};
+use crate::report::{Everybody, Participant, Step, names};
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::rule::InteractionId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::collective::{Collective, Menu};
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
+use paramcheck_nets::instance::net::{ComponentId, Move, Net, NetTransition};
 use paramcheck_text::index::Idx;
 
 /// Why a step is not possible.
@@ -53,6 +55,19 @@ pub enum StepError {
     /// The interaction ties other components together at this node, or in other ways.
     #[error("the instance has no such transition: {0}")]
     NoTransition(String),
+    /// Somebody whom an `all` covers is not listed, and has no transition by which it stays where it is.
+    #[error("`all {port}` covers {component}, which can't take part and stay in {state}")]
+    Covered {
+        /// The port.
+        port: String,
+        /// The component.
+        component: String,
+        /// Where it is.
+        state: String,
+    },
+    /// An `all` covers others, or they do something else.
+    #[error("`all {0}` does not cover these components, or not with these transitions")]
+    All(String),
     /// A participant is elsewhere.
     #[error("not enabled: {component} is in {state}, not in {needed}")]
     NotEnabled {
@@ -78,8 +93,9 @@ pub(super) struct Instance<'a> {
 }
 
 impl Instance<'_> {
-    /// The transition that `step` describes: nothing in `step` differs from it.
-    pub(super) fn resolve(&self, step: &Step) -> Result<NetTransitionId, StepError> {
+    /// The transition that `step` describes: nothing in `step` differs from it. Whom an `all` covers and
+    /// `step` does not list stays where it is in `marking`.
+    pub(super) fn resolve(&self, step: &Step, marking: &Marking) -> Result<NetTransition, StepError> {
         let node = self.tree.nodes.get(step.node).ok_or(StepError::Node(step.node))?;
         let rule = &self.system.rules[node.rule];
         if rule.label != step.rule {
@@ -106,42 +122,97 @@ impl Instance<'_> {
             let id = self.by_name.get(component).ok_or_else(|| StepError::Component(component.clone()))?;
             components.push(*id);
         }
+        if let Some(collective) = self.net.collective_at(step.node, interaction) {
+            let moves = self.choice(collective, step, marking)?;
+            return Ok(NetTransition { node: step.node, rule: node.rule, interaction, moves });
+        }
         let first = components.first().ok_or(StepError::NoComponent)?;
-        let mut candidates = self.net.transitions_of(*first).iter().copied();
-        let is_meant = |id: &NetTransitionId| {
-            let transition = &self.net.transitions()[*id];
+        let mut candidates = self.net.transitions_of(*first).iter().map(|&id| &self.net.transitions()[id]);
+        let is_meant = |transition: &&NetTransition| {
             transition.node == step.node
                 && transition.interaction == interaction
-                && self.is_same(transition, &components, &step.participants)
+                && step.all.is_empty()
+                && transition.moves.len() == step.participants.len()
+                && transition
+                    .moves
+                    .iter()
+                    .zip(&step.participants)
+                    .all(|(one, claimed)| self.is_same(one, claimed))
         };
-        candidates.find(is_meant).ok_or_else(|| StepError::NoTransition(shown(step)))
+        candidates.find(is_meant).cloned().ok_or_else(|| StepError::NoTransition(shown(step)))
     }
 
-    /// Whether `transition` does what the participants, who are `components`, do in the document.
-    fn is_same(
+    /// The choice of `collective` that `step` describes.
+    fn choice(
         &self,
-        transition: &NetTransition,
-        components: &[ComponentId],
-        participants: &[Participant],
-    ) -> bool {
-        transition.moves.len() == participants.len()
-            && transition.moves.iter().zip(components).zip(participants).all(
-                |((one, &component), claimed)| {
-                    let component_type =
-                        &self.system.types[self.net.components()[one.component].component_type];
-                    let port = component_type.transitions[one.transition].port;
-                    one.component == component
-                        && port.map(|port| self.system.ports[port].as_str()) == claimed.port.as_deref()
-                        && component_type.states[one.from].name == claimed.from
-                        && component_type.states[one.to].name == claimed.to
-                },
-            )
+        collective: &Collective,
+        step: &Step,
+        marking: &Marking,
+    ) -> Result<Vec<Move>, StepError> {
+        let no_such = || StepError::NoTransition(shown(step));
+        let named = collective.named.iter().map(std::slice::from_ref);
+        let menus: Vec<&[Menu]> =
+            named.chain(collective.by(Quantifier::Some).map(|some| &some.members[..])).collect();
+        let terms = self.system.rules[collective.rule].interactions[collective.interaction].quantified.iter();
+        let ports =
+            terms.filter(|one| one.quantifier == Quantifier::All).map(|one| &self.system.ports[one.port]);
+        if menus.len() != step.participants.len() || !ports.eq(step.all.iter().map(|all| &all.port)) {
+            return Err(no_such());
+        }
+        let own = menus.iter().zip(&step.participants).map(|(menus, claimed)| {
+            menus.iter().flat_map(|menu| &menu.moves).find(|one| self.is_same(one, claimed)).copied()
+        });
+        let own: Vec<Move> = own.collect::<Option<_>>().ok_or_else(no_such)?;
+        let mut moves = own.clone();
+        for (covered, claimed) in collective.by(Quantifier::All).zip(&step.all) {
+            let others =
+                covered.members.iter().filter(|menu| own.iter().all(|one| one.component != menu.component));
+            moves.extend(self.everybody(others, claimed, marking)?);
+        }
+        if collective.has_choice(&moves) { Ok(moves) } else { Err(no_such()) }
+    }
+
+    /// A move from each of `menus`: the one claimed, or else one by which the component stays.
+    fn everybody<'m>(
+        &self,
+        menus: impl Iterator<Item = &'m Menu>,
+        claimed: &Everybody,
+        marking: &Marking,
+    ) -> Result<Vec<Move>, StepError> {
+        let wrong = || StepError::All(claimed.port.clone());
+        let mut changed = claimed.changed.iter().peekable();
+        let mut moves = Vec::new();
+        for menu in menus {
+            let (name, state) = (&self.net.components()[menu.component].name, marking[menu.component]);
+            let stuck = || StepError::Covered {
+                port: claimed.port.clone(),
+                component: name.clone(),
+                state: state_name(self.system, self.net, menu.component, state).to_owned(),
+            };
+            let mut offered = menu.moves.iter().copied();
+            moves.push(match changed.next_if(|one| one.component == *name) {
+                Some(listed) => offered.find(|one| self.is_same(one, listed)).ok_or_else(wrong)?,
+                None => offered.find(|one| (one.from, one.to) == (state, state)).ok_or_else(stuck)?,
+            });
+        }
+        if changed.next().is_none() && moves.len() == claimed.count { Ok(moves) } else { Err(wrong()) }
+    }
+
+    /// Whether a move is what a participant does in the document.
+    fn is_same(&self, one: &Move, claimed: &Participant) -> bool {
+        let component = &self.net.components()[one.component];
+        let component_type = &self.system.types[component.component_type];
+        let port = component_type.transitions[one.transition].port;
+        component.name == claimed.component
+            && port.map(|port| self.system.ports[port].as_str()) == claimed.port.as_deref()
+            && component_type.states[one.from].name == claimed.from
+            && component_type.states[one.to].name == claimed.to
     }
 
     /// The marking after `transition`.
-    pub(super) fn fire(&self, transition: NetTransitionId, marking: &Marking) -> Result<Marking, StepError> {
+    pub(super) fn fire(&self, transition: &NetTransition, marking: &Marking) -> Result<Marking, StepError> {
         let mut next = marking.clone();
-        for one in &self.net.transitions()[transition].moves {
+        for one in &transition.moves {
             // What is there, not what the transition's other moves have made of it: none moves twice.
             if marking[one.component] != one.from {
                 let name = |state| state_name(self.system, self.net, one.component, state).to_owned();

@@ -1,16 +1,17 @@
 //! From verdict to report: ids become names.
 
 use crate::report::{
-    Answer, Candidate, Explored, Participant, Place, ProofSize, Question, Reason, Remark, Step, engines,
-    names,
+    Answer, Candidate, Everybody, Explored, Participant, Place, ProofSize, Question, Reason, Remark, Step,
+    engines, names,
 };
 use paramcheck_certificate::data::{Certificate, Proof};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::outcome::MonaFailure;
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::{Net, NetTransition};
+use paramcheck_nets::instance::net::{Move, Net, NetTransition};
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::Stop;
 use paramcheck_verdict::{Status, Verdict};
@@ -67,7 +68,7 @@ pub fn question(system: &System, verdict: &Verdict) -> Question {
             question.verdict = Answer::Violated;
             question.instance = Some(names::instance(system, tree, net));
             question.marking = trace.markings.last().map(|last| marking(system, net, last));
-            let transitions = trace.steps.iter().filter_map(|&step| net.transitions().get(step));
+            let transitions = trace.steps.iter();
             question.trace = Some(transitions.map(|transition| step(system, net, transition)).collect());
             question.is_shortest = *is_shortest;
             question.remarks = remarks.iter().map(|remark| remark_report(system, net, remark)).collect();
@@ -131,7 +132,7 @@ pub fn marking(system: &System, net: &Net, marking: &Marking) -> Vec<Place> {
 pub fn step(system: &System, net: &Net, transition: &NetTransition) -> Step {
     let rule = &system.rules[transition.rule];
     let interaction = transition.interaction.and_then(|id| Some((id, rule.interactions.get(id)?)));
-    let participants = transition.moves.iter().map(|one| {
+    let participant = |one: &Move| {
         let component = &net.components()[one.component];
         let component_type = &system.types[component.component_type];
         Participant {
@@ -140,13 +141,30 @@ pub fn step(system: &System, net: &Net, transition: &NetTransition) -> Step {
             from: component_type.states[one.from].name.clone(),
             to: component_type.states[one.to].name.clone(),
         }
+    };
+    let (own, others) = transition.split(system);
+    let covered = net
+        .collective_at(transition.node, transition.interaction)
+        .into_iter()
+        .flat_map(|one| &one.quantified);
+    let quantified = interaction.iter().flat_map(|(_, one)| &one.quantified).zip(covered);
+    let all = quantified.filter(|(one, _)| one.quantifier == Quantifier::All).map(|(term, covered)| {
+        let is_covered =
+            |one: &&Move| covered.members.binary_search_by_key(&one.component, |menu| menu.component).is_ok();
+        let moves = others.iter().filter(is_covered);
+        Everybody {
+            port: system.ports[term.port].clone(),
+            count: moves.clone().count(),
+            changed: moves.filter(|one| one.from != one.to).map(participant).collect(),
+        }
     });
     Step {
         rule: rule.label.clone(),
         node: transition.node,
         interaction: interaction.map(|(id, _)| paramcheck_text::index::Idx::index(id)),
         text: interaction.map_or_else(String::new, |(_, one)| names::interaction(system, rule, one)),
-        participants: participants.collect(),
+        participants: own.iter().map(participant).collect(),
+        all: all.collect(),
     }
 }
 

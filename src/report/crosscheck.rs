@@ -222,7 +222,7 @@ pub fn details(system: &System, verdict: &Verdict, seen: &Observation, position:
         None => text.push_str("  the error is not reached\n"),
         Some(reached) => {
             let _ = writeln!(text, "  reached in {}", print_term(system, &reached.tree));
-            let steps = reached.trace.steps.iter().filter_map(|&step| reached.net.transitions().get(step));
+            let steps = reached.trace.steps.iter();
             for (number, transition) in steps.enumerate() {
                 let step = text::step(&build::step(system, &reached.net, transition));
                 let _ = writeln!(text, "  {}. {step}", number + 1);

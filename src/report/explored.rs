@@ -203,7 +203,7 @@ fn document(
     net: &Net,
     trace: &Trace,
 ) -> Option<TraceDocument> {
-    let transitions = trace.steps.iter().filter_map(|&step| net.transitions().get(step));
+    let transitions = trace.steps.iter();
     Some(TraceDocument {
         format: FORMAT.to_owned(),
         version: VERSION,

@@ -115,6 +115,7 @@ fn proved() -> Question {
 
 fn violated() -> Question {
     let exchange = Step {
+        all: Vec::new(),
         rule: "Chain.2".into(),
         node: 2,
         interaction: Some(0),
@@ -125,6 +126,7 @@ fn violated() -> Question {
         ],
     };
     let internal = Step {
+        all: Vec::new(),
         rule: "Chain.2".into(),
         node: 1,
         interaction: None,

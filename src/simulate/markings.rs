@@ -2,6 +2,8 @@
 //!
 //! Only steps are remembered by who walks, no markings: a step records what it changes, so it can be taken back.
 
+use std::borrow::Cow;
+
 use super::command::HELP;
 use super::{Simulator, Walk, World};
 use crate::report::trace::{FORMAT, TraceDocument, VERSION};
@@ -10,7 +12,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_nets::instance::net::{Net, NetTransition};
 use paramcheck_text::columns;
 
 /// A marking of an instance.
@@ -31,7 +33,7 @@ impl<'a> Simulator<'a> {
         system: &'a System,
         tree: &RewritingTree,
         net: &'a Net,
-        steps: Vec<NetTransitionId>,
+        steps: Vec<NetTransition>,
         seed: u64,
     ) -> Self {
         let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
@@ -70,13 +72,13 @@ impl Markings<'_> {
         self.errors.iter().filter(move |(_, check)| holds(check)).map(|(error, _)| error)
     }
 
-    fn reported(&self, transition: NetTransitionId) -> Step {
-        build::step(self.system, self.net, &self.net.transitions()[transition])
+    fn reported(&self, transition: &NetTransition) -> Step {
+        build::step(self.system, self.net, transition)
     }
 }
 
 impl World for Markings<'_> {
-    type Step = NetTransitionId;
+    type Step = NetTransition;
     type Shown = Step;
     type Document = TraceDocument;
 
@@ -108,33 +110,31 @@ impl World for Markings<'_> {
     }
 
     fn enabled(&self) -> usize {
-        self.net.enabled(&self.marking).count()
+        self.net.step_count(&self.marking)
     }
 
-    fn step(&self, number: usize) -> Option<NetTransitionId> {
-        self.net.enabled(&self.marking).nth(number)
+    fn step(&self, number: usize) -> Option<NetTransition> {
+        self.net.step(&self.marking, number)
     }
 
-    fn steps(&self, most: usize) -> Vec<NetTransitionId> {
-        self.net.enabled(&self.marking).take(most).collect()
+    fn steps(&self, most: usize) -> Vec<NetTransition> {
+        self.net.steps(&self.marking).take(most).map(Cow::into_owned).collect()
     }
 
-    fn shown(&self, step: &NetTransitionId) -> Step {
-        self.reported(*step)
+    fn shown(&self, step: &NetTransition) -> Step {
+        self.reported(step)
     }
 
-    fn line(&self, step: &NetTransitionId) -> String {
-        text::step(&self.reported(*step))
+    fn line(&self, step: &NetTransition) -> String {
+        text::step(&self.reported(step))
     }
 
-    fn take(&mut self, step: &NetTransitionId) {
-        for one in &self.net.transitions()[*step].moves {
-            self.marking[one.component] = one.to;
-        }
+    fn take(&mut self, step: &NetTransition) {
+        step.apply(&mut self.marking);
     }
 
-    fn take_back(&mut self, step: &NetTransitionId) {
-        for one in &self.net.transitions()[*step].moves {
+    fn take_back(&mut self, step: &NetTransition) {
+        for one in &step.moves {
             self.marking[one.component] = one.from;
         }
     }
@@ -162,7 +162,7 @@ impl World for Markings<'_> {
     }
 
     /// The trace up to here; to the first error that holds here, if one does.
-    fn document(&self, steps: &[NetTransitionId]) -> TraceDocument {
+    fn document(&self, steps: &[NetTransition]) -> TraceDocument {
         let error = self.errors_here().next();
         TraceDocument {
             format: FORMAT.to_owned(),
@@ -172,7 +172,7 @@ impl World for Markings<'_> {
             formula: error
                 .map(|error| paramcheck_model::error::print::print_formula(self.system, &error.formula)),
             instance: self.instance.clone(),
-            trace: steps.iter().map(|&step| self.reported(step)).collect(),
+            trace: steps.iter().map(|step| self.reported(step)).collect(),
             marking: build::marking(self.system, self.net, &self.marking),
             property: None,
         }

@@ -9,7 +9,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_tree, trees};
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_nets::instance::net::{Net, NetTransition};
 use paramcheck_nets::instance::term::parse_term;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::index::Idx;
@@ -321,12 +321,12 @@ fn the_marking_gives_colours_and_nothing_else() {
 }
 
 /// A firing sequence of the given number of steps: always the last that is enabled.
-fn walk(net: &Net, count: usize) -> Vec<NetTransitionId> {
+fn walk(net: &Net, count: usize) -> Vec<NetTransition> {
     let mut marking = net.initial();
     let mut steps = Vec::new();
-    while let Some(step) = net.enabled(&marking).last().filter(|_| steps.len() < count) {
-        marking = net.fire(step, &marking).unwrap();
-        steps.push(step);
+    while let Some(step) = net.steps(&marking).last().filter(|_| steps.len() < count) {
+        step.apply(&mut marking);
+        steps.push(step.into_owned());
     }
     steps
 }
@@ -343,13 +343,12 @@ fn charts_show_each_step() {
         assert_eq!(shown.len(), steps.len(), "{name}");
         let lives: Vec<&str> = groups(&document, "life").into_iter().map(title).collect();
         let mut last = f64::NEG_INFINITY;
-        for (number_of, (group, &step)) in shown.iter().zip(&steps).enumerate() {
-            let transition = &net.transitions()[step];
+        for (number_of, (group, transition)) in shown.iter().zip(&steps).enumerate() {
             let expected = format!(
                 "{}. {}: {}",
                 number_of + 1,
                 system.rules[transition.rule].label,
-                net.transition_name(&system, step)
+                net.step_name(&system, transition)
             );
             assert_eq!(title(*group), expected, "{name}");
             let dots: Vec<Node> = group.children().filter(|node| node.has_tag_name("circle")).collect();
@@ -441,8 +440,8 @@ fn too_much_is_refused() {
 }
 
 /// Every transition that is enabled at the start, whether or not they fit together: many components.
-fn wide(net: &Net) -> Vec<NetTransitionId> {
-    net.enabled(&net.initial()).collect()
+fn wide(net: &Net) -> Vec<NetTransition> {
+    net.steps(&net.initial()).map(|step| step.into_owned()).collect()
 }
 
 #[test]
@@ -498,7 +497,7 @@ fn long_names_are_whole_beside_the_mouse() {
     let architecture = picture::architecture(&system, &tree, &net, &net.initial(), &View::default());
     picture_of(architecture, &[&kind, &port, &idle, &busy]);
     picture_of(picture::rewriting(&system, &tree, &net, false), &[&kind, &variable, &idle, &rule]);
-    let steps: Vec<_> = net.enabled(&net.initial()).collect();
+    let steps = wide(&net);
     picture_of(
         picture::sequence(&system, &net, &steps, &View::default()),
         &[&kind, &port, &idle, &busy, &rule],

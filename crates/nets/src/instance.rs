@@ -4,9 +4,11 @@
 //! [`unfold`] makes a [`net::Net`] of a rewriting tree, [`enumerate`] lists rewriting trees by size, [`term`]
 //! prints and reads them, [`path`] names the position of a component in one, [`select`] selects some of them.
 //! [`isomorphism`] decides which nets are the same, [`census`] counts them. [`marking`] evaluates error
-//! formulas in markings. Which markings are reachable is left to `explore`; nothing here searches.
+//! formulas in markings. A [`collective`] is an interaction with `all` or `some`, [`choices`] are its transitions.
+//! Which markings are reachable is left to `explore`; nothing here searches.
 
 pub mod census;
+pub mod choices;
 pub mod collective;
 pub mod enumerate;
 pub mod isomorphism;

@@ -322,14 +322,16 @@ fn violated(system: &System, error: &NamedError, reached: ReachedError) -> Resul
 }
 
 fn remarks(net: &Net) -> Vec<Remark> {
-    if net.transitions().is_empty() {
+    if net.transitions().is_empty() && net.roles().is_empty() {
         return vec![Remark::NoTransition];
     }
+    let members = net.roles().iter().flat_map(|roles| &roles.members);
+    let members: BTreeSet<_> = members.map(|member| member.component).collect();
     let idle: Vec<usize> = net
         .components()
         .indices()
         .enumerate()
-        .filter(|&(_, component)| net.transitions_of(component).is_empty())
+        .filter(|&(_, component)| net.transitions_of(component).is_empty() && !members.contains(&component))
         .map(|(position, _)| position)
         .collect();
     if idle.is_empty() { vec![] } else { vec![Remark::Idle(idle)] }

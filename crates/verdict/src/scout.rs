@@ -1,10 +1,9 @@
 //! The scout of the engines and the judge of their candidates: exploration of concrete instances for one
 //! question.
 
-use paramcheck_invariants::firing::{Alive, InteractionFiring};
+use paramcheck_invariants::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_invariants::outcome::Scout;
 use paramcheck_invariants::strategy::QUICK_STATES;
-use paramcheck_model::component::{TransitionId, TypeId};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
@@ -13,9 +12,10 @@ use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{Reduction, find, find_directed, reachable};
 use paramcheck_nets::explore::sweep::{ReachedError, Sweep};
 use paramcheck_nets::explore::trace::Trace;
+use paramcheck_nets::instance::choices::Role;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
 use paramcheck_nets::instance::marking::{self, Marking};
-use paramcheck_nets::instance::net::{Net, NetTransition};
+use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{NotUnfolded, check_tree, try_unfold};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -23,6 +23,10 @@ use super::{Candidate, Explored};
 
 /// Markings visited to see which interactions fire.
 const ALIVE_STATES: usize = 20_000;
+/// The markings that an instance counts for, however few it has.
+const STATES_PER_INSTANCE: usize = 20;
+/// So many steps and members of collectives count for one marking, where no size ends a sweep.
+const WORK_PER_STATE: usize = 4;
 /// Markings visited by each way to search far from the initial marking, before all that may be visited are.
 const NEAR_STATES: usize = 50_000;
 /// What is kept without loss in a search for one error.
@@ -156,7 +160,8 @@ impl<'a> Explorer<'a> {
             }
             let mut sweep = Sweep::search(self.system, &self.error.formula, size..=size, left);
             self.reached = sweep.find(self.budget);
-            left = left.saturating_sub(sweep.states());
+            let work = if max_size.is_none() { sweep.collective_work() / WORK_PER_STATE } else { 0 };
+            left = left.saturating_sub(sweep.states() + work);
             match sweep.end() {
                 Some(End::Exhausted) => {
                     explored.up_to_size = size;
@@ -214,24 +219,7 @@ impl Scout for Explorer<'_> {
         let mut left = ALIVE_STATES;
         // Where the run must end, fewer were seen; any number is right.
         let _ = each_net(self.system, self.budget, |_, net| {
-            let mut states = 0;
-            reachable(net, left, self.budget, |marking| {
-                states += 1;
-                for id in net.enabled(marking) {
-                    let transition = &net.transitions()[id];
-                    if let Some(interaction) = transition.interaction {
-                        let combination = combination(net, transition);
-                        alive.insert(InteractionFiring {
-                            rule: transition.rule,
-                            interaction,
-                            combination,
-                            choice: None,
-                        });
-                    }
-                }
-            });
-            // An instance costs a little even when it has few markings.
-            left = left.saturating_sub(states + 20);
+            see_firings(net, &mut left, self.budget, &mut alive);
             left > 0
         });
         alive
@@ -299,6 +287,48 @@ impl<'a> Sizes<'a> {
     }
 }
 
-pub(super) fn combination(net: &Net, transition: &NetTransition) -> Vec<(TypeId, TransitionId)> {
-    transition.moves.iter().map(|m| (net.components()[m.component].component_type, m.transition)).collect()
+/// Adds to `alive` what fires in `net`; true if that is all. Every marking is taken off `left`, and so is every
+/// member and every enabled choice of a collective.
+pub(super) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &mut Alive) -> bool {
+    let local = |one: &Move| (net.components()[one.component].component_type, one.transition);
+    let is_whole = reachable(net, *left, budget, |marking| {
+        *left = left.saturating_sub(1);
+        for transition in net.enabled(marking).map(|id| &net.transitions()[id]) {
+            if let Some(interaction) = transition.interaction {
+                let combination = transition.moves.iter().map(local).collect();
+                alive.insert(InteractionFiring {
+                    rule: transition.rule,
+                    interaction,
+                    combination,
+                    choice: None,
+                });
+            }
+        }
+        for roles in net.roles() {
+            let (rule, interaction, choices) = (roles.rule, roles.interaction, roles.enabled(marking));
+            for number in 0..choices.count().min(*left) {
+                let mut own = Vec::new();
+                for (role, one) in choices.moves(number) {
+                    let (component, transition) = local(&one);
+                    if let Role::Covered(quantified) = role {
+                        let choice = Some(Choice { quantified, component, transition });
+                        alive.insert(InteractionFiring {
+                            rule,
+                            interaction,
+                            combination: Vec::new(),
+                            choice,
+                        });
+                    } else {
+                        own.push((role, (component, transition)));
+                    }
+                }
+                own.sort_by_key(|&(role, _)| role);
+                let combination = own.into_iter().map(|(_, one)| one).collect();
+                alive.insert(InteractionFiring { rule, interaction, combination, choice: None });
+            }
+            *left = left.saturating_sub(choices.count());
+        }
+    });
+    *left = left.saturating_sub(STATES_PER_INSTANCE + net.member_count());
+    is_whole && *left > 0
 }

@@ -158,7 +158,7 @@ impl Open {
                 explored = last;
             }
             last = Some(tree.size());
-            left = left.saturating_sub(WORK_PER_INSTANCE);
+            left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
             is_cut = left == 0 || !self.see(net, &mut left);
             if is_cut {
                 return false;
@@ -184,19 +184,20 @@ impl Open {
         // Depth first: that sees more than breadth with as many markings.
         let mut waiting = vec![initial];
         while let Some(marking) = waiting.pop() {
-            *left = left.saturating_sub(net.components().len());
+            *left = left.saturating_sub(net.components().len() + net.roles().len());
             for (component, &state) in net.components().iter().zip(marking.iter()) {
                 self.states.retain(|states| !states.contains(&(component.component_type, state)));
             }
-            for id in net.enabled(&marking) {
-                *left = left.saturating_sub(1);
-                let transition = &net.transitions()[id];
+            for transition in net.steps(&marking) {
+                if *left == 0 {
+                    break;
+                }
+                *left = left.saturating_sub(if net.roles().is_empty() { 1 } else { transition.moves.len() });
                 if let Some(interaction) = transition.interaction {
                     self.interactions.remove(&(transition.rule, interaction));
                 }
-                if let Some(next) = net.fire(id, &marking)
-                    && !visited.contains(&next)
-                {
+                let next = transition.after(&marking);
+                if !visited.contains(&next) {
                     visited.insert(next.clone());
                     waiting.push(next);
                 }

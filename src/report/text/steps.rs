@@ -53,7 +53,7 @@ impl Lines<'_> {
             }
             let _ = writeln!(self.text, "        {:>digits$}. {what:<width$}  {}", index + 1, changes(step));
             if self.style.full {
-                for participant in &step.participants {
+                for participant in step.changed() {
                     let position = positions.get(participant.component.as_str());
                     if let Some(state) = position.and_then(|&position| states.get_mut(position)) {
                         *state = &participant.to;
@@ -70,18 +70,19 @@ pub fn step(step: &Step) -> String {
     format!("{}  {}", what(step), changes(step))
 }
 
-/// `Chain.2: out(Node#1) in(Node#2)`, or `Chain.2: Node#1 alone`.
+/// `Chain.2: out(Node#1) in(Node#2)`, `Bus.1: write(Cache#1) all kill`, or `Chain.2: Node#1 alone`.
 pub fn what(step: &Step) -> String {
     let participants = step.participants.iter().map(|participant| match &participant.port {
         Some(port) => format!("{port}({})", participant.component),
         None => format!("{} alone", participant.component),
     });
-    format!("{}: {}", step.rule, itertools::join(participants, " "))
+    let all = step.all.iter().map(|all| format!("all {}", all.port));
+    format!("{}: {}", step.rule, itertools::join(participants.chain(all), " "))
 }
 
 /// `Node#1 busy -> idle, Node#2 idle -> busy`; who stays where they are is left out.
 pub fn changes(step: &Step) -> String {
-    let moving = step.participants.iter().filter(|participant| participant.from != participant.to);
+    let moving = step.changed();
     let changes = moving.map(|Participant { component, from, to, .. }| format!("{component} {from} -> {to}"));
     let changes = itertools::join(changes, ", ");
     if changes.is_empty() { "nothing changes".to_owned() } else { changes }

@@ -3,8 +3,9 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
+use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::net::{Move, Net};
 
 /// What the twin finds: every reachable marking and its distance from the initial one.
 pub(crate) struct Plain {
@@ -18,6 +19,16 @@ pub(crate) fn numbers(marking: &Marking) -> Vec<usize> {
     marking.iter().map(|state| paramcheck_text::index::Idx::index(*state)).collect()
 }
 
+/// The choices that are enabled: by the definition, from the moves that are.
+pub(crate) fn enabled_choices(collective: &Collective, marking: &Marking) -> Vec<Vec<Move>> {
+    let mut ready = collective.clone();
+    let members = ready.quantified.iter_mut().flat_map(|covered| &mut covered.members);
+    for menu in ready.named.iter_mut().chain(members) {
+        menu.moves.retain(|one| marking[one.component] == one.from);
+    }
+    ready.choices().collect()
+}
+
 /// All reachable markings of `net`, or `None` if there are more than `most`. Calls `each` with every one.
 pub(crate) fn explore(net: &Net, most: usize, mut each: impl FnMut(&Marking)) -> Option<Plain> {
     let mut plain = Plain { distances: BTreeMap::new(), transitions: 0 };
@@ -26,8 +37,14 @@ pub(crate) fn explore(net: &Net, most: usize, mut each: impl FnMut(&Marking)) ->
     let mut queue = VecDeque::from([(initial, 0)]);
     while let Some((marking, distance)) = queue.pop_front() {
         each(&marking);
-        for transition in net.transitions().indices() {
-            let Some(next) = net.fire(transition, &marking) else { continue };
+        let listed = net.transitions().indices().filter_map(|transition| net.fire(transition, &marking));
+        let choices = net.collectives().iter().flat_map(|collective| enabled_choices(collective, &marking));
+        let chosen = choices.map(|moves| {
+            let mut next = marking.clone();
+            moves.iter().for_each(|one| next[one.component] = one.to);
+            next
+        });
+        for next in listed.chain(chosen) {
             plain.transitions += 1;
             if let Entry::Vacant(new) = plain.distances.entry(numbers(&next)) {
                 new.insert(distance + 1);

@@ -72,6 +72,10 @@ pub(super) fn search<T: TransitionSystem>(
             Some(false) => {}
             None => found.undecided += 1,
         }
+        if system.is_cut() {
+            found.end = End::StateLimit;
+            break;
+        }
         for (action, state) in next.drain(..) {
             search.add(state, Some((number, action)), &estimate);
         }

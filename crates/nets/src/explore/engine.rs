@@ -29,6 +29,7 @@ mod table;
 mod tests;
 mod visited;
 
+pub(super) use direct::WORTH_SHARING;
 pub(crate) use visited::Visited;
 use visited::{Bucket, Coming, Part};
 
@@ -60,7 +61,7 @@ pub enum End {
     Reached,
     /// A goal could not be decided in some state, and was not reached by then; that was to be the end.
     Undecided,
-    /// There are more reachable states than allowed.
+    /// There are more reachable states than allowed, or one has more successors.
     StateLimit,
     /// There is a system too large to be made: the end of a sweep over several, never of the search of one.
     TooLarge,
@@ -254,7 +255,7 @@ where
             self.found.visited.begin_level();
             self.found.visited.reserve(coming, self.options.memory.unwrap_or(usize::MAX));
             self.system.expect_more(self.found.visited.len());
-            if self.is_direct() && !self.expand_level()? {
+            if self.is_direct() && (!self.expand_level()? || self.system.is_cut()) {
                 return self.judge_rest();
             }
             while self.next_batch() {
@@ -263,7 +264,7 @@ where
                     // The rest of the level is only judged: what holds is known, but not yet where it does.
                     continue;
                 }
-                if !self.insert()? {
+                if !self.insert()? || self.system.is_cut() {
                     return self.judge_rest();
                 }
                 self.found.visited.divide_if_crowded();

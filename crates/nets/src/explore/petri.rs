@@ -2,12 +2,17 @@
 //!
 //! Here nets meet the engine, which does not know them: a component is a field of a packed state, its state
 //! the field's value.
+//!
+//! A collective is one action with many outcomes: the choices that are enabled, which are made in each state.
 
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::explore::engine::WORTH_SHARING;
 use crate::explore::pack::{Cubes, FieldId, Layout, Value};
 use crate::explore::redundant::After;
 use crate::explore::system::{State, TransitionSystem};
+use crate::instance::choices::{Choices, Roles};
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
 use paramcheck_model::component::StateId;
@@ -51,8 +56,8 @@ impl Layout {
     }
 }
 
-/// A net, prepared to be explored. An action's number is its transition's.
-#[derive(Clone, Debug)]
+/// A net, prepared to be explored. An action's number is its transition's; those of [`Net::roles`] follow.
+#[derive(Debug)]
 pub struct NetSystem<'a, S: State> {
     net: &'a Net,
     layout: &'a Layout,
@@ -64,8 +69,18 @@ pub struct NetSystem<'a, S: State> {
     after: After,
     /// The same, but fewer: for a large search.
     refined: OnceLock<After>,
+    collectives: &'a [Roles],
+    /// How many choices of one collective are made in one state, and whether some had more.
+    max_choices: usize,
+    is_cut: AtomicBool,
+    weight: usize,
     budget: Budget,
 }
+
+/// No more choices of one collective are made in one state.
+pub const MAX_CHOICES: usize = 1 << 20;
+/// So many are made however few states may be found: several choices may lead to one state.
+const MIN_CHOICES: usize = 1 << 14;
 
 /// With as many states a search is large: a closer look at the net pays.
 const MIN_LARGE_SEARCH: usize = 1 << 11;
@@ -92,6 +107,11 @@ impl<'a, S: State> NetSystem<'a, S> {
         }
         let enabled = Cubes::of_values(layout, &pre_sets, budget)?;
         let after = After::independent(net, budget)?;
+        let weight = match net.member_count() {
+            0 => enabled.groups(),
+            // Among the successors of lighter states the engine does not look at the budget.
+            members => enabled.groups() + members.max(WORTH_SHARING),
+        };
         Ok(NetSystem {
             net,
             layout,
@@ -99,8 +119,17 @@ impl<'a, S: State> NetSystem<'a, S> {
             deltas,
             after,
             refined: OnceLock::new(),
+            collectives: net.roles(),
+            max_choices: MAX_CHOICES,
+            is_cut: AtomicBool::new(false),
+            weight,
             budget: budget.clone(),
         })
+    }
+
+    /// The same for a search that may find `max_states` states.
+    pub(super) fn within(self, max_states: usize) -> Self {
+        NetSystem { max_choices: max_states.clamp(MIN_CHOICES, MAX_CHOICES), ..self }
     }
 
     /// How its markings are packed.
@@ -108,27 +137,58 @@ impl<'a, S: State> NetSystem<'a, S> {
         self.layout
     }
 
-    /// Calls `each` with the number of every enabled transition, ascending.
-    pub(super) fn enabled(&self, state: &S, each: impl FnMut(usize)) {
-        self.enabled.holding(state, each);
+    /// Calls `each` with the number of every enabled action, ascending.
+    pub(super) fn enabled(&self, state: &S, choices: &mut Choices, mut each: impl FnMut(usize)) {
+        self.enabled.holding(state, &mut each);
+        self.collective_actions().filter(|&action| self.outcomes(state, action, choices) > 0).for_each(each);
     }
 
-    /// The state after a transition that is enabled.
-    pub(super) fn fire(&self, state: &S, transition: usize) -> S {
-        state.changed(&self.deltas[transition])
-    }
-}
-
-impl<S: State> TransitionSystem for NetSystem<'_, S> {
-    type State = S;
-    type Scratch = ();
-
-    fn initial(&self) -> Vec<S> {
-        vec![self.layout.pack(&self.net.initial())]
+    fn collective_actions(&self) -> std::ops::Range<usize> {
+        self.deltas.len()..self.deltas.len() + self.collectives.len()
     }
 
+    /// How many outcomes an action has that is enabled or a collective; those of a collective are in `choices`.
     #[inline]
-    fn successors(&self, state: &S, last: Option<u32>, (): &mut (), each: &mut impl FnMut(u32, S)) -> usize {
+    pub(super) fn outcomes(&self, state: &S, action: usize, choices: &mut Choices) -> usize {
+        let Some(collective) = action.checked_sub(self.deltas.len()) else { return 1 };
+        choices.select_enabled(&self.collectives[collective], |id| self.layout.get(state, id).into());
+        if choices.count() > self.max_choices {
+            self.is_cut.store(true, Ordering::Relaxed);
+        }
+        choices.count().min(self.max_choices)
+    }
+
+    /// Calls `each` with the outcomes of `actions`, which are enabled or collectives, as long as it returns true.
+    /// Gives their number.
+    pub(super) fn fire(
+        &self,
+        state: &S,
+        actions: impl Iterator<Item = usize>,
+        choices: &mut Choices,
+        each: &mut impl FnMut(u32, S) -> bool,
+    ) -> usize {
+        let mut count = 0;
+        for action in actions {
+            for number in 0..self.outcomes(state, action, choices) {
+                let next = match self.deltas.get(action) {
+                    Some(delta) => state.changed(delta),
+                    None => choices.moves(number).fold(state.clone(), |mut next, (_, one)| {
+                        self.layout.set(&mut next, one.component, one.to);
+                        next
+                    }),
+                };
+                count += 1;
+                if !each(action as u32, next) {
+                    return count;
+                }
+            }
+        }
+        count
+    }
+
+    /// The successors by transitions that are listed.
+    #[inline]
+    fn listed(&self, state: &S, last: Option<u32>, each: &mut impl FnMut(u32, S)) -> usize {
         let groups = self.enabled.groups();
         let after = self.refined.get().unwrap_or(&self.after);
         let fired = last.and_then(|last| after.row(last)).unwrap_or_default();
@@ -145,10 +205,54 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
         }
         count
     }
+}
 
-    fn successor_count(&self, state: &S, (): &mut ()) -> usize {
+impl<S: State> TransitionSystem for NetSystem<'_, S> {
+    type State = S;
+    type Scratch = Choices;
+
+    fn initial(&self) -> Vec<S> {
+        vec![self.layout.pack(&self.net.initial())]
+    }
+
+    #[inline]
+    fn successors(
+        &self,
+        state: &S,
+        last: Option<u32>,
+        choices: &mut Choices,
+        each: &mut impl FnMut(u32, S),
+    ) -> usize {
+        self.successors_while(state, last, choices, &mut |action, next| {
+            each(action, next);
+            true
+        })
+    }
+
+    #[inline]
+    fn successors_while(
+        &self,
+        state: &S,
+        last: Option<u32>,
+        choices: &mut Choices,
+        each: &mut impl FnMut(u32, S) -> bool,
+    ) -> usize {
+        let mut goes_on = true;
+        let count = self.listed(state, last, &mut |action, next| goes_on = goes_on && each(action, next));
+        if self.collectives.is_empty() || !goes_on {
+            return count;
+        }
+        count + self.fire(state, self.collective_actions(), choices, each)
+    }
+
+    fn is_cut(&self) -> bool {
+        self.is_cut.load(Ordering::Relaxed)
+    }
+
+    fn successor_count(&self, state: &S, choices: &mut Choices) -> usize {
         let enabled = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, state));
-        enabled.map(|enabled| enabled.count_ones() as usize).sum()
+        let outcomes = self.collective_actions().map(|action| self.outcomes(state, action, choices));
+        enabled.map(|enabled| enabled.count_ones() as usize).chain(outcomes).sum()
     }
 
     fn expect_more(&self, found: usize) {
@@ -160,6 +264,10 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
     }
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {
+        // A broadcast may have come from exponentially many.
+        if !self.collectives.is_empty() {
+            return None;
+        }
         let marking = self.layout.unpack(state);
         let entered = self
             .net
@@ -171,6 +279,6 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
     }
 
     fn weight(&self) -> usize {
-        self.enabled.groups()
+        self.weight
     }
 }

@@ -8,12 +8,13 @@ use crate::explore::petri::NetSystem;
 use crate::explore::stubborn::{self, Stubborn};
 use crate::explore::symmetry::Symmetry;
 use crate::explore::system::{State, TransitionSystem};
+use crate::instance::choices::Choices;
 
 /// A net with its reductions prepared. An action's number is the transition that the representative fires.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct ReducedNet<'a, S: State> {
     pub(super) net: NetSystem<'a, S>,
-    pub(super) stubborn: Option<Stubborn>,
+    pub(super) stubborn: Option<Stubborn<'a>>,
     pub(super) symmetry: Option<Symmetry>,
 }
 
@@ -23,6 +24,7 @@ pub(super) struct Scratch {
     enabled: Vec<u32>,
     search: stubborn::Search,
     keys: Vec<u64>,
+    choices: Choices,
 }
 
 impl<S: State> ReducedNet<'_, S> {
@@ -34,19 +36,18 @@ impl<S: State> ReducedNet<'_, S> {
         state
     }
 
-    /// Notes the transitions to fire in `state`, and how many they are.
-    fn fireable(&self, state: &S, Scratch { enabled, search, .. }: &mut Scratch) -> usize {
+    /// Notes the actions to fire in `state`.
+    fn fireable(&self, state: &S, Scratch { enabled, search, choices, .. }: &mut Scratch) {
         enabled.clear();
-        self.net.enabled(state, |transition| enabled.push(transition as u32));
+        self.net.enabled(state, choices, |transition| enabled.push(transition as u32));
         if let Some(stubborn) = &self.stubborn {
             stubborn.reduce(self.net.layout(), state, enabled, search);
         }
-        enabled.len()
     }
 
     /// A path of the net itself through the same representatives as `path`: each step by the first transition
-    /// that does so. Shorter than `path` only by a bug.
-    pub(super) fn lift(&self, path: &[Step<S>]) -> Vec<Step<S>> {
+    /// that does so. `None` where a state has too many successors to find it.
+    pub(super) fn lift(&self, path: &[Step<S>]) -> Option<Vec<Step<S>>> {
         let mut keys = Vec::new();
         let mut lifted: Vec<Step<S>> = Vec::with_capacity(path.len());
         for (_, wanted) in path {
@@ -54,21 +55,23 @@ impl<S: State> ReducedNet<'_, S> {
                 None => self.net.initial().into_iter().next().map(|initial| (None, initial)),
                 Some((_, state)) => {
                     let mut next = None;
-                    self.net.enabled(state, |transition| {
-                        let reached = self.net.fire(state, transition);
-                        if next.is_none() && self.normalize(reached.clone(), &mut keys) == *wanted {
-                            next = Some((Some(transition as u32), reached));
-                        }
-                    });
+                    self.net.successors_while(
+                        state,
+                        None,
+                        &mut Choices::default(),
+                        &mut |action, reached| {
+                            if self.normalize(reached.clone(), &mut keys) == *wanted {
+                                next = Some((Some(action), reached));
+                            }
+                            next.is_none()
+                        },
+                    );
                     next
                 }
             };
-            match next {
-                Some(next) => lifted.push(next),
-                None => break,
-            }
+            lifted.push(next?);
         }
-        lifted
+        Some(lifted)
     }
 }
 
@@ -101,19 +104,20 @@ impl<S: State> TransitionSystem for ReducedNet<'_, S> {
         scratch: &mut Scratch,
         each: &mut impl FnMut(u32, S) -> bool,
     ) -> usize {
-        let count = self.fireable(state, scratch);
-        let Scratch { enabled, keys, .. } = scratch;
-        for &transition in enabled.iter() {
-            let next = self.net.fire(state, transition as usize);
-            if !each(transition, self.normalize(next, keys)) {
-                break;
-            }
-        }
-        count
+        self.fireable(state, scratch);
+        let Scratch { enabled, keys, choices, .. } = scratch;
+        let actions = enabled.iter().map(|&action| action as usize);
+        self.net.fire(state, actions, choices, &mut |action, next| each(action, self.normalize(next, keys)))
     }
 
     fn successor_count(&self, state: &S, scratch: &mut Scratch) -> usize {
-        self.fireable(state, scratch)
+        self.fireable(state, scratch);
+        let Scratch { enabled, choices, .. } = scratch;
+        enabled.iter().map(|&action| self.net.outcomes(state, action as usize, choices)).sum()
+    }
+
+    fn is_cut(&self) -> bool {
+        self.net.is_cut()
     }
 
     fn weight(&self) -> usize {

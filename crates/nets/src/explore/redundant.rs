@@ -11,6 +11,7 @@
 //! Sleep sets do the first in depth-first search (Godefroid, *Partial-Order Methods for the Verification of
 //! Concurrent Systems*, 1996); here the search is breadth first, and the last transition is enough to know.
 //! Independence is computed at once, the rest only in a search that gets large, where it pays.
+//! Collectives are never left out, nor is anything after one; the third reason needs a net without them.
 //!
 //! Tests: that exploration finds what its naive twin finds, at the same distances (`tests/suite/explore.rs`).
 
@@ -57,7 +58,9 @@ impl After {
             for (first, second) in replacement::redundant(net, budget)? {
                 after.leave_out(first, second);
             }
-            for second in inverse::redundant(net, budget)? {
+            // That a transition can be undone is known from all that may happen in between.
+            let inverses = if net.roles().is_empty() { inverse::redundant(net, budget)? } else { Vec::new() };
+            for second in inverses {
                 net.transitions().indices().for_each(|first| after.leave_out(first, second));
             }
         }

@@ -5,12 +5,13 @@
 //! ended keeps its last step. Formulas over components may be too much work to decide in some marking: then
 //! [`Runs::is_undecided`], and what was found counts for nothing.
 
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::convert::Infallible;
 
 use crate::instance::marking::{ErrorCheck, Marking};
-use crate::instance::net::{ComponentId, Net, NetTransitionId};
-use paramcheck_model::component::StateId;
+use crate::instance::net::{ComponentId, Move, Net, NetTransition};
+use paramcheck_model::component::{StateId, TransitionId};
 use paramcheck_model::property::{Atom, Component, Owner, Port, Property};
 use paramcheck_model::system::System;
 use paramcheck_temporal::formula::{Atom as Bit, Formula};
@@ -27,6 +28,13 @@ pub struct NoComponent {
     /// How many of its type there are.
     pub count: usize,
 }
+
+/// The most choices of collectives that one marking may enable: all its steps are kept at once.
+pub const MAX_STEPS: usize = 1 << 16;
+
+/// A marking enables more than [`MAX_STEPS`] choices.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TooManySteps;
 
 /// The runs of an instance. See the module's text.
 #[derive(Debug)]
@@ -50,8 +58,34 @@ enum Prepared {
     FiresAny,
 }
 
-/// A set of transitions: per transition whether it is in it.
-type TransitionSet = IndexVec<NetTransitionId, bool>;
+/// The transitions with one of some moves: per component and transition of its type, whether it is one.
+#[derive(Debug)]
+struct TransitionSet(IndexVec<ComponentId, IndexVec<TransitionId, bool>>);
+
+impl TransitionSet {
+    fn has_move(&self, one: &Move) -> bool {
+        self.0[one.component][one.transition]
+    }
+
+    fn contains(&self, transition: &NetTransition) -> bool {
+        transition.moves.iter().any(|one| self.has_move(one))
+    }
+
+    /// Whether one of them is enabled.
+    fn is_enabled(&self, net: &Net, marking: &Marking) -> bool {
+        let is_ready = |one: &Move| marking[one.component] == one.from;
+        net.enabled(marking).any(|id| self.contains(&net.transitions()[id]))
+            || net.roles().iter().any(|roles| {
+                let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
+                moves.filter(|one| self.has_move(one) && is_ready(one)).any(|wanted| {
+                    let with_it = roles.such_that(|id, one| {
+                        if id == wanted.component { one == Some(wanted) } else { one.is_none_or(is_ready) }
+                    });
+                    with_it.count() > 0
+                })
+            })
+    }
+}
 
 impl<'a> Runs<'a> {
     /// The runs of `net`, an instance of `system`, with the atoms of `property`.
@@ -143,18 +177,18 @@ impl Resolver<'_> {
             Owner::Type(wanted) => components[id].component_type == wanted,
             Owner::Component(_) => owner == Some(id),
         };
-        let moves_by_it = |one: &crate::instance::net::Move| {
-            let offered = types[components[one.component].component_type].transitions[one.transition].port;
-            offered == Some(port.port) && is_meant(one.component)
-        };
-        Ok(self.net.transitions().iter().map(|transition| transition.moves.iter().any(moves_by_it)).collect())
+        let moves = components.enumerate().map(|(id, component)| {
+            let transitions = types[component.component_type].transitions.iter();
+            transitions.map(|one| one.port == Some(port.port) && is_meant(id)).collect()
+        });
+        Ok(TransitionSet(moves.collect()))
     }
 }
 
-impl temporal::System for Runs<'_> {
+impl<'a> temporal::System for Runs<'a> {
     type State = Marking;
-    type Step = NetTransitionId;
-    type Fault = Infallible;
+    type Step = Cow<'a, NetTransition>;
+    type Fault = TooManySteps;
 
     fn atoms(&self) -> &[Kind] {
         &self.kinds
@@ -167,14 +201,15 @@ impl temporal::System for Runs<'_> {
     fn steps(
         &mut self,
         marking: &Marking,
-        each: &mut dyn FnMut(NetTransitionId, Marking),
-    ) -> Result<(), Infallible> {
-        for transition in self.net.enabled(marking) {
-            let mut next = marking.clone();
-            for one in &self.net.transitions()[transition].moves {
-                next[one.component] = one.to;
-            }
-            each(transition, next);
+        each: &mut dyn FnMut(Self::Step, Marking),
+    ) -> Result<(), TooManySteps> {
+        let choices = self.net.roles().iter().map(|roles| roles.enabled(marking).count());
+        if choices.fold(0, usize::saturating_add) > MAX_STEPS {
+            return Err(TooManySteps);
+        }
+        for step in self.net.steps(marking) {
+            let next = step.after(marking);
+            each(step, next);
         }
         Ok(())
     }
@@ -186,14 +221,14 @@ impl temporal::System for Runs<'_> {
                 false
             }),
             Prepared::State(component, state) => marking[*component] == *state,
-            Prepared::Can(wanted) => self.net.enabled(marking).any(|transition| wanted[transition]),
+            Prepared::Can(wanted) => wanted.is_enabled(self.net, marking),
             Prepared::Fires(_) | Prepared::FiresAny => false,
         });
     }
 
-    fn step_letter(&self, _: &Marking, step: &NetTransitionId, _: &Marking, letter: &mut [u64]) {
+    fn step_letter(&self, _: &Marking, step: &Self::Step, _: &Marking, letter: &mut [u64]) {
         self.each(letter, |atom| match atom {
-            Prepared::Fires(wanted) => wanted[*step],
+            Prepared::Fires(wanted) => wanted.contains(step),
             Prepared::FiresAny => true,
             Prepared::Error(_) | Prepared::State(..) | Prepared::Can(_) => false,
         });
@@ -207,8 +242,8 @@ impl temporal::System for Runs<'_> {
         self.net.components().len()
     }
 
-    fn actors(&self, _: &Marking, step: &NetTransitionId, units: &mut [u64]) {
-        for one in &self.net.transitions()[*step].moves {
+    fn actors(&self, _: &Marking, step: &Self::Step, units: &mut [u64]) {
+        for one in &step.moves {
             set(units, Bit(one.component.index() as u32));
         }
     }

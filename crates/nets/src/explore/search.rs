@@ -165,7 +165,7 @@ struct Task<'a> {
 impl Task<'_> {
     /// `Err` where the budget ended before the net was prepared.
     fn explore<S: State>(&self) -> Result<NetExploration, Stop> {
-        let net = NetSystem::<S>::new(self.net, self.layout, self.budget)?;
+        let net = NetSystem::<S>::new(self.net, self.layout, self.budget)?.within(self.options.max_states);
         let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(self.errors.len() + 1);
         for formula in self.errors {
             self.budget.check()?;
@@ -178,14 +178,14 @@ impl Task<'_> {
         if self.reduction == Reduction::default() {
             let found = explore(&net, &goals, options, self.budget);
             let trace = |goal| found.trace_to_goal(&net, goal, options.threads);
-            return Ok(of_net(self.layout, &found, count, trace));
+            return Ok(of_net(self.net, self.layout, &found, count, trace));
         }
         let stubborn = self.reduction.stubborn.then(|| Stubborn::new(self.net, self.budget)).transpose()?;
         let reduced = ReducedNet { net, stubborn, symmetry: self.symmetry.clone() };
         let found = explore(&reduced, &goals, options, self.budget);
-        let found = of_net(self.layout, &found, count, |goal| {
+        let found = of_net(self.net, self.layout, &found, count, |goal| {
             let path = found.trace_to_goal(&reduced, goal, options.threads)?;
-            Some(reduced.lift(&path))
+            reduced.lift(&path)
         });
         let families = self.symmetry.as_ref().map_or_else(Vec::new, |found| found.families().to_vec());
         Ok(NetExploration { reduction: self.reduction, families, ..found })
@@ -195,6 +195,7 @@ impl Task<'_> {
 /// What was found, in terms of the net. The first `errors` goals are errors; one that may follow is
 /// termination.
 fn of_net<S: State>(
+    net: &Net,
     layout: &Layout,
     found: &Exploration<S>,
     errors: usize,
@@ -202,7 +203,7 @@ fn of_net<S: State>(
 ) -> NetExploration {
     let reach = (0..errors).map(|number| {
         let goal = &found.goals[number];
-        let trace = trace(number).map(|steps| trace_of(layout, &steps));
+        let trace = trace(number).and_then(|steps| trace_of(net, layout, &steps));
         ErrorReach { count: goal.count, undecided: goal.undecided, trace }
     });
     NetExploration {
@@ -220,13 +221,17 @@ fn of_net<S: State>(
     }
 }
 
-/// Packed steps as a trace of the net.
-fn trace_of<S: State>(layout: &Layout, steps: &[Step<S>]) -> Trace {
-    let actions = steps.iter().filter_map(|step| step.0);
-    Trace {
-        steps: actions.map(|action| NetTransitionId::new(action as usize)).collect(),
-        markings: steps.iter().map(|(_, state)| layout.unpack(state)).collect(),
-    }
+/// Packed steps as a trace of the net. Which choice of a collective was made is read off the markings.
+fn trace_of<S: State>(net: &Net, layout: &Layout, steps: &[Step<S>]) -> Option<Trace> {
+    let markings: Vec<Marking> = steps.iter().map(|(_, state)| layout.unpack(state)).collect();
+    let actions = steps.iter().filter_map(|step| step.0).map(|action| action as usize);
+    let steps = actions.zip(markings.windows(2)).map(|(action, pair)| {
+        match action.checked_sub(net.transitions().len()) {
+            None => Some(net.transitions()[NetTransitionId::new(action)].clone()),
+            Some(collective) => net.roles()[collective].between(&pair[0], &pair[1]),
+        }
+    });
+    Some(Trace { steps: steps.collect::<Option<_>>()?, markings })
 }
 
 /// Searches the reachable markings of `net`, an instance of `system`, breadth first for one in `error`. It
@@ -265,12 +270,12 @@ fn to_marking<S: State>(
     options: &SearchOptions,
     budget: &Budget,
 ) -> Result<(Reach, Option<Trace>), Stop> {
-    let system = NetSystem::<S>::new(net, layout, budget)?;
+    let system = NetSystem::<S>::new(net, layout, budget)?.within(options.max_states);
     let target: S = layout.pack(target);
     let goals = [Goal::new(move |state: &S, _| Some(*state == target))];
     let found = explore(&system, &goals, options, budget);
     let steps = found.trace_to_goal(&system, 0, options.threads);
-    let trace = steps.map(|steps| trace_of(layout, &steps));
+    let trace = steps.and_then(|steps| trace_of(net, layout, &steps));
     Ok(match (&trace, found.end) {
         (Some(_), _) => (Reach::Reached, trace),
         (None, End::Exhausted) => (Reach::Unreached, None),
@@ -321,7 +326,7 @@ fn directed<S: State>(
 ) -> Result<DirectedSearch, Stop> {
     let symmetry = Symmetry::new(net, layout, &[error], budget)?;
     let reduced = ReducedNet {
-        net: NetSystem::<S>::new(net, layout, budget)?,
+        net: NetSystem::<S>::new(net, layout, budget)?.within(max_states),
         stubborn: None,
         symmetry: Some(symmetry).filter(|symmetry| !symmetry.families().is_empty()),
     };
@@ -331,7 +336,7 @@ fn directed<S: State>(
     let goal = goal(system, net, layout, error);
     let estimate = |state: &S| distances.between(net, layout, state, &target);
     let found = search(&reduced, &goal, estimate, max_states, budget);
-    let trace = found.path.map(|path| trace_of(layout, &reduced.lift(&path)));
+    let trace = found.path.and_then(|path| trace_of(net, layout, &reduced.lift(&path)?));
     Ok(DirectedSearch { end: found.end, states: found.states, undecided: found.undecided, trace })
 }
 
@@ -341,7 +346,7 @@ pub fn reachable(net: &Net, max_states: usize, budget: &Budget, mut each: impl F
     let layout = Layout::new(net);
     let options = SearchOptions { max_states, ..SearchOptions::default() };
     let Ok(system) = NetSystem::<Wide>::new(net, &layout, budget) else { return false };
-    let found = explore(&system, &[], &options, budget);
+    let found = explore(&system.within(max_states), &[], &options, budget);
     if let End::Stopped(_) = found.end {
         return false;
     }

@@ -10,18 +10,24 @@
 //! - with a disabled one, every transition that enters one state it waits for, of the component where these
 //!   are fewest.
 //!
+//! A collective is in a set with all its choices or with none. With it the set has all that takes one of its
+//! members out of its present state, so that its choices stay what they are, and all that needs a state which it
+//! may leave: a guard only reads. Where one member blocks it, what moves that member is enough.
+//!
 //! Only dead markings are kept, and not their distances. The set of a marking depends on the marking alone.
 
 use crate::explore::pack::Layout;
 use crate::explore::system::State;
-use crate::instance::net::{ComponentId, Net};
+use crate::instance::choices::{Member, Roles};
+use crate::instance::net::{ComponentId, Move, Net};
 use paramcheck_model::component::StateId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// A net, prepared for the search of stubborn sets.
 #[derive(Clone, Debug)]
-pub(super) struct Stubborn {
+pub(super) struct Stubborn<'a> {
+    net: &'a Net,
     /// Per transition the places it is on, and whether it changes the component.
     moves: Vec<Vec<Place>>,
     /// Per place the transitions that leave it for another.
@@ -51,33 +57,55 @@ pub(super) struct Search {
     set: Vec<u32>,
 }
 
-impl Stubborn {
+impl<'a> Stubborn<'a> {
     /// # Errors
     /// `budget` ended before `net` was prepared.
-    pub(super) fn new(net: &Net, budget: &Budget) -> Result<Stubborn, Stop> {
+    pub(super) fn new(net: &'a Net, budget: &Budget) -> Result<Self, Stop> {
         let mut step = budget.pace();
         let places = net.place_count();
         let lists = || vec![Vec::new(); places];
         let (mut leaving, mut needing, mut entering) = (lists(), lists(), lists());
+        let mut note = |action: usize, m: &Move| {
+            let place = net.place(m.component, m.from);
+            let is_changed = m.from != m.to;
+            if is_changed {
+                leaving[place].push(action as u32);
+                entering[net.place(m.component, m.to)].push(action as u32);
+            } else {
+                needing[place].push(action as u32);
+            }
+            Place { component: m.component, state: m.from, number: place, is_changed }
+        };
         let mut moves = Vec::new();
         for (id, transition) in net.transitions().enumerate() {
             step()?;
-            let number = id.index() as u32;
-            let mut places = Vec::new();
-            for m in &transition.moves {
-                let place = net.place(m.component, m.from);
-                let is_changed = m.from != m.to;
-                places.push(Place { component: m.component, state: m.from, number: place, is_changed });
-                if is_changed {
-                    leaving[place].push(number);
-                    entering[net.place(m.component, m.to)].push(number);
-                } else {
-                    needing[place].push(number);
-                }
-            }
-            moves.push(places);
+            moves.push(transition.moves.iter().map(|m| note(id.index(), m)).collect());
         }
-        Ok(Stubborn { moves, leaving, needing, entering })
+        for (position, roles) in net.roles().iter().enumerate() {
+            step()?;
+            for (_, m) in roles.members.iter().flat_map(|member| &member.moves) {
+                note(moves.len() + position, m);
+            }
+        }
+        Ok(Stubborn { net, moves, leaving, needing, entering })
+    }
+
+    /// Calls `take` with what a set must have if it has this collective.
+    fn around<S: State>(&self, roles: &Roles, layout: &Layout, state: &S, mut take: impl FnMut(&[u32])) {
+        let here = |member: &Member| StateId::from(layout.get(state, member.component));
+        let place = |member: &Member| self.net.place(member.component, here(member));
+        let blocks = |member: &&Member| {
+            !member.is_optional && member.moves.iter().all(|(_, m)| m.from != here(member))
+        };
+        if let Some(member) = roles.members.iter().find(blocks) {
+            return take(&self.leaving[place(member)]);
+        }
+        for member in &roles.members {
+            take(&self.leaving[place(member)]);
+            if member.moves.iter().any(|(_, m)| m.from == here(member) && m.to != m.from) {
+                take(&self.needing[place(member)]);
+            }
+        }
     }
 
     /// Leaves in `enabled`, the transitions enabled in `state`, those of a stubborn set.
@@ -91,8 +119,9 @@ impl Stubborn {
         if enabled.len() <= 1 {
             return;
         }
-        search.taken.resize(self.moves.len(), 0);
-        search.is_enabled.resize(self.moves.len(), false);
+        let actions = self.moves.len() + self.net.roles().len();
+        search.taken.resize(actions, 0);
+        search.is_enabled.resize(actions, false);
         for &transition in enabled.iter() {
             search.is_enabled[transition as usize] = true;
         }
@@ -138,19 +167,23 @@ impl Stubborn {
                     }
                 }
             };
-            let places = &self.moves[transition as usize];
             if is_enabled[transition as usize] {
                 enabled.push(transition);
                 if enabled.len() >= set.len() {
                     return;
                 }
-                for place in places {
+            }
+            if let Some(collective) = (transition as usize).checked_sub(self.moves.len()) {
+                self.around(&self.net.roles()[collective], layout, state, take);
+            } else if is_enabled[transition as usize] {
+                for place in &self.moves[transition as usize] {
                     take(&self.leaving[place.number]);
                     if place.is_changed {
                         take(&self.needing[place.number]);
                     }
                 }
             } else {
+                let places = &self.moves[transition as usize];
                 let waiting =
                     places.iter().filter(|place| layout.get(state, place.component) != place.state.into());
                 let fewest = waiting.min_by_key(|place| self.entering[place.number].len());

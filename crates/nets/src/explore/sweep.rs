@@ -89,6 +89,7 @@ pub struct Sweep<'a> {
     /// When the size began.
     begin: Instant,
     sizes: Vec<SizeTotal>,
+    collective_work: usize,
     end: Option<End>,
 }
 
@@ -111,6 +112,7 @@ impl<'a> Sweep<'a> {
             instances: None,
             begin: Instant::now(),
             sizes: Vec::new(),
+            collective_work: 0,
             end: None,
         }
     }
@@ -156,6 +158,12 @@ impl<'a> Sweep<'a> {
     /// How many markings were found in all instances together.
     pub fn states(&self) -> usize {
         self.sizes.iter().map(|size| size.states).sum()
+    }
+
+    /// The members of collectives and the steps made, in all instances with collectives: few markings may be much
+    /// work there.
+    pub fn collective_work(&self) -> usize {
+        self.collective_work
     }
 
     /// The next instance, explored; `None` where the sweep has ended. An instance in which nothing was found,
@@ -215,6 +223,9 @@ impl<'a> Sweep<'a> {
                 }
             }
             self.left = self.left.saturating_sub(found.states);
+            if !net.roles().is_empty() {
+                self.collective_work += net.member_count() + found.transitions as usize;
+            }
             size.add(&found);
             return Ok(Some(ExploredInstance { tree, net, found, elapsed: start.elapsed() }));
         }

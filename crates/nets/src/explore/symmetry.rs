@@ -4,7 +4,7 @@
 //! what they do to components) onto themselves, each as often as it is there. It then maps reachable markings
 //! onto reachable markings, and one marking represents all those that exchanges make of it (its orbit). Error
 //! formulas must not distinguish them: deadlock, counts and formulas over components can't; patterns are
-//! checked like transitions.
+//! checked like transitions. So are collectives, each as a whole: who may do what in it, hence its regions too.
 //!
 //! [`Symmetry::new`] first searches exchanges of two components alone (leaves of a star). Then it searches
 //! those of two groups by following transitions from one pair of components to the next (a leaf with a fork
@@ -112,8 +112,14 @@ impl Symmetry {
     }
 }
 
-/// A transition or pattern as what exchanges must keep: its kind, components ascending, with their states.
-type Item = (Option<PatternGroupId>, Vec<(ComponentId, Vec<StateId>)>);
+/// A transition, collective or pattern as what exchanges must keep: the group of a pattern, and components
+/// ascending. Each has the states that match, or two numbers for its move, or three for each move in a collective.
+type Item = (Option<PatternGroupId>, Vec<(ComponentId, Vec<usize>)>);
+
+/// How many comparisons a look at an item counts for: a collective may have all components.
+fn cost(item: &Item) -> usize {
+    1 + item.1.len() / 8
+}
 
 /// Called for every little piece of work; may end it.
 type Pace<'a> = &'a mut dyn FnMut() -> Result<(), Stop>;
@@ -136,11 +142,28 @@ impl<'a> Finder<'a> {
         let mut groups = FxHashSet::default();
         errors.iter().for_each(|formula| pattern_groups(formula, &mut groups));
         let transitions = net.transitions().iter().map(|transition| {
-            (None, transition.moves.iter().map(|m| (m.component, vec![m.from, m.to])).collect())
+            (
+                None,
+                transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
+            )
         });
         let patterns = net.patterns().iter().filter(|pattern| groups.contains(&pattern.group));
-        let patterns = patterns.map(|pattern| (Some(pattern.group), pattern.conditions.clone()));
-        let mut items: Vec<Item> = transitions.chain(patterns).collect();
+        let patterns = patterns.map(|pattern| {
+            let numbers = |states: &[StateId]| states.iter().map(|state| state.index()).collect();
+            (
+                Some(pattern.group),
+                pattern.conditions.iter().map(|(id, states)| (*id, numbers(states))).collect(),
+            )
+        });
+        let collectives = net.roles().iter().map(|roles| {
+            let members = roles.members.iter().map(|member| {
+                let moves =
+                    member.moves.iter().flat_map(|(role, m)| [role.picks(), m.from.index(), m.to.index()]);
+                (member.component, moves.collect())
+            });
+            (None, members.collect())
+        });
+        let mut items: Vec<Item> = transitions.chain(patterns).chain(collectives).collect();
         let mut counts = FxHashMap::default();
         let mut items_of: IndexVec<ComponentId, Vec<usize>> =
             net.components().iter().map(|_| Vec::new()).collect();
@@ -169,8 +192,8 @@ impl<'a> Finder<'a> {
         // An exchange is its own inverse, so that it is enough if each image is there as often.
         for &component in image.keys() {
             for &number in &self.items_of[component] {
-                self.work += 1;
                 let item = &self.items[number];
+                self.work += cost(item);
                 let mut parts: Vec<_> = item
                     .1
                     .iter()
@@ -288,7 +311,7 @@ impl<'a> Finder<'a> {
                 // Its counterpart: what does the same, as far as the correspondence is known.
                 let mut matching = None;
                 for &candidate in &self.items_of[theirs] {
-                    self.work += 1;
+                    self.work += cost(item);
                     if is_used.contains(&candidate) {
                         continue;
                     }
@@ -331,7 +354,7 @@ impl<'a> Finder<'a> {
         for (id, states) in &item.1 {
             // First the component known to correspond, then one that takes part in both, then any.
             let known = image.get(id).copied();
-            let fits = |other: &&(ComponentId, Vec<StateId>)| {
+            let fits = |other: &&(ComponentId, Vec<usize>)| {
                 other.1 == *states
                     && match known {
                         Some(known) => other.0 == known,

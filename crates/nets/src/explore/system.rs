@@ -199,6 +199,12 @@ pub trait TransitionSystem: Sync {
         self.successors(state, None, scratch, &mut |_, _| {})
     }
 
+    /// Whether some state had so many successors that not all were given. A search then ends as at its limit of
+    /// states.
+    fn is_cut(&self) -> bool {
+        false
+    }
+
     /// Called with the number of states found when the search goes on: what makes large searches quicker may
     /// be prepared.
     fn expect_more(&self, found: usize) {

@@ -6,7 +6,7 @@
 use thiserror::Error;
 
 use crate::instance::marking::Marking;
-use crate::instance::net::{Net, NetTransitionId};
+use crate::instance::net::{Net, NetTransition};
 
 #[cfg(test)]
 mod tests;
@@ -14,8 +14,8 @@ mod tests;
 /// A firing sequence of an instance from its initial marking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
-    /// The transitions fired.
-    pub steps: Vec<NetTransitionId>,
+    /// The transitions fired; of a collective, the choice that was made.
+    pub steps: Vec<NetTransition>,
     /// The markings passed: the initial one, and one after each step.
     pub markings: Vec<Marking>,
 }
@@ -54,9 +54,11 @@ pub fn replay(net: &Net, trace: &Trace) -> Result<Marking, ReplayError> {
     if !claims(0, &marking) {
         return Err(ReplayError::OtherMarking { step: 0 });
     }
-    for (position, &id) in trace.steps.iter().enumerate() {
+    for (position, transition) in trace.steps.iter().enumerate() {
         let step = position + 1;
-        let transition = net.transitions().get(id).ok_or(ReplayError::NoTransition { step })?;
+        if !net.has(transition) {
+            return Err(ReplayError::NoTransition { step });
+        }
         let mut next = marking.clone();
         for (number, m) in transition.moves.iter().enumerate() {
             let is_repeated = transition.moves[..number].iter().any(|other| other.component == m.component);

@@ -44,13 +44,34 @@ pub struct Covered {
 }
 
 impl Collective {
+    /// Its quantified participants of one kind, in the interaction's order.
+    pub fn by(&self, quantifier: Quantifier) -> impl Iterator<Item = &Covered> {
+        self.quantified.iter().filter(move |covered| covered.quantifier == quantifier)
+    }
+
+    /// Whether `moves` is one of [`Collective::choices`].
+    pub fn has_choice(&self, moves: &[Move]) -> bool {
+        let offers = |menu: &Menu, one: &Move| menu.moves.contains(one);
+        let Some((named, rest)) = moves.split_at_checked(self.named.len()) else { return false };
+        let Some((picked, rest)) = rest.split_at_checked(self.by(Quantifier::Some).count()) else {
+            return false;
+        };
+        let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
+        let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+        let mut somes = self.by(Quantifier::Some).zip(picked);
+        !moves.is_empty()
+            && self.named.iter().zip(named).all(|(menu, one)| offers(menu, one))
+            && somes.all(|(covered, one)| covered.members.iter().any(|menu| offers(menu, one)))
+            && picked.iter().map(|one| one.component).all_unique()
+            && others.zip_longest(rest).all(|pair| pair.both().is_some_and(|(menu, one)| offers(menu, one)))
+    }
+
     /// Every choice with at least one participant: the moves of the named, then of the picked, then of all others.
     pub fn choices(&self) -> impl Iterator<Item = Vec<Move>> + '_ {
-        let by = |quantifier| self.quantified.iter().filter(move |covered| covered.quantifier == quantifier);
-        let picks = by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
+        let picks = self.by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
         let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());
         let choices = picks.flat_map(move |picked| {
-            let others = by(Quantifier::All).flat_map(|covered| &covered.members);
+            let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
             let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
             let menus = self.named.iter().chain(picked.iter().copied()).chain(others);
             menus.map(|menu| menu.moves.iter().copied()).multi_cartesian_product()

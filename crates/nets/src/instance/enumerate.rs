@@ -7,7 +7,8 @@
 //! the same predicate with the same arguments when no rule with interactions or patterns has been
 //! applied to arguments for the first time in between. The tree without the round has the same
 //! instance, up to repetitions of transitions and patterns. In systems without such rounds each
-//! rewriting tree comes exactly once.
+//! rewriting tree comes exactly once. A predicate that some `within` names changes the regions below it: where a
+//! row passes it for the first time, the row begins anew.
 //!
 //! Rejected: trees up to isomorphism of their instances. It needs a canonical form of nets and saves
 //! little where initial states are fixed.
@@ -17,8 +18,9 @@ use std::collections::BinaryHeap;
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
+use paramcheck_model::collective::Region;
 use paramcheck_model::component::StateId;
 use paramcheck_model::rule::{PredicateId, Rule, RuleId};
 use paramcheck_model::system::System;
@@ -109,6 +111,8 @@ pub struct Trees<'a> {
     pending: Vec<Pending>,
     /// The frames in rows of passing rules, ascending, by predicate and arguments.
     met: FxHashMap<(PredicateId, Vec<usize>), Vec<usize>>,
+    /// The predicates that some `within` names.
+    bounds: FxHashSet<PredicateId>,
     is_started: bool,
 }
 
@@ -143,6 +147,8 @@ struct Place {
     arguments: Vec<usize>,
     /// The next new number.
     fresh: usize,
+    /// Those of [`Trees::bounds`] that the row has passed.
+    passed: Vec<PredicateId>,
 }
 
 #[derive(Clone, Debug)]
@@ -182,6 +188,7 @@ impl<'a> Trees<'a> {
             frames: Vec::new(),
             pending: Vec::new(),
             met: FxHashMap::default(),
+            bounds: bounds(system),
             is_started: false,
         }
     }
@@ -316,9 +323,13 @@ impl<'a> Trees<'a> {
         let frame = &mut self.frames[top];
         let place = frame.place.get_or_insert_with(|| {
             let arguments: Vec<usize> = (0..rule.parameter_count).collect();
-            Place { begin: top, since: top, fresh: arguments.len(), arguments }
+            Place { begin: top, since: top, fresh: arguments.len(), arguments, passed: Vec::new() }
         });
-        let place = place.clone();
+        let mut place = place.clone();
+        if self.bounds.contains(&rule.head) && !place.passed.contains(&rule.head) {
+            place.passed.push(rule.head);
+            (place.begin, place.since) = (top, top);
+        }
         let key = (frame.predicate, place.arguments);
         let is_met = std::mem::replace(&mut frame.is_met, true);
         let met = self.met.entry(key.clone()).or_default();
@@ -339,7 +350,7 @@ impl<'a> Trees<'a> {
         if self.met.get(&reached).and_then(|frames| frames.last()).is_some_and(|&last| last >= since) {
             return None;
         }
-        Some(Place { begin: place.begin, since, arguments: reached.1, fresh })
+        Some(Place { begin: place.begin, since, arguments: reached.1, fresh, passed: place.passed })
     }
 
     fn tree(&self) -> RewritingTree {
@@ -356,6 +367,16 @@ impl<'a> Trees<'a> {
         }
         RewritingTree { nodes }
     }
+}
+
+/// The predicates that some `within` names.
+fn bounds(system: &System) -> FxHashSet<PredicateId> {
+    let quantified = system.rules.iter().flat_map(|rule| &rule.interactions).flat_map(|one| &one.quantified);
+    let within = quantified.filter_map(|one| match one.region {
+        Region::Around { within, .. } => within,
+        Region::In(_) => None,
+    });
+    within.collect()
 }
 
 /// Whether the rule only passes on: creates nothing and goes on with one predicate atom.

@@ -4,7 +4,8 @@
 //! one to one, so that types and initial states are the same and transitions go to transitions, each as
 //! often as in the other net (what a component does in it, its port included, stays the same; the rule
 //! and the order of the participants don't count), and local patterns to local patterns of the same
-//! group. Isomorphic nets have the same behaviour and the same errors.
+//! group. Collectives go to collectives in which corresponding components have the same roles and moves.
+//! Isomorphic nets have the same behaviour and the same errors.
 //!
 //! [`canonical_form`] gives isomorphic nets the same form and others different ones. It is found by
 //! *individualisation and refinement* (McKay and Piperno, *Practical graph isomorphism, II*, 2014), in

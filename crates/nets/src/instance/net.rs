@@ -4,10 +4,18 @@
 //! is 1-safe, and a marking is a state per component. A [`Net`] is made by `unfold` and never changed;
 //! that keeps the two indexes true by which enabled transitions are found.
 //!
+//! The transitions of collectives are too many to be listed, and have no [`NetTransitionId`]. What takes or gives
+//! such a number knows nothing of them; [`Net::steps`] and [`Net::is_dead`] know all transitions.
+//!
 //! Rejected: places as numbers of their own. Nearly every reader needs a component's state, not
 //! a set of marked places; [`Net::place`] numbers the places for those who need it.
 
+use std::borrow::Cow;
+use std::sync::OnceLock;
+
+use crate::instance::choices::Roles;
 use crate::instance::collective::Collective;
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
@@ -69,6 +77,26 @@ pub struct NetTransition {
     pub moves: Vec<Move>,
 }
 
+impl NetTransition {
+    /// Makes its moves in `marking`, in which it is enabled.
+    pub fn apply(&self, marking: &mut Marking) {
+        self.moves.iter().for_each(|one| marking[one.component] = one.to);
+    }
+
+    /// The marking after it, where it is enabled in `marking`.
+    pub fn after(&self, marking: &Marking) -> Marking {
+        let mut next = marking.clone();
+        self.apply(&mut next);
+        next
+    }
+
+    /// The moves of the named and the picked, and those of all others. `system` is that of its net.
+    pub fn split(&self, system: &System) -> (&[Move], &[Move]) {
+        let interaction = self.interaction.map(|id| &system.rules[self.rule].interactions[id]);
+        self.moves.split_at(interaction.map_or(1, |one| one.participants.len() + one.picked().count()))
+    }
+}
+
 /// A local pattern at a node of the rewriting tree: it occurs in the markings in which every
 /// component named is in one of the states given.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,6 +115,8 @@ pub struct Net {
     components: IndexVec<ComponentId, Component>,
     transitions: IndexVec<NetTransitionId, NetTransition>,
     collectives: Vec<Collective>,
+    /// Made when first asked for: who looks for invariants needs none.
+    roles: OnceLock<Vec<Roles>>,
     patterns: Vec<PatternOccurrence>,
     /// The number of each component's first place; one more at the end.
     first_place: Vec<usize>,
@@ -127,8 +157,18 @@ impl Net {
             .collect();
         let starting = Lists::new(places, &starting);
         let moving = Lists::new(components.len(), &moving);
-        let collectives = Vec::new();
-        Net { components, transitions, collectives, patterns, first_place, starting, moving, first_of_node }
+        let (collectives, roles) = (Vec::new(), OnceLock::new());
+        Net {
+            components,
+            transitions,
+            collectives,
+            roles,
+            patterns,
+            first_place,
+            starting,
+            moving,
+            first_of_node,
+        }
     }
 
     /// The same net with these collectives.
@@ -139,6 +179,21 @@ impl Net {
     /// The collectives, in preorder of the tree. Their choices are not among [`Net::transitions`].
     pub fn collectives(&self) -> &[Collective] {
         &self.collectives
+    }
+
+    /// The collective that an interaction is at a node.
+    pub fn collective_at(&self, node: usize, interaction: Option<InteractionId>) -> Option<&Collective> {
+        self.collectives.iter().find(|one| (one.node, Some(one.interaction)) == (node, interaction))
+    }
+
+    /// The collectives that have a choice, component by component.
+    pub fn roles(&self) -> &[Roles] {
+        self.roles.get_or_init(|| self.collectives.iter().filter_map(Roles::new).collect())
+    }
+
+    /// How many members the collectives have together: a measure of the work that they are.
+    pub fn member_count(&self) -> usize {
+        self.roles().iter().map(|roles| roles.members.len()).sum()
     }
 
     /// The components, in preorder of the tree.
@@ -186,7 +241,7 @@ impl Net {
         self.transitions[transition].moves.iter().all(|m| marking[m.component] == m.from)
     }
 
-    /// The enabled transitions, ordered by the component of their first move.
+    /// Those of [`Net::transitions`] that are enabled, ordered by the component of their first move.
     pub fn enabled<'a>(&'a self, marking: &'a Marking) -> impl Iterator<Item = NetTransitionId> + 'a {
         marking
             .enumerate()
@@ -195,21 +250,55 @@ impl Net {
             .filter(|&transition| self.is_enabled(transition, marking))
     }
 
-    /// Whether no transition is enabled.
+    /// All that can happen in `marking`: the [enabled](Net::enabled) transitions, then the enabled choices of
+    /// collectives. Made on demand, for they may be exponentially many.
+    pub fn steps<'a>(&'a self, marking: &Marking) -> impl Iterator<Item = Cow<'a, NetTransition>> {
+        let listed = self.enabled(marking).map(|id| Cow::Borrowed(&self.transitions[id]));
+        let choices = self.roles().iter().flat_map(|roles| roles.transitions(roles.enabled(marking)));
+        listed.chain(choices.map(Cow::Owned))
+    }
+
+    /// How many [steps](Net::steps) there are, saturating.
+    pub fn step_count(&self, marking: &Marking) -> usize {
+        let choices = self.roles().iter().map(|roles| roles.enabled(marking).count());
+        choices.fold(self.enabled(marking).count(), usize::saturating_add)
+    }
+
+    /// The [step](Net::steps) at this position; those before it are not made.
+    pub fn step(&self, marking: &Marking, position: usize) -> Option<NetTransition> {
+        let Some(mut number) = position.checked_sub(self.enabled(marking).count()) else {
+            return self.enabled(marking).nth(position).map(|id| self.transitions[id].clone());
+        };
+        for roles in self.roles() {
+            let choices = roles.enabled(marking);
+            match number.checked_sub(choices.count()) {
+                Some(rest) => number = rest,
+                None => return Some(roles.transition(&choices, number)),
+            }
+        }
+        None
+    }
+
+    /// Whether `step` is one of [`Net::transitions`] or a choice of a collective.
+    pub fn has(&self, step: &NetTransition) -> bool {
+        if let Some(collective) = self.collective_at(step.node, step.interaction) {
+            return collective.rule == step.rule && collective.has_choice(&step.moves);
+        }
+        let first = step.moves.first().filter(|one| self.components.get(one.component).is_some());
+        first.is_some_and(|one| {
+            self.transitions_of(one.component).iter().any(|&id| self.transitions[id] == *step)
+        })
+    }
+
+    /// Whether no transition is enabled, and no choice of a collective.
     pub fn is_dead(&self, marking: &Marking) -> bool {
         self.enabled(marking).next().is_none()
+            && self.roles().iter().all(|roles| roles.enabled(marking).count() == 0)
     }
 
     /// The marking after `transition`, or `None` where that is not enabled.
     pub fn fire(&self, transition: NetTransitionId, marking: &Marking) -> Option<Marking> {
-        if !self.is_enabled(transition, marking) {
-            return None;
-        }
-        let mut next = marking.clone();
-        for m in &self.transitions[transition].moves {
-            next[m.component] = m.to;
-        }
-        Some(next)
+        self.is_enabled(transition, marking).then(|| self.transitions[transition].after(marking))
     }
 
     /// The transitions that move `component`, ascending.
@@ -220,22 +309,26 @@ impl Net {
     /// How `transition` is shown: `out(Node#1) in(Node#2)`, or `Node#1: busy -> idle` for an internal
     /// one. `system` is the one that the net was unfolded from.
     pub fn transition_name(&self, system: &System, transition: NetTransitionId) -> String {
-        let mut text = String::new();
-        for m in &self.transitions[transition].moves {
+        self.step_name(system, &self.transitions[transition])
+    }
+
+    /// The same of any step. Those whom an `all` covers are not named: `write(Cache#1) all kill`.
+    pub fn step_name(&self, system: &System, step: &NetTransition) -> String {
+        let own = step.split(system).0.iter().map(|m| {
             let component = &self.components[m.component];
             let component_type = &system.types[component.component_type];
-            if !text.is_empty() {
-                text.push(' ');
-            }
-            text += &match component_type.transitions[m.transition].port {
+            match component_type.transitions[m.transition].port {
                 Some(port) => format!("{}({})", system.ports[port], component.name),
                 None => format!(
                     "{}: {} -> {}",
                     component.name, component_type.states[m.from].name, component_type.states[m.to].name
                 ),
-            };
-        }
-        text
+            }
+        });
+        let quantified =
+            step.interaction.iter().flat_map(|&id| &system.rules[step.rule].interactions[id].quantified);
+        let all = quantified.filter(|one| one.quantifier == Quantifier::All);
+        itertools::join(own.chain(all.map(|one| format!("all {}", system.ports[one.port]))), " ")
     }
 }
 

@@ -91,7 +91,7 @@ pub fn unfold(system: &System, tree: &RewritingTree) -> Net {
 /// Why an instance was not made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotUnfolded {
-    /// It has more transitions than allowed.
+    /// It has more transitions than allowed; a collective counts once for each component of its regions.
     TooLarge,
     /// The budget ended.
     Stopped(Stop),
@@ -228,7 +228,7 @@ impl Layout {
         Ok(Net::new(self.components, transitions, patterns, self.first_of_node).with_collectives(collectives))
     }
 
-    /// The number of transitions, saturating.
+    /// The number of transitions, saturating. A collective counts once for each component that it lists.
     fn transition_count<E>(
         &self,
         system: &System,
@@ -237,10 +237,11 @@ impl Layout {
     ) -> Result<usize, E> {
         let component_type =
             |component: ComponentId| &system.types[self.components[component].component_type];
-        let mut count: usize = 0;
+        let mut count = collective::size(system, tree, self, step)?;
         for &node in &self.preorder {
             step()?;
-            for interaction in &system.rules[tree.nodes[node].rule].interactions {
+            let interactions = system.rules[tree.nodes[node].rule].interactions.iter();
+            for interaction in interactions.filter(|one| !one.is_collective()) {
                 let choices = interaction.participants.iter().map(|&(port, variable)| {
                     self.component(node, variable)
                         .map_or(0, |c| component_type(c).transitions_on(port).count())

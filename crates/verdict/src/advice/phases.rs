@@ -16,16 +16,13 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::phases::Phases;
 use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::reachable;
 use paramcheck_text::limits::Budget;
 
 use super::history::SeesFirings;
-use crate::scout::{Explorer, combination, each_net};
+use crate::scout::{Explorer, each_net, see_firings};
 
 /// Markings visited to see what fires.
 const MAX_STATES: usize = 20_000;
-/// The markings that an instance counts for, however few it has.
-const STATES_PER_INSTANCE: usize = 20;
 /// Systems with more combinations are not looked at.
 const MAX_COMBINATIONS: usize = 5_000;
 /// How many joins of the engine a question about the split system may take.
@@ -88,7 +85,10 @@ impl Seen {
                         .map(|&component| system.types[component].transitions_on(port).count())
                         .sum::<usize>()
                 });
-                let more = choices.fold(1, usize::saturating_mul);
+                let picked = rule.interactions[interaction].picked().map(|picked| {
+                    system.types.iter().map(|one| one.transitions_on(picked.port).count()).sum()
+                });
+                let more = choices.chain(picked).fold(1, usize::saturating_mul);
                 if more.saturating_add(all.len()) > MAX_COMBINATIONS {
                     return None;
                 }
@@ -141,6 +141,11 @@ impl Seen {
         };
         let phases = Phases::new(system, &combinations(&self.fired), &combinations(&self.never));
         let never_fired = self.most(|one| phases.mixes(&one.combination))?;
+        // Whom `all` and `some` ask depends on who has the port: with other ports it would be another system.
+        let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
+        if interactions.flat_map(|one| &one.quantified).any(|one| phases.of_port(one.port) > 1) {
+            return None;
+        }
         let split = phases.split(system);
         let budget = &budget.with_work(MAX_WORK);
         budget.check().ok()?;
@@ -182,24 +187,7 @@ fn explore(
             rules.retain(|rule| !new_rules.contains(rule));
         }
         current = Some(tree.size());
-        let mut states = 0;
-        let is_whole = reachable(net, left, budget, |marking| {
-            states += 1;
-            for id in net.enabled(marking) {
-                let transition = &net.transitions()[id];
-                if let Some(interaction) = transition.interaction {
-                    let combination = combination(net, transition);
-                    alive.insert(InteractionFiring {
-                        rule: transition.rule,
-                        interaction,
-                        combination,
-                        choice: None,
-                    });
-                }
-            }
-        });
-        left = left.saturating_sub(states + STATES_PER_INSTANCE);
-        is_cut = !is_whole || left == 0;
+        is_cut = !see_firings(net, &mut left, budget, alive);
         new_rules.extend(tree.nodes.iter().map(|node| node.rule));
         !is_cut
     });

@@ -157,7 +157,7 @@ fn lies_are_found_out() {
     // A way longer than need be.
     let mut longer = answer(&system, TWO);
     let Status::Violated(violated) = &mut longer.status else { panic!("violated") };
-    let step = violated.net.transitions().indices().next().expect("a transition");
+    let step = violated.net.transitions().iter().next().expect("a transition").clone();
     violated.trace.steps.push(step);
     let lie = Contradiction::TraceLength { error: error(), claimed: 1, shortest: 0 };
     assert_eq!(judge(&system, &longer, TWO), Err(lie));

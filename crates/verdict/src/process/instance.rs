@@ -102,15 +102,12 @@ impl Subject for InstanceQuestions<'_> {
         run: &Replayed,
         _: &Options,
     ) -> Result<InstanceRun, NoAnswer> {
-        let steps: Vec<NetTransitionId> =
-            run.steps.iter().map(|id| NetTransitionId::new(id.index())).collect();
+        let steps =
+            run.steps.iter().filter_map(|id| self.net.transitions().get(NetTransitionId::new(id.index())));
+        let steps: Vec<_> = steps.cloned().collect();
         let mut markings = vec![self.net.initial()];
-        for step in &steps {
-            let mut next = markings.last().cloned().unwrap_or_default();
-            let moves =
-                self.net.transitions().get(*step).into_iter().flat_map(|transition| &transition.moves);
-            moves.for_each(|one| next[one.component] = one.to);
-            markings.push(next);
+        for (position, step) in steps.iter().enumerate() {
+            markings.push(step.after(&markings[position]));
         }
         let trace = Trace { steps, markings };
         match recheck(self.system, self.net, &self.errors[check], &trace) {

@@ -33,9 +33,8 @@ fn example() -> (System, Net, [NamedError; 2], Trace) {
         &Budget::unlimited(),
     );
     let mut trace = start.errors[0].trace.clone().unwrap();
-    let step = net.enabled(&trace.markings[0]).next().unwrap();
-    let mut marking = trace.markings[0].clone();
-    net.transitions()[step].moves.iter().for_each(|one| marking[one.component] = one.to);
+    let step = net.step(&trace.markings[0], 0).unwrap();
+    let marking = step.after(&trace.markings[0]);
     trace.steps.push(step);
     trace.markings.push(marking);
     (system, net, [moved, none], trace)
@@ -47,7 +46,7 @@ fn traces_are_taken_again() {
     assert_eq!(recheck(&system, &net, &moved, &trace), Ok(()));
     assert_eq!(recheck(&system, &net, &none, &trace), Err(TraceError::WrongEnd));
     let mut twice = trace.clone();
-    twice.steps.push(trace.steps[0]);
+    twice.steps.push(trace.steps[0].clone());
     twice.markings.push(trace.markings[1].clone());
     assert!(matches!(recheck(&system, &net, &moved, &twice), Err(TraceError::Replay(_))));
     let mut other = trace;

@@ -9,7 +9,7 @@ use crate::explore::system::TransitionSystem;
 use paramcheck_text::limits::Stop;
 
 /// States of at least this [work](TransitionSystem::weight) are shared among threads.
-const WORTH_SHARING: usize = 16;
+pub(in crate::explore) const WORTH_SHARING: usize = 16;
 /// How many states are visited between two checks of the limits.
 const BATCH: usize = 1 << 8;
 

@@ -4,14 +4,15 @@ use super::*;
 use crate::instance::enumerate::trees;
 use crate::instance::tests::token_ring;
 use crate::instance::unfold::unfold;
-use paramcheck_text::index::Idx;
 
 #[test]
 fn wrong_traces_are_refused() {
     let system = token_ring();
     let net = unfold(&system, &trees(&system, 3).next().unwrap());
-    let step = NetTransitionId::new;
-    let after = |marking: &Marking, id| net.fire(step(id), marking).unwrap();
+    let listed = net.transitions().as_slice();
+    let foreign = NetTransition { moves: listed[0].moves[..1].to_vec(), ..listed[0].clone() };
+    let step = |id: usize| listed.get(id).unwrap_or(&foreign).clone();
+    let after = |marking: &Marking, id| step(id).after(marking);
     let first = after(&net.initial(), 0);
     let second = after(&first, 1);
     let trace = |steps: &[usize], markings: &[&Marking]| Trace {

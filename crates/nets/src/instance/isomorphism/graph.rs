@@ -1,4 +1,4 @@
-//! A net as a hypergraph: vertices are components, an edge per transition and local pattern.
+//! A net as a hypergraph: vertices are components, an edge per transition, collective and local pattern.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ pub(super) struct Graph {
 
 /// An edge.
 pub(super) struct Edge {
-    /// 0 for a transition, 1 and more for patterns of a group.
+    /// 0 for a transition, 1 and more for patterns of a group, the greatest number for a collective.
     pub(crate) kind: u32,
     /// The vertices, each once, with their labels.
     pub(crate) ends: Vec<(u32, u32)>,
@@ -70,7 +70,15 @@ impl Graph {
                 pattern.conditions.iter().map(|(component, matching)| (component.index(), states(matching)));
             (1 + pattern.group.index() as u32, ends.collect())
         });
-        let raw: Vec<(u32, Vec<RawEnd>)> = transitions.chain(patterns).collect();
+        let collectives = net.roles().iter().map(|roles| {
+            let ends = roles.members.iter().map(|member| {
+                let moves = member.moves.iter();
+                let label = moves.flat_map(|(role, m)| [role.picks() as u32, m.transition.index() as u32]);
+                (member.component.index(), label.collect())
+            });
+            (u32::MAX, ends.collect())
+        });
+        let raw: Vec<(u32, Vec<RawEnd>)> = transitions.chain(patterns).chain(collectives).collect();
         for (kind, ends) in &raw {
             for (_, label) in ends {
                 known.entry((*kind, label.clone())).or_insert(0);

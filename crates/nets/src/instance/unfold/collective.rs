@@ -34,6 +34,28 @@ pub(super) fn collectives<E>(
     Ok(collectives)
 }
 
+/// How many components all collectives name or have in their regions, saturating.
+pub(super) fn size<E>(
+    system: &System,
+    tree: &RewritingTree,
+    layout: &Layout,
+    step: &mut impl FnMut() -> Result<(), E>,
+) -> Result<usize, E> {
+    let mut document = None;
+    let mut size: usize = 0;
+    for (position, node) in tree.nodes.iter().enumerate() {
+        for interaction in system.rules[node.rule].interactions.iter().filter(|one| one.is_collective()) {
+            step()?;
+            let document = document.get_or_insert_with(|| Document::new(system, tree, layout));
+            let regions =
+                interaction.quantified.iter().flat_map(|one| document.region(position, &one.region));
+            let covered: usize = regions.map(|interval| interval.len()).sum();
+            size = size.saturating_add(interaction.participants.len() + covered);
+        }
+    }
+    Ok(size)
+}
+
 /// An instance with all its rules written out.
 struct Document<'a> {
     system: &'a System,

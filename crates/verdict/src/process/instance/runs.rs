@@ -1,8 +1,10 @@
 //! Properties of the runs of an instance: decided by the crate `temporal`, violations replayed.
 
+use std::borrow::Cow;
+
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::runs::Runs;
+use paramcheck_nets::explore::runs::{MAX_STEPS, Runs, TooManySteps};
 use paramcheck_nets::explore::trace::{ReplayError, Trace, replay};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::check::Schedule;
@@ -58,7 +60,7 @@ impl InstanceRun {
     }
 
     fn of(net: &Net, run: &RunOf<Runs<'_>>) -> InstanceRun {
-        let steps: Vec<_> = run.positions.iter().filter_map(|(_, step)| *step).collect();
+        let steps: Vec<_> = run.positions.iter().filter_map(|(_, step)| step.as_deref().cloned()).collect();
         let mut markings: Vec<_> = run.positions.iter().map(|(marking, _)| marking.clone()).collect();
         let loop_start = match run.end {
             End::Loop(begin) => {
@@ -72,9 +74,9 @@ impl InstanceRun {
     }
 
     /// The same for the crate `temporal`.
-    fn positions(&self, net: &Net) -> RunOf<Runs<'static>> {
+    fn positions(&self, net: &Net) -> RunOf<Runs<'_>> {
         let Trace { steps, markings } = &self.trace;
-        let taken = markings.iter().cloned().zip(steps.iter().copied().map(Some));
+        let taken = markings.iter().cloned().zip(steps.iter().map(|step| Some(Cow::Borrowed(step))));
         let mut positions: Vec<_> = taken.collect();
         let end = match (self.loop_start, markings.last()) {
             (Some(begin), _) => End::Loop(begin),
@@ -84,7 +86,7 @@ impl InstanceRun {
             }
             (None, None) => End::Open,
         };
-        RunOf::<Runs<'static>> { positions, end }
+        RunOf::<Runs<'_>> { positions, end }
     }
 }
 
@@ -166,7 +168,10 @@ pub(super) fn decide(
                 Err(reason) => Err(InternalBug::Property { property: property.name.clone(), reason }),
             }
         }
-        Answer::Fault(never, _) => match never {},
+        Answer::Fault(TooManySteps, _) => {
+            let why = format!("in some marking the collectives have more than {MAX_STEPS} choices");
+            Ok(Status::Unknown(NoAnswer::Refused(why)))
+        }
     };
     explored.is_complete = matches!(status, Ok(Status::Proved(_)));
     (explored, status)
