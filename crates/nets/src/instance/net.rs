@@ -242,7 +242,7 @@ impl Net {
     }
 
     /// Those of [`Net::transitions`] that are enabled, ordered by the component of their first move.
-    pub fn enabled<'a>(&'a self, marking: &'a Marking) -> impl Iterator<Item = NetTransitionId> + 'a {
+    pub fn enabled(&self, marking: &Marking) -> impl Iterator<Item = NetTransitionId> {
         marking
             .enumerate()
             .flat_map(|(component, &state)| self.starting.at(self.place(component, state)))
