@@ -109,7 +109,7 @@ fn paper() -> Vec<Task> {
         let system = system(&text.expect("a model"));
         let normalized = normalize(&system);
         for what in ["trap", "mutex", "deadlock"] {
-            let mut encoder = Encoder::new(&normalized.system, &[]).expect("a formula");
+            let mut encoder = Encoder::new(&normalized, &[]).expect("a formula");
             let theta = encoder.theta.clone();
             let formula = match what {
                 "trap" => Flow::new(&mut encoder).trap(&theta),

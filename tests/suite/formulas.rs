@@ -20,7 +20,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_wsks::encoding::Encoder;
 use paramcheck_wsks::flow::Firing;
 use paramcheck_wsks::formula::FormulaId;
-use paramcheck_wsks::normalize::normalize;
+use paramcheck_wsks::normalize::{Normalized, normalize};
 use paramcheck_wsks::tracks::{NodePath, Places};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -54,6 +54,17 @@ fn small_trees(system: &System, components: usize, count: usize) -> Vec<Rewritin
     (smallest..=smallest + components).flat_map(|size| trees(system, size)).take(count).collect()
 }
 
+/// The path to each node.
+pub(super) fn paths(tree: &RewritingTree) -> Vec<NodePath> {
+    let mut paths: Vec<NodePath> = vec![NodePath::new(); tree.nodes.len()];
+    for (number, node) in tree.nodes.iter().enumerate() {
+        for (position, &child) in node.children.iter().enumerate() {
+            paths[child] = [paths[number].as_slice(), &[position as u8 + 1]].concat();
+        }
+    }
+    paths
+}
+
 /// A tree of a system with its net, and an encoder for the system.
 struct Subject<'a> {
     encoder: Encoder<'a>,
@@ -65,15 +76,11 @@ struct Subject<'a> {
 }
 
 impl<'a> Subject<'a> {
-    fn new(system: &'a System, tree: RewritingTree) -> Self {
-        let mut paths: Vec<NodePath> = vec![NodePath::new(); tree.nodes.len()];
-        for (number, node) in tree.nodes.iter().enumerate() {
-            for (position, &child) in node.children.iter().enumerate() {
-                paths[child] = [paths[number].as_slice(), &[position as u8 + 1]].concat();
-            }
-        }
+    fn new(normal: &'a Normalized, tree: RewritingTree) -> Self {
+        let system = &normal.system;
+        let paths = paths(&tree);
         Subject {
-            encoder: Encoder::new(system, &[]).unwrap(),
+            encoder: Encoder::new(normal, &[]).unwrap(),
             net: unfold(system, &tree),
             domain: Domain::new(paths.iter().cloned()),
             system,
@@ -158,7 +165,7 @@ fn for_subjects(
         let normal = normalize(&system);
         for (number, tree) in small_trees(&normal.system, components, trees).into_iter().enumerate() {
             let rng = SmallRng::seed_from_u64(number as u64);
-            check(&name, Subject::new(&normal.system, tree), rng);
+            check(&name, Subject::new(&normal, tree), rng);
         }
     }
 }
@@ -250,7 +257,7 @@ fn invariants_are_those_of_the_net() {
     for (name, system) in models(&["table1", "more", "classic"]) {
         let normal = normalize(&system);
         for tree in small_trees(&normal.system, 2, 3) {
-            let mut subject = Subject::new(&normal.system, tree);
+            let mut subject = Subject::new(&normal, tree);
             let places = subject.net.place_count();
             if places > 8 {
                 continue;
@@ -317,7 +324,7 @@ fn formulas_over_components_are_what_is_evaluated() {
         let (text, _) = components::random::formula(&mut rng);
         let (_, error) = components::read(&system, &text);
         for tree in &trees {
-            let mut subject = Subject::new(&normal.system, tree.clone());
+            let mut subject = Subject::new(&normal, tree.clone());
             let formula = subject.encoder.error(&error.formula).unwrap();
             let check = ErrorCheck::new(subject.system, &subject.net, &error.formula);
             for _ in 0..4 {

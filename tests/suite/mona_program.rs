@@ -21,6 +21,8 @@ use super::support::ALONE;
 use super::support::flow::Flow;
 use super::support::standalone::{is_satisfiable, run, witness};
 
+mod collectives;
+
 /// Decides the file that `paramcheck emit` writes for an error, everything else as it is by default.
 #[cfg(feature = "cli")]
 fn decide_emitted(model: &str, error: &str) -> bool {
@@ -107,7 +109,7 @@ fn are_equivalent(
     make: impl FnOnce(&mut Encoder<'_>) -> Result<(FormulaId, FormulaId), EncodeError>,
 ) -> bool {
     let normal = normalize(system);
-    let mut encoder = Encoder::new(&normal.system, &[]).unwrap();
+    let mut encoder = Encoder::new(&normal, &[]).unwrap();
     let (one, two) = make(&mut encoder).unwrap();
     let theta = encoder.theta.clone();
     let context = [encoder.rtree(), encoder.choices(), encoder.mark(), encoder.inst(&theta)];

@@ -76,6 +76,11 @@ pub(super) fn errors(system: &System) -> Vec<NamedError> {
     std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()
 }
 
+/// Whether a system with collectives has so few states that its formulas are quickly decided.
+pub(super) fn is_small(system: &System) -> bool {
+    system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 5
+}
+
 fn read(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))

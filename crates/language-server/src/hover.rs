@@ -93,10 +93,10 @@ fn word(
         return Some((span, text.trim_end().to_owned()));
     }
     let touching = |span: Span| span.start <= offset && offset <= span.end;
-    // The words that begin sections of agents are names elsewhere.
-    let is_word = |word: &&Word| {
-        word.kind == WordKind::Keyword || document.language == Language::Labs && word.kind == WordKind::Name
-    };
+    // The words that begin sections of agents, and those of collectives, are names elsewhere.
+    let has_free_words = !matches!(analysis.meaning, Meaning::Process { .. });
+    let is_word =
+        |word: &&Word| word.kind == WordKind::Keyword || has_free_words && word.kind == WordKind::Name;
     let word = analysis.words.iter().filter(is_word).find(|word| touching(word.span))?;
     let written = word.text(&document.text);
     let mut text = vocabulary::keyword(written, document.language)?.to_owned();

@@ -11,21 +11,28 @@
 //! a conjunct, so that its automaton knows only rewriting trees; the components bound to variables are
 //! followed one property at a time (file `binding`); what θ and X have in common is added one condition
 //! at a time, mark first.
+//!
+//! Collectives are not in the paper: `cast` says who takes part in one, `collective` what they do.
 
 use rustc_hash::FxHashMap;
 
 use crate::flow::{Firing, Firings, firings};
 use crate::formula::{FormulaId, NodeVariable, Store, TermId};
+use crate::normalize::Normalized;
 use crate::print::Definition;
 use crate::tracks::{Places, Tracks, instances};
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::rule::{InstanceAtom, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
+use paramcheck_model::rule::{
+    InstanceAtom, InteractionId, PredicateAtom, PredicateId, Rule, RuleId, VariableId,
+};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
 mod binding;
+mod cast;
+mod collective;
 mod components;
 mod counting;
 mod error;
@@ -67,6 +74,8 @@ pub enum EncodeError {
 pub struct Encoder<'a> {
     /// The system, κ-normalised.
     pub system: &'a System,
+    /// The same with its original.
+    normalized: &'a Normalized,
     /// The formulas made so far.
     pub store: Store,
     /// The branching degree of rewriting trees, at least 1.
@@ -89,14 +98,16 @@ pub struct Encoder<'a> {
     choices: Option<FormulaId>,
     closures: FxHashMap<(PredicateId, usize, Vec<TypeId>), std::rc::Rc<Closure>>,
     bindings: FxHashMap<LabelKey, Label>,
+    casts: FxHashMap<(RuleId, InteractionId), cast::Cast>,
 }
 
 impl<'a> Encoder<'a> {
-    /// An encoder for `system`, which must be κ-normalised, without the firings in `dropped`.
+    /// An encoder for a system, without the firings in `dropped`.
     ///
     /// # Errors
     /// The system is too large for formulas.
-    pub fn new(system: &'a System, dropped: &[InteractionFiring]) -> Result<Self, EncodeError> {
+    pub fn new(normalized: &'a Normalized, dropped: &[InteractionFiring]) -> Result<Self, EncodeError> {
+        let system = &normalized.system;
         let mut store = Store::new();
         let reachable: Vec<RuleId> = system
             .rules
@@ -115,6 +126,7 @@ impl<'a> Encoder<'a> {
         let firings = firings(system, dropped, MAX_FIRINGS).ok_or(EncodeError::Firings)?;
         Ok(Encoder {
             system,
+            normalized,
             store,
             kappa: u8::try_from(kappa.max(1)).unwrap_or(u8::MAX),
             definitions: Vec::new(),
@@ -129,6 +141,7 @@ impl<'a> Encoder<'a> {
             choices: None,
             closures: FxHashMap::default(),
             bindings: FxHashMap::default(),
+            casts: FxHashMap::default(),
         })
     }
 

@@ -5,12 +5,16 @@
 //! the variables are bound to components of its types (paper: Inter(r), with the ports resolved; an
 //! instance that lacks a port has no such transition, rather than one with an empty pre-set). Component
 //! types that offer a port by one transition each are taken together, as cases of one firing: a formula
-//! need not know which of them it is.
+//! need not know which of them it is. Interactions with `all` or `some` are in `collective`.
 
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
+
+pub(crate) mod collective;
+
+use collective::CollectiveFiring;
 
 /// What a firing does to a component of one type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -89,6 +93,10 @@ pub struct Firings {
     pub alive: Vec<Firing>,
     /// Those proved never to.
     pub(crate) dropped: Vec<Firing>,
+    /// What can happen of collectives.
+    pub(crate) collectives: Vec<CollectiveFiring>,
+    /// What of them is proved never to.
+    pub(crate) dropped_collectives: Vec<InteractionFiring>,
 }
 
 /// All firings of the reachable rules of `system`, the combinations in `dropped` apart; `None` where there
@@ -100,6 +108,16 @@ pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usi
             continue;
         }
         for (id, interaction) in rule.interactions.enumerate() {
+            if interaction.is_collective() {
+                let own = dropped.iter().filter(|name| (name.rule, name.interaction) == (rule_id, id));
+                let own: Vec<InteractionFiring> = own.cloned().collect();
+                result.collectives.extend(CollectiveFiring::new(system, rule_id, id).without(system, &own));
+                result.dropped_collectives.extend(own);
+                if result.collectives.len() + result.dropped_collectives.len() > limit {
+                    return None;
+                }
+                continue;
+            }
             let all = of_interaction(system, rule_id, id, interaction, limit)?;
             if dropped.iter().any(|name| (name.rule, name.interaction) == (rule_id, id)) {
                 let count: usize =

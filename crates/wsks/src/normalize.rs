@@ -5,7 +5,11 @@
 //! `R`, whose parameters are the variables of what was moved. Interactions, patterns and instance atoms
 //! stay where they were; the net of a tree is the same. Rules keep their ids, pieces split off come after
 //! them, so [`Normalized::undo`] needs no table.
+//!
+//! Splitting loses the order between instance atoms and predicate atoms. So the regions of collectives keep
+//! speaking of the atoms as they were written, and `Normalized::seats` says where each has gone.
 
+use crate::tracks::NodePath;
 use paramcheck_model::rule::{
     Atom, Ownership, Parameter, Predicate, PredicateAtom, PredicateId, Rule, RuleId, Variable, VariableId,
 };
@@ -21,20 +25,28 @@ const DEGREE: usize = 2;
 pub struct Normalized {
     /// The system; its first rules and predicates are those of the original.
     pub system: System,
-    /// How many rules are the original's.
-    original_rules: usize,
+    /// The system as it was: the one to ask about regions.
+    pub(crate) original: System,
+}
+
+/// Where an atom of an original rule is, seen from a node with that rule.
+#[derive(Clone, Debug)]
+pub(crate) enum Seat {
+    /// It is the node's j-th component.
+    Component(usize),
+    /// Its subtree begins at the end of this path.
+    Subtree(NodePath),
 }
 
 /// Splits the rules of `system` that need it.
 pub fn normalize(system: &System) -> Normalized {
     let mut result = system.clone();
-    let original_rules = system.rules.len();
     for id in system.rules.indices() {
         if system.predicates[system.rules[id].head].is_reachable {
             split(&mut result, id);
         }
     }
-    Normalized { system: result, original_rules }
+    Normalized { system: result, original: system.clone() }
 }
 
 /// Splits one rule and what is split off it.
@@ -123,11 +135,32 @@ fn fresh(
 }
 
 impl Normalized {
+    /// The seat of each atom of a reachable rule of the original, in document order.
+    pub(crate) fn seats(&self, rule: RuleId) -> Vec<Seat> {
+        let rule = &self.original.rules[rule];
+        let calls = rule.predicate_atoms().count();
+        let mut seats = Vec::new();
+        let mut call = 0;
+        for atom in &rule.atoms {
+            if let Atom::Instance(_) = atom {
+                seats.push(Seat::Component(seats.len() - call));
+                continue;
+            }
+            // Pieces are second children, and so is the last of several atoms.
+            let mut path = vec![2; call];
+            call += 1;
+            path.extend((call < calls || calls == 1).then_some(1));
+            seats.push(Seat::Subtree(path));
+        }
+        seats
+    }
+
     /// The tree of the original system that `tree` stands for, and `marking` with it. Both must fit the
     /// normalised system.
-    pub(crate) fn undo(&self, tree: &RewritingTree, marking: &TreeMarking) -> (RewritingTree, TreeMarking) {
-        let is_kept =
-            |node: usize| tree.nodes.get(node).is_some_and(|node| node.rule.index() < self.original_rules);
+    pub fn undo(&self, tree: &RewritingTree, marking: &TreeMarking) -> (RewritingTree, TreeMarking) {
+        let is_kept = |node: usize| {
+            tree.nodes.get(node).is_some_and(|node| node.rule.index() < self.original.rules.len())
+        };
         let mut position = vec![0; tree.nodes.len()];
         let mut count = 0;
         for (node, place) in position.iter_mut().enumerate() {

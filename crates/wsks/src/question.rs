@@ -52,7 +52,7 @@ pub fn question(
     dropped: &[InteractionFiring],
 ) -> Result<Question, EncodeError> {
     let normalized = normalize(system);
-    let mut encoder = Encoder::new(&normalized.system, dropped)?;
+    let mut encoder = Encoder::new(&normalized, dropped)?;
     let mut parts = vec![encoder.rtree(), encoder.choices(), encoder.mark(), encoder.dropped_disabled()];
     parts.push(match goal {
         Goal::Error(error) => encoder.error(error)?,

@@ -59,11 +59,11 @@ fn component(place: &mut Place<'_>, item: &[Word]) {
     match (statement.first().map_or("", |word| word.text(text)), place.back(0)) {
         ("", _) => {
             states(place, name, inside);
-            place.keywords(&["states", "init", "final"]);
+            place.keywords(&["states", "init", "final", "guard"]);
         }
         ("states", _) => {}
-        ("init" | "final", _) | (_, "->") => states(place, name, inside),
-        (_, "-") => {
+        ("init" | "final", _) | (_, "->" | "," | ":") => states(place, name, inside),
+        (_, "-") | ("guard", "guard") => {
             // Its own ports first.
             let own =
                 inside.windows(3).filter(|three| three[0].text(text) == "-" && three[2].text(text) == "->");
@@ -192,20 +192,14 @@ fn in_rule(place: &mut Place<'_>, open: &Open, is_binding: bool) {
         return;
     }
     if open.parentheses.last() == Some(&true) {
-        return open
-            .variables
-            .iter()
-            .for_each(|name| place.add(name, CompletionItemKind::VARIABLE, "variable"));
+        return variables(place, open);
     }
     if let Some(component) = &open.bracket {
         return states_of(place, component);
     }
     match (open.is_angle, open.is_forbid) {
         (true, true) => term(place),
-        (true, false) => {
-            place.symbols(Kind::Port);
-            place.symbols(Kind::Link);
-        }
+        (true, false) => interaction(place, open),
         (false, true) => place.symbols(Kind::Error),
         (false, false) => {
             place.symbols(Kind::ComponentType);
@@ -215,4 +209,24 @@ fn in_rule(place: &mut Place<'_>, open: &Open, is_binding: bool) {
             }
         }
     }
+}
+
+fn variables(place: &mut Place<'_>, open: &Open) {
+    open.variables.iter().for_each(|name| place.add(name, CompletionItemKind::VARIABLE, "variable"));
+}
+
+/// Between the angle brackets of interactions: what a word of a quantified participant calls for, or a new one.
+fn interaction(place: &mut Place<'_>, open: &Open) {
+    match (place.back(1), place.back(0)) {
+        ("all" | "some", _) => place.keywords(&["in", "left of", "right of", "within"]),
+        ("of", _) => place.keywords(&["within"]),
+        (_, "all" | "some") => return place.symbols(Kind::Port),
+        (_, "in" | "within") => return place.symbols(Kind::Predicate),
+        (_, "left" | "right") => return place.keywords(&["of"]),
+        (_, "of") => return variables(place, open),
+        _ => {}
+    }
+    place.symbols(Kind::Port);
+    place.symbols(Kind::Link);
+    place.keywords(&["all", "some"]);
 }

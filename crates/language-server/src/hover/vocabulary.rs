@@ -3,7 +3,7 @@
 use crate::document::Language;
 
 /// Per word of rewriting systems what it begins.
-const REWRITING: [(&str, &str); 12] = [
+const REWRITING: [(&str, &str); 19] = [
     (
         "component",
         "**component** NAME `{ … }`: a component type, a finite automaton. `busy -out-> idle;` is a transition on the port `out`, `a -> b;` one that fires alone.",
@@ -28,6 +28,19 @@ const REWRITING: [(&str, &str); 12] = [
     ),
     ("system", "**system** `P;` the predicate that is the system; else that of the first rule."),
     ("deadlock", "**deadlock**: nothing can move, and some component is in a state that is not final."),
+    (
+        "guard",
+        "**guard** `p: a, b;` offers the port `p` in these states, and stays there: for `all p` and `some p`.",
+    ),
+    (
+        "all",
+        "**all** `p`: everybody else whose type has the port takes part. Who is in a state without it blocks.",
+    ),
+    ("some", "**some** `p`: any one other component takes part by this port."),
+    ("in", "`all p` **in** `A`: below the atoms of `A` in this rule. In `wsks { … }`: is a member of."),
+    ("left", "**left of** `x`: whose atom stands before that of `x` when all rules are written out."),
+    ("right", "**right of** `x`: whose atom stands after that of `x` when all rules are written out."),
+    ("within", "**within** `P`: only below the nearest rule of `P`, this one included."),
 ];
 
 /// Per word of processes what it begins.

@@ -1,11 +1,20 @@
-//! Quantified participants of a system, written as in a model.
+//! Interactions of a system and their quantified participants, written as in a model.
 
 use super::{Quantified, Region};
-use crate::rule::{Atom, PredicateId, Rule, VariableId};
+use crate::rule::{Atom, Interaction, PredicateId, Rule, VariableId};
 use crate::syntax::ast;
 use crate::system::System;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
+
+/// An interaction of `rule`, the named participants first: `go(x) all free`.
+pub fn print_interaction(system: &System, rule: &Rule, interaction: &Interaction) -> String {
+    let named = interaction.participants.iter();
+    let named =
+        named.map(|&(port, variable)| format!("{}({})", system.ports[port], rule.variables[variable].name));
+    let quantified = interaction.quantified.iter().map(|one| print_quantified(system, rule, one));
+    itertools::join(named.chain(quantified), " ")
+}
 
 /// A quantified participant of an interaction of `rule`: `all free left of x`. Behind `in`, arguments are
 /// written only where they tell atoms apart.

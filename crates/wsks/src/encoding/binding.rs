@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use crate::encoding::Encoder;
+use crate::encoding::cast::Group;
 use crate::flow::{Case, FiringMove};
 use crate::formula::{FormulaId, SetVariable, TermId};
 use crate::tracks::Places;
@@ -28,6 +29,8 @@ pub(super) enum Property {
     IsOf(Vec<TypeId>),
     /// One of these places is its own and in the tuple. Ascending.
     IsIn(Places, Vec<(TypeId, StateId)>),
+    /// It is in the group, whose members are of these types, ascending.
+    IsAmong(Group, Vec<TypeId>),
 }
 
 impl Property {
@@ -48,7 +51,7 @@ impl Property {
     /// The types that can have it, ascending.
     fn types(&self) -> Vec<TypeId> {
         match self {
-            Property::IsOf(types) => types.clone(),
+            Property::IsOf(types) | Property::IsAmong(_, types) => types.clone(),
             Property::IsIn(_, places) => {
                 let mut types: Vec<TypeId> = places.iter().map(|place| place.0).collect();
                 types.dedup();
@@ -273,6 +276,7 @@ impl Encoder<'_> {
     fn property_text(&self, property: &Property) -> (String, String) {
         let system = self.system;
         match property {
+            Property::IsAmong(..) => ("named".to_owned(), "is the one in P".to_owned()),
             Property::IsOf(types) => {
                 let names: Vec<&str> =
                     types.iter().map(|&component| system.types[component].name.as_str()).collect();
@@ -292,6 +296,7 @@ impl Encoder<'_> {
         match property {
             Property::IsOf(types) if types.contains(&component) => self.store.truth(),
             Property::IsOf(_) => self.store.falsity(),
+            Property::IsAmong(group, _) => self.is_among(group, j),
             Property::IsIn(places, wanted) => {
                 let tracks: Vec<SetVariable> = wanted
                     .iter()

@@ -52,6 +52,10 @@ impl Encoder<'_> {
                 }
                 Step::And(count) => {
                     let parts = done.split_off(done.len().saturating_sub(count));
+                    for name in self.firings.dropped_collectives.clone() {
+                        let enabled = self.collective_fires(&name);
+                        parts.push(self.store.not(enabled));
+                    }
                     self.store.and(parts)
                 }
                 Step::Or(count) => {
@@ -72,6 +76,10 @@ impl Encoder<'_> {
             let firing = self.firings.alive[position].clone();
             parts.push(self.disabled(&firing));
         }
+        for firing in self.firings.collectives.clone() {
+            let enabled = self.collective_enabled(&firing, None);
+            parts.push(self.store.not(enabled));
+        }
         let formula = self.store.and(parts);
         self.define(
             formula,
@@ -81,7 +89,7 @@ impl Encoder<'_> {
     }
 
     /// Nothing that is known never to fire is enabled.
-    pub(crate) fn dropped_disabled(&mut self) -> FormulaId {
+    pub fn dropped_disabled(&mut self) -> FormulaId {
         let mut parts = Vec::new();
         for position in 0..self.firings.dropped.len() {
             let firing = self.firings.dropped[position].clone();
@@ -113,6 +121,9 @@ impl Encoder<'_> {
 
     /// At some node all pre-places of a combination of an interaction are marked by X.
     pub fn fires(&mut self, name: &InteractionFiring) -> FormulaId {
+        if self.rule(name.rule).interactions[name.interaction].is_collective() {
+            return self.collective_fires(name);
+        }
         let all = self.firings.alive.iter().chain(&self.firings.dropped);
         let same = all.filter(|f| f.rule == name.rule && f.interaction == Some(name.interaction));
         let mut found = same.flat_map(Firing::combinations).filter(|f| f.name().as_ref() == Some(name));

@@ -7,6 +7,15 @@ use crate::formula::FormulaId;
 use crate::tracks::Places;
 use paramcheck_invariants::kind::InvariantKind;
 
+/// Where the places are counted that a transition takes and gives.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Counted {
+    /// At the node x: a condition per participant.
+    AtNode,
+    /// At all nodes: a condition per component of a node.
+    InTree,
+}
+
 impl Encoder<'_> {
     /// *TrapInv*, *MutexInv* and their like: X is in the invariant of `kind`, no set of the kind refutes
     /// it. U must be a rewriting tree.
@@ -51,7 +60,10 @@ impl Encoder<'_> {
         let mut parts = vec![rtree, self.inst(theta)];
         for position in 0..self.firings.alive.len() {
             let firing = self.firings.alive[position].clone();
-            parts.push(self.admits(kind, theta, &firing));
+            parts.push(self.admits(kind, theta, &firing)?);
+        }
+        for firing in self.firings.collectives.clone() {
+            parts.push(self.admits_collective(kind, theta, &firing)?);
         }
         let formula = self.store.and(parts);
         Ok(self.define(
@@ -62,7 +74,12 @@ impl Encoder<'_> {
     }
 
     /// Every transition of one family is admitted by `theta`.
-    fn admits(&mut self, kind: InvariantKind, theta: &Places, firing: &Firing) -> FormulaId {
+    fn admits(
+        &mut self,
+        kind: InvariantKind,
+        theta: &Places,
+        firing: &Firing,
+    ) -> Result<FormulaId, EncodeError> {
         let mut needed = Needed::default();
         let mut types = Vec::new();
         let (mut pre, mut post) = (Vec::new(), Vec::new());
@@ -75,9 +92,9 @@ impl Encoder<'_> {
             post.push((1, of(self, Property::is_in(theta, m, |case| case.to))));
         }
         if pre == post {
-            return self.store.truth();
+            return Ok(self.store.truth());
         }
-        let condition = self.admits_counts(kind, &pre, &post);
+        let condition = self.admits_counts(kind, Counted::AtNode, &pre, &post)?;
         let here = self.labelled(self.node, firing.rule);
         types.insert(0, here);
         let applies = self.store.and(types);
@@ -85,46 +102,55 @@ impl Encoder<'_> {
         let formula = self.everywhere(formula);
         let formula = self.with_bindings(needed, formula);
         let (name, text) = self.firing_text(firing);
-        self.define(formula, format!("{kind}_{name}"), format!("Y admits {text}."))
+        Ok(self.define(formula, format!("{kind}_{name}"), format!("Y admits {text}.")))
     }
 
     /// [`InvariantKind::admits_transition`] as a formula.
-    fn admits_counts(
+    pub(super) fn admits_counts(
         &mut self,
         kind: InvariantKind,
+        counted: Counted,
         pre: &[(u64, FormulaId)],
         post: &[(u64, FormulaId)],
-    ) -> FormulaId {
+    ) -> Result<FormulaId, EncodeError> {
+        let at_least = |encoder: &mut Self, conditions, bound| match counted {
+            Counted::AtNode => Ok(encoder.at_least_of(conditions, bound)),
+            Counted::InTree => encoder.at_least(conditions, bound),
+        };
         let mut parts = Vec::new();
         match kind {
             InvariantKind::AtLeast(c) => {
                 for a in 1..=u64::from(c) {
-                    let (taken, given) = (self.at_least_of(pre, a), self.at_least_of(post, a));
+                    let (taken, given) = (at_least(self, pre, a)?, at_least(self, post, a)?);
                     parts.push(self.store.implies(taken, given));
                 }
             }
             InvariantKind::Exactly(c) => {
                 for a in 0..=u64::from(c) {
-                    let (taken, given) = (self.exactly_of(pre, a), self.exactly_of(post, a));
+                    let (taken, given) = match counted {
+                        Counted::AtNode => (self.exactly_of(pre, a), self.exactly_of(post, a)),
+                        Counted::InTree => (self.exactly(pre, a)?, self.exactly(post, a)?),
+                    };
                     parts.push(self.store.implies(taken, given));
                 }
             }
             InvariantKind::AtMost(c) => {
                 for a in 1..=u64::from(c) + 1 {
-                    let (taken, given) = (self.at_least_of(pre, a), self.at_least_of(post, a));
+                    let (taken, given) = (at_least(self, pre, a)?, at_least(self, post, a)?);
                     parts.push(self.store.implies(given, taken));
                 }
             }
             InvariantKind::Parity => {
                 let pre: Vec<_> = pre.iter().map(|pair| pair.1).collect();
                 let post: Vec<_> = post.iter().map(|pair| pair.1).collect();
-                let (taken, given) = (self.odd_of(&pre), self.odd_of(&post));
+                let odd = if counted == Counted::AtNode { Self::odd_of } else { Self::odd };
+                let (taken, given) = (odd(self, &pre), odd(self, &post));
                 parts.push(self.store.iff(taken, given));
             }
             // No formula is made of these; were it, no set would be one.
             InvariantKind::Linear(_) | InvariantKind::Modulo(_) => parts.push(self.store.falsity()),
         }
-        self.store.and(parts)
+        Ok(self.store.and(parts))
     }
 
     /// `theta` has as many initially marked places as the kind requires, and a number of places marked

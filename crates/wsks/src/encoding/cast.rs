@@ -1,0 +1,269 @@
+//! Who takes part in a collective: *Cast*(U, P), where P has a group of components per role.
+//!
+//! The formula holds if, at some node y with the collective's rule, the groups are the named components, a pick
+//! for each `some`, and whom each `all` then covers. It knows no states, so all questions share it.
+//!
+//! A region is followed by two sets that are functions of the tree and y: *Up*, the nodes from y upwards above
+//! which the region goes on, and *Down*, the nodes whose whole subtree is in it. Both skip the nodes that
+//! κ-normalisation has added, so document order is that of the rules as written.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::encoding::Encoder;
+use crate::encoding::binding::{Needed, Property};
+use crate::flow::collective::{CollectiveFiring, Role};
+use crate::formula::{FormulaId, SetVariable};
+use crate::normalize::Seat;
+use paramcheck_model::collective::print::print_interaction;
+use paramcheck_model::collective::{Beyond, Region};
+use paramcheck_model::component::TypeId;
+use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
+use paramcheck_text::index::Idx;
+
+/// A set of components: per j, the nodes whose j-th component is in it. Where there is no track, none is.
+pub(super) type Group = BTreeMap<usize, SetVariable>;
+
+/// The participants of a collective.
+#[derive(Clone, Debug)]
+pub(super) struct Cast {
+    /// P, in the order of `CollectiveFiring::menus`.
+    pub(super) groups: Vec<Group>,
+    /// Cast(U, P).
+    pub(super) formula: FormulaId,
+    /// The collective in names of formulas: `Line.1_2`.
+    pub(super) name: String,
+    /// And for readers: `go(x) all free of Line.1`.
+    pub(super) text: String,
+}
+
+/// The node y of a collective.
+#[derive(Clone, Copy)]
+struct Site {
+    rule: RuleId,
+    /// x = y
+    is_here: FormulaId,
+}
+
+/// A region as formulas.
+#[derive(Default)]
+struct Extent {
+    /// Per rule and j: the j-th component of x, which has that rule, is in the region.
+    covers: BTreeMap<(RuleId, usize), FormulaId>,
+    /// Up and Down, as far as they are needed.
+    sets: Vec<SetVariable>,
+    /// That they are what they should be.
+    links: Vec<FormulaId>,
+}
+
+impl Encoder<'_> {
+    /// The cast of a collective of a reachable rule.
+    pub(super) fn cast(&mut self, rule: RuleId, interaction: InteractionId) -> Cast {
+        if let Some(known) = self.casts.get(&(rule, interaction)) {
+            return known.clone();
+        }
+        let original = &self.normalized.original;
+        let definition = &original.rules[rule].interactions[interaction];
+        let y = self.store.new_node("y");
+        let node = self.store.node(y);
+        let site = Site { rule, is_here: self.store.equal(self.node, node) };
+        let mut parts = vec![self.rtree(), self.labelled(node, rule)];
+        let (mut groups, mut singles) = (Vec::new(), Vec::new());
+        for (role, menu) in CollectiveFiring::new(self.system, rule, interaction).menus {
+            let types: BTreeSet<TypeId> = menu.iter().map(|case| case.component).collect();
+            let (group, formula) = match role {
+                Role::Named(variable) => self.named(site, variable, &types),
+                Role::Picked(position) | Role::All(position) => {
+                    let extent = self.extent(site, &definition.quantified[position].region);
+                    self.quantified(role, extent, &types, &singles)
+                }
+            };
+            parts.push(formula);
+            if !matches!(role, Role::All(_)) {
+                singles.push(group.clone());
+            }
+            groups.push(group);
+        }
+        if singles.is_empty() {
+            // A step of nobody is no step.
+            let members: Vec<_> = groups.iter().flat_map(|group| self.members(group)).collect();
+            let any = self.store.or(members);
+            parts.push(self.somewhere(any));
+        }
+        let body = self.store.and(parts);
+        let formula = self.store.exists_node(y, body);
+        let label = &original.rules[rule].label;
+        let name = format!("{label}_{}", interaction.index() + 1);
+        let text = format!("{} of {label}", print_interaction(original, &original.rules[rule], definition));
+        self.define(formula, format!("cast_{name}"), format!("The sets P are who takes part in {text}."));
+        let cast = Cast { groups, formula, name, text };
+        self.casts.insert((rule, interaction), cast.clone());
+        cast
+    }
+
+    /// A new group with a track for each of these j.
+    pub(super) fn group(&mut self, name: &str, slots: impl Iterator<Item = usize>) -> Group {
+        let slots: BTreeSet<usize> = slots.collect();
+        slots.into_iter().map(|j| (j, self.store.new_set(format!("{name}_{}", j + 1)))).collect()
+    }
+
+    /// The j-th component of x is in the group.
+    pub(super) fn is_among(&mut self, group: &Group, j: usize) -> FormulaId {
+        match group.get(&j) {
+            Some(&track) => self.store.member(self.node, track),
+            None => self.store.falsity(),
+        }
+    }
+
+    /// The j-th component of x is in one of the groups.
+    pub(super) fn is_among_any(&mut self, groups: &[Group], j: usize) -> FormulaId {
+        let parts: Vec<_> = groups.iter().map(|group| self.is_among(group, j)).collect();
+        self.store.or(parts)
+    }
+
+    /// Per component of x that can be in the group: it is.
+    pub(super) fn members(&mut self, group: &Group) -> Vec<FormulaId> {
+        group.keys().map(|&j| self.is_among(group, j)).collect()
+    }
+
+    /// The group has exactly one member.
+    fn is_single(&mut self, group: &Group) -> FormulaId {
+        let members = self.members(group);
+        let alone = self.at_most_one_of(&members);
+        let any = self.store.or(members);
+        let parts = [self.everywhere(alone), self.store.exists_one_node(self.x, any)];
+        self.store.and(parts)
+    }
+
+    /// The instance atoms of these types: rule and j.
+    fn atoms_of(&self, types: &BTreeSet<TypeId>) -> Vec<(RuleId, usize)> {
+        let atoms = self.instances().into_iter().filter(|(.., atom)| types.contains(&atom.component));
+        atoms.map(|(rule, j, _)| (rule, j)).collect()
+    }
+
+    /// A group, and that it is the component of `variable` at y. That its type has the port is left to the menu.
+    fn named(&mut self, site: Site, variable: VariableId, types: &BTreeSet<TypeId>) -> (Group, FormulaId) {
+        let atoms = match self.creator(site.rule, variable) {
+            Some((j, _)) => vec![(site.rule, j)],
+            None => self.atoms_of(types),
+        };
+        let name = format!("P_{}", self.rule(site.rule).variables[variable].name);
+        let group = self.group(&name, atoms.into_iter().map(|(_, j)| j));
+        let mut needed = Needed::default();
+        let property = Property::IsAmong(group.clone(), types.iter().copied().collect());
+        let is_bound = self.property_of(&property, site.rule, variable, &mut needed);
+        let here = self.store.and([site.is_here, is_bound]);
+        let parts = [self.is_single(&group), self.somewhere(here)];
+        let formula = self.store.and(parts);
+        (group, self.with_bindings(needed, formula))
+    }
+
+    /// A group, and that it is one, or all, of those in the region that are of `types` and none of `singles`.
+    fn quantified(
+        &mut self,
+        role: Role,
+        extent: Extent,
+        types: &BTreeSet<TypeId>,
+        singles: &[Group],
+    ) -> (Group, FormulaId) {
+        let is_all = matches!(role, Role::All(_));
+        let atoms = self.atoms_of(types);
+        let group = self.group(if is_all { "P_all" } else { "P_some" }, atoms.iter().map(|&(_, j)| j));
+        let mut parts = vec![self.rtree()];
+        parts.extend(extent.links);
+        parts.extend((!is_all).then(|| self.is_single(&group)));
+        for &j in group.keys() {
+            let mut ways = Vec::new();
+            for atom in atoms.iter().filter(|atom| atom.1 == j) {
+                let here = self.labelled(self.node, atom.0);
+                ways.push(self.store.and([here, extent.covers[atom]]));
+            }
+            let is_taken = self.is_among_any(singles, j);
+            let conditions = [self.store.or(ways), self.store.not(is_taken)];
+            let (is_member, is_covered) = (self.is_among(&group, j), self.store.and(conditions));
+            let formula = if is_all {
+                self.store.iff(is_member, is_covered)
+            } else {
+                self.store.implies(is_member, is_covered)
+            };
+            parts.push(self.everywhere(formula));
+        }
+        let body = self.store.and(parts);
+        (group, self.store.exists_sets(&extent.sets, body))
+    }
+
+    /// The reachable rules that are no pieces of others.
+    fn original_rules(&self) -> Vec<RuleId> {
+        self.rules().into_iter().filter(|&rule| self.normalized.original.rules.get(rule).is_some()).collect()
+    }
+
+    /// The subtree of this seat of x begins at a node of `set`.
+    fn begins_in(&mut self, seat: &Seat, set: SetVariable) -> FormulaId {
+        let Seat::Subtree(path) = seat else { return self.store.falsity() };
+        let node = path.iter().fold(self.node, |node, &child| self.store.child(node, child));
+        self.store.member(node, set)
+    }
+
+    fn extent(&mut self, site: Site, region: &Region) -> Extent {
+        let mut extent = Extent::default();
+        if *region == (Region::Around { side: None, within: None }) {
+            let truth = self.store.truth();
+            extent.covers.extend(self.instances().into_iter().map(|(rule, j, _)| ((rule, j), truth)));
+            return extent;
+        }
+        let beyond = region.beyond(self.rule(site.rule).head);
+        let above = beyond.map(|beyond| (beyond, self.up(site, beyond, &mut extent)));
+        let down = self.down(&mut extent);
+        for rule in self.original_rules() {
+            let seats = self.normalized.seats(rule);
+            for (atom, seat) in seats.iter().enumerate() {
+                let mut ways = vec![self.store.member(self.node, down)];
+                ways.extend((rule == site.rule && region.covers(atom)).then_some(site.is_here));
+                if let Some((beyond, up)) = above {
+                    let others = seats.iter().enumerate().filter(|&(from, _)| beyond.covers(atom, from));
+                    ways.extend(others.map(|(_, from)| self.begins_in(from, up)));
+                }
+                let is_covered = self.store.or(ways);
+                if let Seat::Component(j) = seat {
+                    extent.covers.insert((rule, *j), is_covered);
+                } else {
+                    let (here, is_down) = (self.labelled(self.node, rule), self.begins_in(seat, down));
+                    let same = self.store.iff(is_down, is_covered);
+                    let link = self.store.implies(here, same);
+                    extent.links.push(self.everywhere(link));
+                }
+            }
+        }
+        extent
+    }
+
+    /// Adds Up.
+    fn up(&mut self, site: Site, beyond: Beyond, extent: &mut Extent) -> SetVariable {
+        let up = self.store.new_set("Up");
+        let mut ways = vec![site.is_here];
+        for rule in self.original_rules() {
+            if beyond.above(self.rule(rule).head).is_some() {
+                let below: Vec<_> =
+                    self.normalized.seats(rule).iter().map(|seat| self.begins_in(seat, up)).collect();
+                let parts = [self.labelled(self.node, rule), self.store.or(below)];
+                ways.push(self.store.and(parts));
+            }
+        }
+        let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(ways));
+        let link = self.store.iff(is_up, should_be);
+        extent.links.push(self.everywhere(link));
+        extent.sets.push(up);
+        up
+    }
+
+    /// Adds Down, empty at the nodes that are the subtree of no atom.
+    fn down(&mut self, extent: &mut Extent) -> SetVariable {
+        let down = self.store.new_set("Down");
+        let root = self.store.root();
+        let (at_root, is_down) = (self.store.member(root, down), self.store.member(self.node, down));
+        let is_original = self.labelled_any(self.node, self.original_rules());
+        let confined = self.store.implies(is_down, is_original);
+        extent.links.extend([self.store.not(at_root), self.everywhere(confined)]);
+        extent.sets.push(down);
+        down
+    }
+}
