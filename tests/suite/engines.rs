@@ -87,6 +87,8 @@ fn corpus() -> Vec<(String, System)> {
             }
         }
     }
+    // Collectives have a test of their own.
+    models.retain(|(_, system)| !system.has_collectives());
     // Those of the paper are among the examples once more, with comments.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
@@ -273,6 +275,43 @@ fn engines_agree_on_random_systems() {
         "{tally:#?}"
     );
     assert!(tally.refutations_tried > tally.satisfiable / 2, "{tally:#?}");
+}
+
+#[test]
+fn engines_agree_on_collectives() {
+    let mut systems = super::formulas::models(&["collectives"]);
+    systems.extend(random_collectives(30));
+    systems.retain(|(_, system)| support::is_small(system));
+    // One kind per question, each in its turn.
+    let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
+    let mut questions = Vec::new();
+    for (name, system) in &systems {
+        for (error, kind) in support::errors(system).into_iter().zip(&mut kinds) {
+            questions.push(Case { name, system, error, kinds: vec![kind] });
+        }
+    }
+    let tally = for_each(&questions, |case, tally| compare(case, false, TIME, tally));
+    println!("{tally:#?}");
+    check_open(&tally, questions.len() / 20);
+    assert!(tally.unsatisfiable.min(tally.satisfiable) > questions.len() / 10, "{tally:#?}");
+}
+
+#[test]
+fn engines_agree_on_what_never_fires_in_collectives() {
+    let mut jobs = random_collectives(20);
+    // A formula per combination and choice: on words they are cheap.
+    jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
+    let trap = [InvariantKind::TRAP];
+    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, TIME, tally));
+    println!("{tally:#?}");
+    check_open(&tally, jobs.len() / 5);
+    assert!(tally.dropped > 2, "{tally:#?}");
+}
+
+/// Random systems with collectives, with their texts in their names.
+fn random_collectives(count: u64) -> Vec<(String, System)> {
+    let systems = support::seeds(count, count).map(|seed| (seed, random::collective::system(seed)));
+    systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
 /// The direct engine works with the counts that a formula over components stands for, MONA with the formula.

@@ -386,8 +386,9 @@ fn the_papers_flow_formula_defines_the_transitions() {
     for name in ["token-ring.rs", "star.rs", "tree-back-root.rs"] {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(name);
         let system = load(&fs::read_to_string(path).unwrap()).system.unwrap();
+        let normal = normalize(&system);
         for tree in small_trees(&system, 2, count(1, 3) as usize) {
-            let mut subject = Subject::new(&system, tree);
+            let mut subject = Subject::new(&normal, tree);
             let mut rng = SmallRng::seed_from_u64(7);
             let mut flow = Flow::new(&mut subject.encoder);
             let (pre, post) = (flow.new_places("P"), flow.new_places("Q"));

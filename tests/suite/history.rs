@@ -42,8 +42,7 @@ fn distances(system: &System, error: &NamedError) -> Option<BTreeMap<(usize, Opt
 #[test]
 fn memory_changes_nothing_in_what_a_system_does() {
     let mut compared = 0;
-    for seed in seeds(40, 400) {
-        let Some((text, system)) = random::system(seed) else { continue };
+    for (seed, text, system) in random::mixed(seeds(40, 400)) {
         for error in errors(&system).iter().take(2) {
             let Some(before) = distances(&system, error) else { continue };
             for (component, definition) in system.types.enumerate() {

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_model::collective::print::print_quantified;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
@@ -47,10 +48,7 @@ fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
             let component = &system.types[component.component_type];
             states.insert((component.name.clone(), component.states[state].name.clone()));
         }
-        for (id, transition) in net.transitions().enumerate() {
-            if net.fire(id, marking).is_none() {
-                continue;
-            }
+        for transition in net.steps(marking) {
             for part in &transition.moves {
                 let component = &system.types[net.components()[part.component].component_type];
                 if let Some(port) = component.transitions[part.transition].port {
@@ -65,8 +63,7 @@ fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
 #[test]
 fn what_is_warned_of_happens_in_no_instance() {
     let (mut with_states, mut with_ports) = (0, 0);
-    for seed in seeds(1_500, 6_000) {
-        let Some((text, system)) = random::system(seed) else { continue };
+    for (seed, text, system) in random::mixed(seeds(1_500, 6_000)) {
         let (states, ports) = warned(&text);
         with_states += usize::from(!states.is_empty());
         with_ports += usize::from(!ports.is_empty());
@@ -82,4 +79,39 @@ fn what_is_warned_of_happens_in_no_instance() {
         }
     }
     assert!(with_states > 100 && with_ports > 30, "{with_states} with states, {with_ports} with ports");
+}
+
+#[test]
+fn what_is_said_to_cover_nobody_does_so_in_every_instance() {
+    let mut checked = 0;
+    for seed in seeds(100, 500) {
+        let (text, system) = random::collective::system(seed);
+        // Each rule is a line, in which equal participants may differ in whom their interactions name.
+        let first_rule = system.types.len();
+        let diagnostics = load(&text).diagnostics;
+        if diagnostics.iter().any(|one| one.code.id == "W0201") {
+            continue;
+        }
+        for span in diagnostics.iter().filter(|one| one.code.id == "W0217").map(|one| one.labels[0].span) {
+            let (line, written) = (text[..span.start].matches('\n').count(), &text[span.start..span.end]);
+            if text.lines().nth(line).unwrap().matches(written).count() > 1 {
+                continue;
+            }
+            let (id, rule) = system.rules.enumerate().nth(line - first_rule).unwrap();
+            for tree in (1..=2 * SIZES).flat_map(|size| trees(&system, size).take(INSTANCES)) {
+                for collective in unfold(&system, &tree).collectives().iter().filter(|one| one.rule == id) {
+                    let all = rule.interactions[collective.interaction]
+                        .quantified
+                        .iter()
+                        .zip(&collective.quantified);
+                    for (_, covered) in all.filter(|(one, _)| print_quantified(&system, rule, one) == written)
+                    {
+                        assert!(covered.members.is_empty(), "seed {seed}: {written}\n{text}");
+                        checked += 1;
+                    }
+                }
+            }
+        }
+    }
+    assert!(checked > 50, "{checked}");
 }

@@ -47,8 +47,8 @@ fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)
     let (mut markings, mut fired) = (BTreeSet::new(), BTreeSet::new());
     plain::explore(net, MAX_MARKINGS, |marking| {
         markings.insert(marking.iter().copied().collect());
-        for (id, transition) in net.transitions().enumerate() {
-            if transition.interaction.is_some() && net.fire(id, marking).is_some() {
+        for transition in net.steps(marking) {
+            if transition.interaction.is_some() {
                 let moves = transition.moves.iter();
                 let moves = moves.map(|m| (net.components()[m.component].component_type, m.transition));
                 fired.insert(moves.collect());
@@ -61,8 +61,7 @@ fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)
 #[test]
 fn only_what_mixes_phases_is_lost() {
     let (mut split, mut compared) = (0, 0);
-    for seed in seeds(600, 3_000) {
-        let Some((text, system)) = random::system(seed) else { continue };
+    for (seed, text, system) in random::mixed(seeds(600, 3_000)) {
         let smallest = smallest_size(&system) as usize;
         let sizes = smallest..smallest + SIZES;
         let trees: Vec<_> = sizes.flat_map(|size| trees(&system, size).take(INSTANCES)).collect();

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use paramcheck_model::lower::lower;
 use paramcheck_model::rule::Ownership;
 use paramcheck_model::syntax::ast::{
-    Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, StateSet,
+    Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Region, StateSet,
     WsksFormula, WsksRelation,
 };
 use paramcheck_model::syntax::parse;
@@ -33,6 +33,14 @@ pub(super) const ALL: &[&str] = &[
     "interaction of two",
     "interaction of three or more",
     "several interactions",
+    "several sources",
+    "source *",
+    "guard",
+    "all",
+    "some",
+    "in",
+    "left or right of",
+    "within",
     "no interactions",
     "single atom without parentheses",
     "rule of one instance atom",
@@ -152,9 +160,16 @@ impl Found {
     fn component<'a>(&mut self, component: &'a Component) -> BTreeSet<&'a str> {
         let mut ports = BTreeSet::new();
         for item in &component.items {
+            if let ComponentItem::Transition(transition) = item {
+                match &transition.from {
+                    StateSet::All(_) => self.note(true, "source *"),
+                    StateSet::Names(states) => self.note(states.len() > 1, "several sources"),
+                }
+            }
             match item {
                 ComponentItem::States(_) => {}
                 ComponentItem::Guard(guard) => {
+                    self.note(true, "guard");
                     ports.insert(guard.port.text.as_str());
                 }
                 ComponentItem::Init(StateSet::All(_)) => self.note(true, "init *"),
@@ -193,6 +208,12 @@ impl Found {
 
     fn interactions(&mut self, interactions: &[Interaction]) {
         self.note(interactions.len() > 1, "several interactions");
+        for quantified in interactions.iter().flat_map(|one| &one.quantified) {
+            self.note(true, quantified.quantifier.word());
+            self.note(matches!(quantified.region, Region::In { .. }), "in");
+            self.note(matches!(quantified.region, Region::Around { side: Some(_), .. }), "left or right of");
+            self.note(matches!(quantified.region, Region::Around { within: Some(_), .. }), "within");
+        }
         for interaction in interactions.iter().filter(|one| one.quantified.is_empty()) {
             match interaction.atoms.len() {
                 1 => self.note(interaction.atoms[0].arguments.len() == 1, "interaction of one"),

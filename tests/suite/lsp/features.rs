@@ -22,6 +22,11 @@ critical open;
 system S;
 ";
 
+const COLLECTIVE: &str = "\
+component Node { states idle, busy; init idle; idle -go-> busy; * -reset-> idle; guard free: idle; }
+Line() <- new x . <go(x) all free right of x within Line + some reset in Line> (Node(x), Line()) | new y . Node(y);
+";
+
 const PROCESS: &str = "\
 PING = a.'b.PING;
 PONG = 'a.b.PONG + stop.0;
@@ -86,6 +91,21 @@ fn hovering() {
                 ("S;", 0),
                 ("new", 0),
             ][..],
+        ),
+        (
+            "all.rws",
+            COLLECTIVE,
+            &[
+                ("guard", 0),
+                ("busy", 0),
+                ("idle", 0),
+                ("all", 0),
+                ("free", 1),
+                ("right", 0),
+                ("x within", 0),
+                ("Line", 1),
+                ("Line", 2),
+            ],
         ),
         ("p.ccs", PROCESS, &[("PING", 0), ("a.", 0), ("stop", 0), ("once", 0), ("did", 0), ("deadlock", 0)]),
         ("c.chor", CHOREOGRAPHY, &[("ask", 0), ("buyer", 0), ("seller", 0), ("paid", 0), ("tau", 0)]),
@@ -164,6 +184,11 @@ fn completions() {
         ("a port", format!("{head}component New {{ states s, t; s -own-> t; t -‸")),
         ("after an arrow", format!("{head}component New {{ states s, t; s -out-> ‸; }}")),
         ("in an interaction", format!("{head}R(x) <- new y . <o‸")),
+        ("in a guard", format!("{head}component New {{ states s, t; guard p: s, ‸")),
+        ("after all", format!("{head}R(x) <- <out(x) all ‸")),
+        ("a region", format!("{head}R(x) <- <out(x) all in ‸")),
+        ("after in", format!("{head}R(x) <- <out(x) all in in ‸")),
+        ("after left of", format!("{head}R(x) <- <out(x) some in left of ‸")),
         ("a variable", format!("{head}R(x) <- new y . <out(‸")),
         ("in a pattern", format!("{head}R(x) <- new y . <out(x) in(y)> forbid <‸")),
         ("an atom", format!("{head}R(x) <- new y . <out(x) in(y)> (‸")),

@@ -85,6 +85,14 @@ pub(crate) fn system(seed: u64) -> Option<(String, System)> {
     Some((text, system))
 }
 
+/// Seed, text and system for these seeds; for every eighth also those of the system with collectives.
+pub(crate) fn mixed(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (u64, String, System)> {
+    seeds.flat_map(|seed| {
+        let both = system(seed).into_iter().chain((seed % 8 == 0).then(|| collective::system(seed)));
+        both.map(move |(text, system)| (seed, text, system))
+    })
+}
+
 /// The text of the random system of `seed`.
 pub(crate) fn text(seed: u64) -> String {
     let mut random = Random::new(seed);
