@@ -78,7 +78,7 @@ pub(super) fn errors(system: &System) -> Vec<NamedError> {
 
 /// Whether a system with collectives has so few states that its formulas are quickly decided.
 pub(super) fn is_small(system: &System) -> bool {
-    system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 5
+    system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 8
 }
 
 fn read(name: &str) -> String {

@@ -12,6 +12,7 @@ pub mod print;
 
 use crate::component::PortId;
 use crate::rule::PredicateId;
+pub use crate::syntax::ast::collective::{Quantifier, Side};
 
 /// How many `some` one interaction may have: summaries tell apart which of them were picked.
 pub const MAX_PICKED: usize = 8;
@@ -30,15 +31,6 @@ pub struct Quantified {
     pub region: Region,
 }
 
-/// How many components of a region take part.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Quantifier {
-    /// Everybody who is neither named nor picked.
-    All,
-    /// Any one who is neither named nor picked by another `some`.
-    Some,
-}
-
 /// Where the components of a quantified participant are created. Atoms are positions in `Rule::atoms`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Region {
@@ -52,15 +44,6 @@ pub enum Region {
         /// root, if there is none.
         within: Option<PredicateId>,
     },
-}
-
-/// A direction in document order: the order of atoms when all rules are written out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Side {
-    /// Before.
-    Left,
-    /// After.
-    Right,
 }
 
 /// How a region goes on above a node.
@@ -92,25 +75,7 @@ impl Region {
     }
 }
 
-impl Quantifier {
-    /// Its spelling.
-    pub fn word(self) -> &'static str {
-        match self {
-            Quantifier::All => "all",
-            Quantifier::Some => "some",
-        }
-    }
-}
-
 impl Side {
-    /// Its spelling.
-    pub fn word(self) -> &'static str {
-        match self {
-            Side::Left => "left",
-            Side::Right => "right",
-        }
-    }
-
     /// Whether `atom` stands on this side of the atom `of` of the same rule.
     pub fn holds(self, atom: usize, of: usize) -> bool {
         match self {

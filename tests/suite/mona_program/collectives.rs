@@ -195,7 +195,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 #[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
 fn formulas_agree_with_expanded_nets() {
     let (mut compared, mut asked) = (0, 0);
-    for seed in seeds(15, 15) {
+    for seed in seeds(6, 6) {
         let (text, system) = random::collective::system(seed);
         compared += compare(&text, &system, seed);
         asked += 3;

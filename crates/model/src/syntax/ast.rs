@@ -5,7 +5,7 @@
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-mod collective;
+pub(crate) mod collective;
 pub mod property;
 mod wsks;
 

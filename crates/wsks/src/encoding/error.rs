@@ -52,10 +52,6 @@ impl Encoder<'_> {
                 }
                 Step::And(count) => {
                     let parts = done.split_off(done.len().saturating_sub(count));
-                    for name in self.firings.dropped_collectives.clone() {
-                        let enabled = self.collective_fires(&name);
-                        parts.push(self.store.not(enabled));
-                    }
                     self.store.and(parts)
                 }
                 Step::Or(count) => {
@@ -94,6 +90,10 @@ impl Encoder<'_> {
         for position in 0..self.firings.dropped.len() {
             let firing = self.firings.dropped[position].clone();
             parts.push(self.disabled(&firing));
+        }
+        for name in self.firings.dropped_collectives.clone() {
+            let enabled = self.collective_fires(&name);
+            parts.push(self.store.not(enabled));
         }
         self.store.and(parts)
     }

@@ -4,7 +4,6 @@ use std::fmt;
 
 use itertools::Itertools;
 
-use crate::collective::{Quantifier, Side};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -19,6 +18,44 @@ pub struct Quantified {
     pub region: Region,
     /// From the quantifier to the end of the region.
     pub span: Span,
+}
+
+/// How many components of a region take part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Quantifier {
+    /// Everybody who is neither named nor picked.
+    All,
+    /// Any one who is neither named nor picked by another `some`.
+    Some,
+}
+
+impl Quantifier {
+    /// Its spelling.
+    pub fn word(self) -> &'static str {
+        match self {
+            Quantifier::All => "all",
+            Quantifier::Some => "some",
+        }
+    }
+}
+
+/// A direction in document order: the order of atoms when all rules are written out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Side {
+    /// Before.
+    Left,
+    /// After.
+    Right,
+}
+
+impl Side {
+    /// Its spelling.
+    pub fn word(self) -> &'static str {
+        match self {
+            Side::Left => "left",
+            Side::Right => "right",
+        }
+    }
 }
 
 /// The region of a quantified participant.

@@ -7,7 +7,7 @@ use nom::combinator::cut;
 
 use super::input::{Input, ParseResult, arguments, name};
 use super::item::state_set;
-use crate::collective::{Quantifier, Side};
+use crate::syntax::ast::collective::{Quantifier, Side};
 use crate::syntax::ast::{Guard, Quantified, Region};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::{Diagnostic, codes};
