@@ -195,7 +195,7 @@ fn empty_parts_from_elsewhere() {
     let name = |text: &str| Ident { text: text.to_owned(), span: Default::default() };
     let body = ast::Body {
         fresh: vec![],
-        interactions: vec![ast::Interaction { atoms: vec![], span: Default::default() }],
+        interactions: vec![ast::Interaction { atoms: vec![], quantified: vec![], span: Default::default() }],
         forbids: vec![],
         atoms: vec![],
         span: Default::default(),
