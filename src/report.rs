@@ -15,6 +15,7 @@ pub mod advice;
 pub mod backends;
 pub mod build;
 pub mod candidate;
+pub mod collective;
 pub mod crosscheck;
 pub mod document;
 mod engines;

@@ -7,6 +7,7 @@ mod suite {
     mod agree;
     mod backends;
     mod certificate;
+    mod choices;
     #[cfg(feature = "cli")]
     mod cli;
     mod components;

@@ -5,9 +5,10 @@
 //! same order at each end. The state of a component is a word and a colour; lines of interactions that are
 //! enabled are thick. Internal transitions are not shown. [`links`] groups the interactions, [`items`]
 //! decides what is drawn and what is left out, [`place`] where everything goes ([`hubs`]: a star with two
-//! hubs), [`boxes`] draws the components.
+//! hubs), [`boxes`] draws the components. [`collectives`] are a table below.
 
 mod boxes;
+mod collectives;
 mod hubs;
 mod items;
 mod links;
@@ -21,6 +22,7 @@ use super::svg::{Anchor, Canvas, FAINT, INK, Lettering};
 use super::view::View;
 use super::{MAX_COMPONENTS, MAX_LINES, TooLarge};
 use crate::report::text::plural;
+use collectives::Table;
 use items::Items;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -50,9 +52,13 @@ pub fn architecture(
     let items = Items::new(tree, net, marking, &links(system, net, marking), view);
     TooLarge::check("components", items.items.len(), MAX_COMPONENTS)?;
     TooLarge::check("ends of lines", items.wires.iter().map(|wire| wire.ends.len()).sum(), MAX_LINES)?;
-    let scene = Scene::new(system, tree, net, marking, &items, view);
+    let mut table = Table::new(system, net, marking, &items, view.all)?;
+    let scene = Scene::new(system, tree, net, marking, &items, view, table.as_mut());
     let mut canvas = Canvas::default();
     scene.draw(&mut canvas);
+    if let Some(table) = &table {
+        table.draw(&mut canvas);
+    }
     legend(system, net, &mut canvas);
     view.draw_sets(&mut canvas);
     let left_out: usize = items.items.iter().map(|item| item.left_out.len()).sum();
@@ -94,10 +100,14 @@ impl<'a> Scene<'a> {
         marking: &'a Marking,
         items: &'a Items,
         view: &'a View,
+        table: Option<&mut Table>,
     ) -> Self {
         let mut scene = Scene { system, net, marking, items, view, areas: Vec::new(), dots: Vec::new() };
-        let sizes = items.items.iter().map(|item| scene.size(item)).collect();
-        (scene.areas, scene.dots) = place::areas(tree, net, items, sizes);
+        let sizes: Vec<Point> = items.items.iter().map(|item| scene.size(item)).collect();
+        (scene.areas, scene.dots) = match table {
+            Some(table) if items.wires.is_empty() => (table.headed_by(&sizes), Vec::new()),
+            _ => place::areas(tree, net, items, sizes),
+        };
         scene
     }
 

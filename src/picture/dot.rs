@@ -3,6 +3,8 @@
 use super::architecture::{Link, links};
 use super::automata::{Automaton, INTERNAL};
 use super::palette;
+use crate::report::names;
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
@@ -110,7 +112,32 @@ pub fn architecture(system: &System, net: &Net, marking: &Marking) -> String {
             graph.edge(component(at), &middle, &[("taillabel", &ports(at)), ("len", "1")]);
         }
     }
+    collectives(system, net, &mut graph);
     graph.finish()
+}
+
+/// A diamond per collective, with a line to everybody who may take part.
+fn collectives(system: &System, net: &Net, graph: &mut Graph) {
+    for (number, collective) in net.collectives().iter().enumerate() {
+        let (middle, rule) = (format!("k{number}"), &system.rules[collective.rule]);
+        let title = names::interaction(system, rule, &rule.interactions[collective.interaction]);
+        graph.node(&middle, &[("shape", "diamond"), ("label", &rule.label), ("tooltip", &title)]);
+        for (quantifier, port, members) in collective.participants(system) {
+            let words = names::participant(quantifier, &system.ports[port]);
+            let style = match quantifier {
+                None => "bold",
+                Some(Quantifier::All) => "solid",
+                Some(Quantifier::Some) => "dashed",
+            };
+            for menu in members {
+                graph.edge(
+                    format_args!("c{}", menu.component.index()),
+                    &middle,
+                    &[("taillabel", &words), ("style", style)],
+                );
+            }
+        }
+    }
 }
 
 /// A rewriting tree.

@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 
+use crate::report::collective::NamedCollective;
 use crate::report::explored::end_word;
 use crate::report::text::table::{Align, Table};
 use crate::report::text::{self, grouped, plural};
@@ -70,7 +71,7 @@ pub struct Listed {
     pub net: Option<usize>,
     /// The number of places.
     pub places: usize,
-    /// The number of transitions.
+    /// The number of transitions; a collective counts as one.
     pub transition_count: usize,
     /// The rewriting tree as a term.
     pub term: String,
@@ -95,7 +96,7 @@ pub struct NetReport {
     pub term: String,
     /// The number of places.
     pub places: usize,
-    /// The number of transitions.
+    /// The number of transitions; a collective counts as one.
     pub transition_count: usize,
     /// The number of local patterns that can occur.
     pub pattern_count: usize,
@@ -103,6 +104,9 @@ pub struct NetReport {
     pub components: Vec<NamedComponent>,
     /// The transitions, in preorder of the tree.
     pub transitions: Vec<Step>,
+    /// The collectives, in preorder of the tree.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub collectives: Vec<NamedCollective>,
     /// The local patterns, in preorder of the tree.
     pub patterns: Vec<NamedPattern>,
     /// A stable word: `complete`, or why the lists end early, whatever the limit: `time-limit`,
@@ -152,7 +156,7 @@ impl Listed {
             size: net.components().len(),
             net: class,
             places: net.place_count(),
-            transition_count: net.transitions().len(),
+            transition_count: net.transition_count(),
             term: print_term(system, tree),
         }
     }
@@ -270,6 +274,7 @@ impl NetReport {
             }
         });
         let transitions = net.transitions().iter().take(limit).take_while(|_| may_go_on());
+        let collectives = net.collectives().iter().take(limit).take_while(|_| may_go_on());
         let patterns = net.patterns().iter().take(limit).take_while(|_| may_go_on());
         let patterns = patterns.map(|pattern| NamedPattern {
             error: system.pattern_groups[pattern.group].clone(),
@@ -290,10 +295,11 @@ impl NetReport {
             size: net.components().len(),
             term: print_term(system, tree),
             places: net.place_count(),
-            transition_count: net.transitions().len(),
+            transition_count: net.transition_count(),
             pattern_count: net.patterns().len(),
             components: components.collect(),
             transitions: transitions.map(|transition| build::step(system, net, transition)).collect(),
+            collectives: collectives.map(|one| NamedCollective::new(system, net, one)).collect(),
             patterns: patterns.collect(),
             end: end_word(budget.check().map_or_else(End::Stopped, |()| End::Exhausted)),
         }
@@ -322,7 +328,12 @@ impl NetReport {
         for step in &self.transitions {
             table.row([text::what(step), text::changes(step)]);
         }
-        let left_out = self.transition_count - self.transitions.len();
+        section(&mut text, &table, 0, "transition", hint);
+        let mut table = Table::new(&[("collective", left)]);
+        for collective in &self.collectives {
+            table.row([collective.line()]);
+        }
+        let left_out = self.transition_count - self.transitions.len() - self.collectives.len();
         section(&mut text, &table, left_out, "transition", hint);
         let mut table = Table::new(&[("error", left), ("pattern", left)]);
         for pattern in &self.patterns {

@@ -4,6 +4,8 @@
 //! same component in every marking and step of one report.
 
 use crate::report::{Component, Instance, Node};
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::collective::print::print_quantified;
 use paramcheck_model::rule::{Interaction, Rule};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -46,11 +48,17 @@ pub fn instance(system: &System, tree: &RewritingTree, net: &Net) -> Instance {
     }
 }
 
-/// An interaction as in the model: `out(x1) in(y)`.
+/// An interaction as in the model: `out(x1) in(y)`. Quantified participants come last.
 pub fn interaction(system: &System, rule: &Rule, interaction: &Interaction) -> String {
     let atoms = interaction
         .participants
         .iter()
         .map(|&(port, variable)| format!("{}({})", system.ports[port], rule.variables[variable].name));
-    itertools::join(atoms, " ")
+    let quantified = interaction.quantified.iter().map(|one| print_quantified(system, rule, one));
+    itertools::join(atoms.chain(quantified), " ")
+}
+
+/// How somebody takes part in a collective: `write` if named, or `all kill`.
+pub(crate) fn participant(quantifier: Option<Quantifier>, port: &str) -> String {
+    quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
 }

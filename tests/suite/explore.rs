@@ -26,7 +26,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::plain::{self, Plain, numbers};
-use super::support::{case, errors, expected, random, seeds};
+use super::support::{case, errors, expected, random, seeds, with_collectives};
 
 /// Sizes explored of systems without the error.
 const SIZES: usize = 6;
@@ -444,4 +444,19 @@ const CHAINS: &str = "
 fn reductions_keep_the_answers_where_interchangeable_groups_cross() {
     let system = load(CHAINS).system.unwrap();
     assert_eq!(compare_reduced_sizes(&system, 1, 1, "chains"), (1, 1));
+}
+
+#[test]
+fn collectives_are_explored_as_by_the_naive_twin() {
+    let (mut compared, mut symmetric) = (0, 0);
+    for (name, system) in with_collectives(seeds(60, 100)) {
+        for tree in (1..=5).filter_map(|size| trees(&system, size).take(5).last()) {
+            let (net, name) = (unfold(&system, &tree), format!("{name}, size {}", tree.size()));
+            if plain::explore(&net, 100, |_| {}).is_some_and(|plain| plain.transitions < 1_000) {
+                compared += usize::from(compare(&system, &net, &name));
+                symmetric += usize::from(compare_reduced(&system, &net, &name) > Some(0));
+            }
+        }
+    }
+    assert!(compared > 200 && symmetric > 50, "{compared}, {symmetric}");
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck_emulation::backend::{esbmc, z3};
 use paramcheck_emulation::emit::Instance;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -19,7 +20,7 @@ use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::Budget;
 
 use super::backends::instances as triples;
-use super::support::{errors, random, seeds, system};
+use super::support::{errors, random, seeds, system, with_collectives};
 
 /// Holds a program's `check` against the explorer on all models, a test per folder.
 macro_rules! agrees_on_all_models {
@@ -85,6 +86,7 @@ impl Explored {
     /// Explores an instance; `None` where it is too large.
     fn new(name: &str, system: &System, tree: RewritingTree) -> Option<Explored> {
         let net = unfold_within(system, &tree, 20_000)?;
+        net.expanded(2_000).ok()?;
         let errors = errors(system);
         let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
         let options = SearchOptions { max_states: MAX_STATES, ..SearchOptions::default() };
@@ -176,4 +178,30 @@ fn all_agree_on_random_systems() {
         }
     }
     assert!(count > 0);
+}
+
+/// The cases that are tried unless `PARAMCHECK_SYSTEMS` is set: outcomes, picks with a broadcast, regions.
+const COLLECTIVES: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, Z3 and ESBMC: PARAMCHECK_LONG=1")]
+fn all_agree_on_collectives() {
+    let (seeds, mut count) = (seeds(0, 0), 0);
+    for (name, system) in with_collectives(seeds.clone()) {
+        if seeds.is_empty() && !COLLECTIVES.iter().any(|case| name.ends_with(case)) {
+            continue;
+        }
+        let Some(tree) = (3..=5).find_map(|size| trees(&system, size).take(size).last()) else { continue };
+        let Some(explored) = Explored::new(&name, &system, tree) else { continue };
+        check_all(&explored);
+        let Explored { net, errors, .. } = &explored;
+        let reached: Vec<bool> = explored.reached.iter().map(|count| *count > 0).collect();
+        triples::check(&z3::Z3, &name, &system, net, errors, &reached);
+        // Induction need not prove the others.
+        for (error, _) in errors.iter().zip(reached).filter(|(_, reached)| *reached) {
+            triples::check(&esbmc::Esbmc, &name, &system, net, std::slice::from_ref(error), &[true]);
+        }
+        count += 1;
+    }
+    assert!(count >= COLLECTIVES.len());
 }

@@ -24,6 +24,7 @@ fn traces() -> Vec<(System, NamedError, TraceDocument)> {
         ("table1/alt-philo-sym.rs", "deadlock"),
         ("classic/swimming-pool.rs", "deadlock"),
         ("classic/tree-termination-bug.rs", "early"),
+        ("collectives/coin-toss.rs", "differ"),
     ] {
         let system = case(model);
         let error = system.error_named(error).unwrap();
@@ -43,7 +44,7 @@ fn traces() -> Vec<(System, NamedError, TraceDocument)> {
 
 #[test]
 fn traces_of_the_corpus_replay() {
-    for folder in ["table1", "more", "classic"] {
+    for folder in ["table1", "more", "classic", "collectives"] {
         for (model, error, entry) in expected(folder) {
             if entry["smallest_size"].is_null() {
                 continue;
@@ -136,7 +137,9 @@ fn is_true(document: &Value) -> bool {
         .map(|component| (component["name"].as_str().unwrap(), component["initial"].as_str().unwrap()))
         .collect();
     for step in document["trace"].as_array().unwrap() {
-        for participant in step["participants"].as_array().unwrap() {
+        let all = step["all"].as_array().into_iter().flatten();
+        let others = all.flat_map(|all| all["changed"].as_array().unwrap());
+        for participant in step["participants"].as_array().unwrap().iter().chain(others) {
             let state = states.get_mut(participant["component"].as_str().unwrap()).unwrap();
             if *state != participant["from"] {
                 return false;

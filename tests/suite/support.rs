@@ -71,6 +71,16 @@ pub(super) fn expected(folder: &str) -> Vec<(String, String, Value)> {
         .collect()
 }
 
+/// The cases with collectives, then the random systems with collectives of `seeds`; each with what names it.
+pub(super) fn with_collectives(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (String, System)> {
+    let mut models: Vec<String> = expected("collectives").into_iter().map(|entry| entry.0).collect();
+    models.dedup();
+    models.into_iter().map(|model| (model.clone(), case(&model))).chain(seeds.map(|seed| {
+        let (text, system) = random::collective::system(seed);
+        (format!("seed {seed}:\n{text}\n"), system)
+    }))
+}
+
 /// The errors of a system, `deadlock` first.
 pub(super) fn errors(system: &System) -> Vec<NamedError> {
     std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()

@@ -175,7 +175,7 @@ fn links(
             Some(structure.counters.get(*counter)?.locations.get(*location)?.offers.as_slice())
         };
         let mut targets: Vec<TripleId> = Vec::new();
-        for offer in triple.exit.iter().flat_map(|exit| offers(exit).unwrap_or_default()) {
+        for offer in triple.targets().flat_map(|exit| offers(&exit).unwrap_or_default()) {
             for target in wanting.get(offer).into_iter().flatten() {
                 pace()?;
                 if triple.may_enable(structure, &structure.triples[*target]) {
@@ -204,7 +204,7 @@ fn reached(structure: &Structure) -> IndexVec<TripleId, bool> {
         structure.counters.enumerate().map(|(id, counter)| (id, counter.initial)).collect();
     for (id, triple) in structure.triples.enumerate() {
         if is_reached[id] {
-            places.extend(&triple.exit);
+            places.extend(triple.targets());
         }
     }
     while let Some((counter, location)) = places.pop() {
@@ -215,7 +215,7 @@ fn reached(structure: &Structure) -> IndexVec<TripleId, bool> {
                 missing[id] -= 1;
                 if missing[id] == 0 {
                     is_reached[id] = true;
-                    places.extend(&structure.triples[id].exit);
+                    places.extend(structure.triples[id].targets());
                 }
             }
         }

@@ -2,16 +2,19 @@
 //! ([`smv`]), Graphviz ([`dot`](fn@dot)).
 //!
 //! In comes an [`Instance`], out goes one text, of a length linear in that of the net and of the errors.
+//! (But a `some` is written once for each candidate, and Petri nets need every choice of a collective.)
 //! Nothing is decided here, and nothing left out: each text has the markings of the net as its states, and
 //! what it calls an error is what [`ErrorCheck`](paramcheck_nets::instance::marking::ErrorCheck) does. Spin
 //! and NuSMV get the net as a [`Structure`](crate::Structure), by the [`writers`] that back
 //! ends use too; here is what only people need: names of states, and comments on where everything comes from.
 //! What is about all instances at once (formulas of WSκS) is in the crate `paramcheck-wsks`.
 
+use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{ErrorFormula, NamedError};
+use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::{Component, Net, NetTransitionId};
@@ -19,7 +22,9 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use crate::instance::collective::parties;
 use crate::instance::encode;
+use crate::process::NotEncoded;
 use crate::question::{NoCondition, Question};
 use crate::writers::plan::Plan;
 use crate::writers::{self, Legend};
@@ -30,12 +35,21 @@ mod pnml;
 pub use dot::dot;
 pub use pnml::pnml;
 
+/// No Petri net is written whose collectives have more choices.
+pub const MAX_EXPANDED: usize = 100_000;
+
 /// Why an instance is not written.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotEmitted {
     /// The error at this position is no condition.
     #[error("{1}")]
     Error(usize, NoCondition),
+    /// Its collectives have more than [`MAX_EXPANDED`] choices; this interaction has the most at one node.
+    #[error("its collectives are more than {MAX_EXPANDED} transitions")]
+    Choices(RuleId, InteractionId),
+    /// It has too many triples.
+    #[error("{0}")]
+    Triples(#[from] NotEncoded),
     /// The language can't express it.
     #[error("{0}")]
     Program(#[from] writers::NotWritable),
@@ -47,7 +61,7 @@ pub enum NotEmitted {
 /// What Promela can't express.
 pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let questions = instance.questions(|formula| *formula != ErrorFormula::Deadlock)?;
-    let (structure, legend) = (encode(instance.system, instance.net), instance.legend());
+    let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
     let plan = Plan::of_instance(&structure, &questions, &legend)?;
     Ok(writers::promela::write(plan, &Budget::unlimited())?)
 }
@@ -58,7 +72,7 @@ pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 /// What NuSMV can't express.
 pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let questions = instance.questions(|_| true)?;
-    let (structure, legend) = (encode(instance.system, instance.net), instance.legend());
+    let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
     let plan = Plan::of_instance(&structure, &questions, &legend)?;
     Ok(writers::smv::write(plan, &Budget::unlimited())?)
 }
@@ -79,6 +93,13 @@ pub struct Instance<'a> {
 }
 
 impl Instance<'_> {
+    /// The net with a transition for every choice.
+    fn expanded(&self) -> Result<Cow<'_, Net>, NotEmitted> {
+        self.net
+            .expanded(MAX_EXPANDED)
+            .map_err(|largest| NotEmitted::Choices(largest.rule, largest.interaction))
+    }
+
     /// The errors that are conditions of the text.
     fn questions(&self, is_written: impl Fn(&ErrorFormula) -> bool) -> Result<Vec<Question>, NotEmitted> {
         let errors = self.errors.iter().enumerate().filter(|(_, error)| is_written(&error.formula));
@@ -93,12 +114,19 @@ impl Instance<'_> {
     fn legend(&self) -> Legend {
         let Instance { system, net, .. } = *self;
         let preorder = self.preorder();
+        let collectives =
+            parties(net).map(|(one, _)| self.origin_at(one.rule, preorder[one.node], Some(one.interaction)));
         Legend {
             heading: self.heading(true),
             types: system.types.iter().map(|component_type| component_type.name.clone()).collect(),
             type_of: net.components().iter().map(|component| component.component_type.index()).collect(),
             counters: net.components().iter().map(|one| self.component_origin(one, &preorder)).collect(),
-            triples: net.transitions().indices().map(|id| self.origin(id, &preorder)).collect(),
+            triples: net
+                .transitions()
+                .indices()
+                .map(|id| self.origin(id, &preorder))
+                .chain(collectives)
+                .collect(),
         }
     }
 
@@ -107,13 +135,17 @@ impl Instance<'_> {
         let net = self.net;
         let count =
             |number: usize, what: &str| format!("{number} {what}{}", if number == 1 { "" } else { "s" });
+        let mut transitions = count(net.transitions().len(), "transition");
+        if !net.collectives().is_empty() {
+            transitions += &format!(", {}", count(net.collectives().len(), "collective"));
+        }
         let mut text = format!(
             "model:     {}, system {}\ninstance:  {}, {}, {}; {}\n",
             self.model,
             self.system.name(),
             count(net.components().len(), "component"),
             count(net.place_count(), "place"),
-            count(net.transitions().len(), "transition"),
+            transitions,
             print_term(self.system, self.tree),
         );
         for (position, error) in self.errors.iter().enumerate().filter(|_| with_errors) {
@@ -148,9 +180,12 @@ impl Instance<'_> {
     /// Where a transition comes from, as in `Chain.2 at node 1, interaction 1`; `preorder` numbers the nodes.
     fn origin(&self, transition: NetTransitionId, preorder: &[usize]) -> String {
         let transition = &self.net.transitions()[transition];
-        let rule = &self.system.rules[transition.rule].label;
-        let node = preorder[transition.node];
-        match transition.interaction {
+        self.origin_at(transition.rule, preorder[transition.node], transition.interaction)
+    }
+
+    fn origin_at(&self, rule: RuleId, node: usize, interaction: Option<InteractionId>) -> String {
+        let rule = &self.system.rules[rule].label;
+        match interaction {
             Some(interaction) => {
                 format!("{rule} at node {node}, interaction {}", interaction.index() + 1)
             }

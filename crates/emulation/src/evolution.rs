@@ -3,6 +3,8 @@
 use std::convert::Infallible;
 use std::ops::ControlFlow;
 
+use itertools::Itertools;
+
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::expression::Expression;
@@ -135,6 +137,7 @@ impl<'a> Evolution<'a> {
     }
 
     /// The steps that are enabled, and where they lead, start and join triples taken; ascending by triple.
+    /// One with several outcomes comes several times.
     pub fn successors(&self, state: &State) -> Vec<(TripleId, State)> {
         let mut successors = Vec::new();
         let ControlFlow::Continue(()) = self.each_successor::<Infallible>(state, |id, next| {
@@ -159,6 +162,45 @@ impl<'a> Evolution<'a> {
         &self,
         state: &State,
         scratch: &mut Scratch,
+        each: impl FnMut(TripleId, &State) -> ControlFlow<B>,
+    ) -> ControlFlow<B> {
+        self.visit(state, usize::MAX, scratch, each)
+    }
+
+    /// The steps that are enabled, each with its first outcome.
+    pub(crate) fn first_outcomes(&self, state: &State) -> Vec<(TripleId, State)> {
+        let mut found = Vec::new();
+        let ControlFlow::Continue(()) =
+            self.visit::<Infallible>(state, 1, &mut Scratch::default(), |id, next| {
+                found.push((id, next.clone()));
+                ControlFlow::Continue(())
+            });
+        found
+    }
+
+    /// Where a step that is enabled leads, one state after the other.
+    pub(crate) fn outcomes(&self, state: State, id: TripleId) -> impl Iterator<Item = State> {
+        let triple = &self.structure.triples[id];
+        let moving = triple.cases.iter().filter_map(|cases| {
+            let (_, to) = cases.targets.iter().find(|(from, _)| *from == state.location(cases.counter))?;
+            Some(to.iter().map(|&to| (cases.counter, to)))
+        });
+        moving.multi_cartesian_product().filter_map(move |targets| {
+            let mut next = state.clone();
+            self.take(&mut next, triple).then(|| {
+                targets.iter().for_each(|(counter, to)| next.counters[counter.index()] = *to);
+                self.settle(&mut next, &mut triple.targets().map(|(counter, _)| counter).collect());
+                next
+            })
+        })
+    }
+
+    /// Calls `each` with at most `most` outcomes of every step.
+    fn visit<B>(
+        &self,
+        state: &State,
+        most: usize,
+        scratch: &mut Scratch,
         mut each: impl FnMut(TripleId, &State) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
         let Scratch { candidates, changed, next } = scratch;
@@ -170,6 +212,10 @@ impl<'a> Evolution<'a> {
         candidates.sort_unstable();
         for id in candidates {
             let triple = &self.structure.triples[*id];
+            if !triple.cases.is_empty() {
+                self.outcomes(state.clone(), *id).take(most).try_for_each(|next| each(*id, &next))?;
+                continue;
+            }
             next.counters.clone_from(&state.counters);
             next.values.clone_from(&state.values);
             if self.take(next, triple) {

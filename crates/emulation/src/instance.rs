@@ -1,18 +1,27 @@
 //! Instances of rewriting systems as triples: each component is an agent whose program counter is its state,
 //! each net transition one n-party triple. (Synchronisation on named interactions, without partial
-//! synchronisations: the net has the tuples already.)
+//! synchronisations: the net has the tuples already.) A [`collective`] is one triple for each way to pick.
 
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::explore::trace::Trace;
+use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
 
 use super::expression::Expression;
+use super::process::NotEncoded;
+use super::replay::Replayed;
 use super::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Structure, Triple};
 
+pub(crate) mod collective;
+
 /// The triples of a net, an instance of `system`: triple n is net transition n, counter n component n,
-/// location n state n. Linear in the size of the net.
-pub fn encode(system: &System, net: &Net) -> Structure {
+/// location n state n. Those of collectives follow. Linear in the size of a net without `some`.
+///
+/// # Errors
+/// There are too many ways to pick.
+pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
     let mut structure = Structure::default();
     let mut first_offers = Vec::with_capacity(net.components().len());
     let mut offers = 1;
@@ -47,16 +56,45 @@ pub fn encode(system: &System, net: &Net) -> Structure {
                 .iter()
                 .map(|one| (counter(one.component), offer(one.component.index(), one.from.index())))
                 .collect(),
-            guard: Expression::TRUE,
-            action: Action::Step(label),
-            assignments: Vec::new(),
             exit: moves.iter().map(|one| (counter(one.component), LocationId::new(one.to.index()))).collect(),
             agents: moves.iter().map(|one| one.component.index() as u32).collect(),
-            via: None,
-            parts: Vec::new(),
+            ..step(label)
         });
     }
-    structure
+    collective::add(system, net, &mut structure, offers)?;
+    Ok(structure)
+}
+
+/// A step in which nobody takes part yet.
+fn step(label: LabelId) -> Triple {
+    Triple {
+        entry: Vec::new(),
+        guard: Expression::TRUE,
+        action: Action::Step(label),
+        assignments: Vec::new(),
+        exit: Vec::new(),
+        cases: Vec::new(),
+        agents: Vec::new(),
+        via: None,
+        parts: Vec::new(),
+    }
+}
+
+/// A run of the triples of `net` as a trace, which is still to be replayed; `None` where a step is no transition.
+pub fn decode(net: &Net, run: &Replayed) -> Option<Trace> {
+    let markings =
+        run.states.iter().map(|state| state.counters.iter().map(|at| StateId::new(at.index())).collect());
+    let markings: Vec<Marking> = markings.collect();
+    let steps = run.steps.iter().zip(markings.windows(2)).map(|(id, pair)| {
+        let Some(position) = id.index().checked_sub(net.transitions().len()) else {
+            return Some(net.transitions()[NetTransitionId::new(id.index())].clone());
+        };
+        let (taken, _) = collective::parties(net).nth(position)?;
+        let roles =
+            net.roles().iter().find(|one| (one.node, one.interaction) == (taken.node, taken.interaction))?;
+        roles.between(&pair[0], &pair[1])
+    });
+    Some(Trace { steps: steps.collect::<Option<_>>()?, markings })
 }
 
 /// The counter of a component.

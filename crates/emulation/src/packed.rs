@@ -63,13 +63,14 @@ pub struct Packed<'a> {
 }
 
 impl<'a> Packed<'a> {
-    /// Packs a structure. `None` if it has variables, or if the locations of its counters would make
+    /// Packs a structure. `None` if it has variables or cases, or if the locations of its counters would make
     /// too many rules: then [`states`](super::states) explores it.
     ///
     /// # Errors
     /// The budget ended before it was prepared.
     pub fn new(structure: &'a Structure, budget: &Budget) -> Result<Option<Packed<'a>>, Stop> {
-        if !structure.variables.is_empty() {
+        if !structure.variables.is_empty() || structure.triples.iter().any(|triple| !triple.cases.is_empty())
+        {
             return Ok(None);
         }
         let layout = Layout::of_counts(structure.counters.iter().map(|counter| counter.locations.len()));

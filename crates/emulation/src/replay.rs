@@ -14,7 +14,9 @@ use super::backend::Counterexample;
 use super::evolution::{Evolution, State};
 use super::program::Program;
 use super::question::{self, Condition, Demand};
-use super::triple::{Structure, TripleId};
+use super::triple::{Structure, Triple, TripleId};
+
+mod outcomes;
 
 /// A run of a structure that violates a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -95,6 +97,11 @@ fn from(
     budget: &Budget,
 ) -> Result<Replayed, Mismatch> {
     let structure = program.structure;
+    if let Demand::Never(condition) = &program.question.demand
+        && structure.triples.iter().any(Triple::branches)
+    {
+        return outcomes::search(program, evolution, (initial, &claimed.steps), condition, budget);
+    }
     let mut moments = vec![Moment::new(program, evolution, initial, None, 0)];
     let is_reached = |moment: &Moment| match &program.question.demand {
         Demand::Never(condition) => moment.holds(structure, condition),
@@ -169,7 +176,7 @@ impl Moment {
         turn: u32,
     ) -> Moment {
         let structure = program.structure;
-        let successors = evolution.successors(&state);
+        let successors = evolution.first_outcomes(&state);
         let agents = structure.agents.len() as u32;
         let actor = match program.schedule {
             Schedule::RoundRobin => {

@@ -5,7 +5,9 @@
 
 use std::fmt::Write as _;
 
-use super::triple::{Action, CounterId, Location, LocationId, OfferId, Structure, Triple};
+use itertools::Itertools;
+
+use super::triple::{Action, Cases, CounterId, Location, LocationId, OfferId, Structure, Triple};
 use paramcheck_text::columns::width;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -123,9 +125,20 @@ pub(crate) fn row(structure: &Structure, triple: &Triple) -> Row {
             .exit
             .iter()
             .map(|(counter, location)| (counter.index(), offered(structure, *counter, *location)))
+            .merge(triple.cases.iter().map(|cases| (cases.counter.index(), by_cases(structure, cases))))
             .collect(),
         note: String::new(),
     }
+}
+
+/// Where a counter goes from where, by the names of locations: `hand→heads|tails`.
+fn by_cases(structure: &Structure, cases: &Cases) -> String {
+    let name = |id: &LocationId| &structure.counters[cases.counter].locations[*id].name;
+    cases
+        .targets
+        .iter()
+        .map(|(from, to)| format!("{}→{}", name(from), to.iter().map(name).join("|")))
+        .join(";")
 }
 
 /// An action: a label, for an invisible one with what it was made of; λ.

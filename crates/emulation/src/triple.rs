@@ -6,6 +6,8 @@
 //! an exit condition is a disjunction of ids, one of which is chosen on exit: too early for strong
 //! bisimilarity.)
 
+use std::collections::BTreeMap;
+
 use paramcheck_process::model::LabelId;
 use paramcheck_text::index::IndexVec;
 
@@ -104,6 +106,9 @@ pub struct Triple {
     pub assignments: Vec<Assignment>,
     /// The exit condition ◁: where counters are afterwards; ascending, each at most once. Others stay.
     pub exit: Vec<(CounterId, LocationId)>,
+    /// More of the exit condition: counters that go on by where they are. Ascending, none of them in `exit`. Only
+    /// the collectives of instances have some.
+    pub cases: Vec<Cases>,
     /// The agents that take part, ascending.
     pub agents: Vec<u32>,
     /// For a `tau` made of an action and its co-action: the one with the smaller id.
@@ -113,6 +118,19 @@ pub struct Triple {
     /// rest; empty where there is none.
     pub parts: Vec<LabelId>,
 }
+
+/// Where a triple puts a counter, by where that is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cases {
+    /// The counter.
+    pub counter: CounterId,
+    /// Locations, ascending, and where it goes from each: to any one of these, which are not none. From
+    /// other locations it does not move.
+    pub targets: Vec<(LocationId, Vec<LocationId>)>,
+}
+
+/// Where a counter is and where it may go, with the triples that have this case.
+pub(crate) type TriplesByCase<'a> = BTreeMap<&'a (LocationId, Vec<LocationId>), Vec<TripleId>>;
 
 /// What a triple does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -126,6 +144,20 @@ pub enum Action {
 }
 
 impl Triple {
+    /// Whether it may lead from one state to several.
+    pub(crate) fn branches(&self) -> bool {
+        self.cases.iter().flat_map(|cases| &cases.targets).any(|(_, to)| to.len() > 1)
+    }
+
+    /// Where it may put counters, by `exit` or by `cases`.
+    pub(crate) fn targets(&self) -> impl Iterator<Item = (CounterId, LocationId)> {
+        let by_cases = self
+            .cases
+            .iter()
+            .flat_map(|cases| cases.targets.iter().flat_map(|(_, to)| to).map(|&to| (cases.counter, to)));
+        self.exit.iter().copied().chain(by_cases)
+    }
+
     /// The label of a step; `None` for λ.
     pub fn label(&self) -> Option<LabelId> {
         match self.action {
@@ -139,7 +171,10 @@ impl Triple {
     /// Whether this triple makes part of the entry condition of another hold and none of it fail: whether the
     /// two are symbolically linked, in the paper's words.
     pub fn may_enable(&self, structure: &Structure, other: &Triple) -> bool {
-        let mut is_concerned = false;
+        let mut is_concerned = self.targets().skip(self.exit.len()).any(|(counter, location)| {
+            let offers = &structure.counters[counter].locations[location].offers;
+            offers.iter().any(|&offer| other.entry.contains(&(counter, offer)))
+        });
         // An entry condition may concern many counters; an exit puts few.
         for (counter, location) in &self.exit {
             let Ok(position) = other.entry.binary_search_by_key(counter, |(own, _)| *own) else { continue };
@@ -173,6 +208,18 @@ impl Structure {
     /// The triples that are steps, ascending.
     pub fn steps(&self) -> impl Iterator<Item = (TripleId, &Triple)> {
         self.triples.enumerate().filter(|(_, triple)| triple.label().is_some())
+    }
+
+    /// Per counter the [`Cases`] of all triples.
+    pub(crate) fn cases_by_counter(&self) -> IndexVec<CounterId, TriplesByCase<'_>> {
+        let mut all: IndexVec<CounterId, TriplesByCase<'_>> =
+            self.counters.iter().map(|_| BTreeMap::new()).collect();
+        for (id, triple) in self.triples.enumerate() {
+            for cases in &triple.cases {
+                cases.targets.iter().for_each(|case| all[cases.counter].entry(case).or_default().push(id));
+            }
+        }
+        all
     }
 
     /// Per agent the steps that it takes part in, ascending.

@@ -1,6 +1,8 @@
 //! One instance: text of `paramcheck_emulation::emit`.
 
-use paramcheck_emulation::emit::{Instance, NotEmitted, dot, pnml, promela, smv};
+use paramcheck::report::names;
+use paramcheck::report::text::plural;
+use paramcheck_emulation::emit::{Instance, MAX_EXPANDED, NotEmitted, dot, pnml, promela, smv};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::select::Selection;
@@ -29,8 +31,8 @@ pub(super) fn text(subject: &Subject<'_>, console: &mut Console) -> Option<Strin
     let instance =
         Instance { model: &source.name, system, tree: &tree, net: &net, errors: &questions.errors };
     let written = match arguments.format {
-        Format::Pnml => Ok(pnml(&instance)),
-        Format::Dot => Ok(dot(&instance)),
+        Format::Pnml => pnml(&instance),
+        Format::Dot => dot(&instance),
         Format::Promela => promela(&instance),
         Format::Smv => smv(&instance),
         Format::Mona | Format::Formula => return None,
@@ -45,7 +47,20 @@ pub(super) fn text(subject: &Subject<'_>, console: &mut Console) -> Option<Strin
                     let help = "leave it out by naming others with --error, or take a smaller instance";
                     diagnostic(format!("the error `{name}` can't be written: {reason}")).help(help)
                 }
-                NotEmitted::Program(reason) => diagnostic(format!("the instance can't be written: {reason}")),
+                NotEmitted::Choices(rule, interaction) => {
+                    let rule = &system.rules[rule];
+                    let message = format!(
+                        "the collectives of this instance are more than {}; the largest is `{}` of {}",
+                        plural(MAX_EXPANDED, "transition"),
+                        names::interaction(system, rule, &rule.interactions[interaction]),
+                        rule.label
+                    );
+                    diagnostic(message)
+                        .help("take a smaller instance, or write it `--as promela` or `--as smv`")
+                }
+                NotEmitted::Program(_) | NotEmitted::Triples(_) => {
+                    diagnostic(format!("the instance can't be written: {reason}"))
+                }
             };
             console.diagnostic(&diagnostic, None);
             None

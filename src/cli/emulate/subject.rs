@@ -66,9 +66,7 @@ impl Subject {
     pub(super) fn structure(&self, budget: &Budget) -> Result<Structure, NotEncoded> {
         match self {
             Subject::Process(system) => paramcheck_emulation::process::encode(system, budget),
-            Subject::Instance(instance) => {
-                Ok(paramcheck_emulation::instance::encode(&instance.0, &instance.1))
-            }
+            Subject::Instance(instance) => paramcheck_emulation::instance::encode(&instance.0, &instance.1),
         }
     }
 }

@@ -65,6 +65,8 @@ pub(super) struct Items {
     pub items: Vec<Item>,
     /// The lines.
     pub wires: Vec<Wire>,
+    /// Per component its box.
+    pub of: Vec<usize>,
 }
 
 impl Items {
@@ -111,7 +113,7 @@ impl Items {
         }
         let mut wires = wires(links, &of, &items);
         gather(&mut items, &mut wires);
-        Items { items, wires }
+        Items { items, wires, of }
     }
 }
 

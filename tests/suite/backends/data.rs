@@ -74,6 +74,7 @@ impl Builder {
             assignments: assignments.iter().map(assign).collect(),
             exit: vec![(CounterId::new(0), LocationId::new(to))],
             agents: vec![0],
+            cases: Vec::new(),
             via: None,
             parts: Vec::new(),
         });

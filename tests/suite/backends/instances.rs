@@ -33,7 +33,7 @@ pub(crate) fn check(
     errors: &[NamedError],
     reached: &[bool],
 ) {
-    let structure = encode(system, net);
+    let structure = encode(system, net).unwrap();
     for (error, reached) in errors.iter().zip(reached) {
         let question = Question::of_error(system, net, error).unwrap();
         let answer = holds(backend, name, &structure, &question, Schedule::Any);

@@ -55,7 +55,7 @@ fn instances(file: &str, sizes: std::ops::RangeInclusive<usize>) -> Vec<Subject>
         let questions = errors.iter().filter_map(|error| Question::of_error(&model, &net, error).ok());
         subjects.push(Subject {
             name: format!("{file}, size {size}"),
-            structure: encode(&model, &net),
+            structure: encode(&model, &net).unwrap(),
             questions: questions.collect(),
         });
     }

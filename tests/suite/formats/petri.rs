@@ -103,6 +103,7 @@ fn read(text: &str) -> PlaceTransitionNet {
 /// The net that should have been written.
 fn expected(explored: &Explored) -> PlaceTransitionNet {
     let Explored { system, net, .. } = explored;
+    let net = net.expanded(usize::MAX).unwrap();
     let mut result = PlaceTransitionNet::default();
     for component in net.components() {
         let first = result.places.len();
@@ -145,7 +146,7 @@ fn reachable(net: &PlaceTransitionNet) -> usize {
 }
 
 pub(super) fn check(explored: &Explored) {
-    let net = read(&pnml(&explored.instance()));
+    let net = read(&pnml(&explored.instance()).unwrap());
     pretty_assertions::assert_eq!(net, expected(explored), "{}", explored.name);
     assert_eq!(reachable(&net), explored.states, "{}", explored.name);
 }

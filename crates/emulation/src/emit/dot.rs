@@ -3,13 +3,21 @@
 //! Places are circles, initial tokens dots in them, transitions boxes. It is a picture for small instances;
 //! Graphviz does not care how large they are, people do.
 
-use crate::emit::Instance;
+use crate::emit::{Instance, NotEmitted};
 use paramcheck_nets::instance::net::NetTransitionId;
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::Idx;
 
 /// The net in the language of Graphviz.
-pub fn dot(instance: &Instance<'_>) -> String {
+///
+/// # Errors
+/// Its collectives have too many choices.
+pub fn dot(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+    let net = instance.expanded()?;
+    Ok(write(&Instance { net: &net, ..*instance }))
+}
+
+fn write(instance: &Instance<'_>) -> String {
     let Instance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let heading = instance.heading(false)

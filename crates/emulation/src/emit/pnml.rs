@@ -9,13 +9,21 @@ use std::fmt::Write as _;
 
 use quick_xml::escape::escape;
 
-use crate::emit::Instance;
+use crate::emit::{Instance, NotEmitted};
 use paramcheck_text::comment::in_xml;
 use paramcheck_text::index::Idx;
 use paramcheck_text::names::Names;
 
 /// The net in PNML.
-pub fn pnml(instance: &Instance<'_>) -> String {
+///
+/// # Errors
+/// Its collectives have too many choices.
+pub fn pnml(instance: &Instance<'_>) -> Result<String, NotEmitted> {
+    let net = instance.expanded()?;
+    Ok(write(&Instance { net: &net, ..*instance }))
+}
+
+fn write(instance: &Instance<'_>) -> String {
     let Instance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let mut names = Names::new(&[]);

@@ -16,7 +16,7 @@ fn a_structure_does_what_the_net_does() {
     for size in 2..=6 {
         for tree in trees(&system, size) {
             let net = unfold(&system, &tree);
-            let structure = encode(&system, &net);
+            let structure = encode(&system, &net).unwrap();
             let mut seen = BTreeSet::new();
             let evolution = Evolution::new(&structure);
             let mut todo = evolution.initial();

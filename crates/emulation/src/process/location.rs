@@ -80,6 +80,7 @@ pub(crate) fn finish(
             assignments: Vec::new(),
             exit,
             agents: draft.agents,
+            cases: Vec::new(),
             via: draft.via,
             parts: draft.parts,
         });

@@ -181,7 +181,7 @@ impl Wakers {
 
     fn wakes(&self, triple: &Triple) -> bool {
         !triple.assignments.is_empty() && self.is_guarded
-            || triple.exit.iter().any(|(counter, location)| self.places[*counter][*location])
+            || triple.targets().any(|(counter, location)| self.places[counter][location])
     }
 }
 

@@ -63,7 +63,7 @@ pub fn census(
             count.trees += 1;
             count.nets = classes.counted();
             widen(&mut count.places, net.place_count());
-            widen(&mut count.transitions, net.transitions().len());
+            widen(&mut count.transitions, net.transition_count());
             each(&tree, &net, class);
             classes.first.get_or_insert(net);
             total += 1;

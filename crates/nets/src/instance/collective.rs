@@ -8,7 +8,9 @@ use itertools::Itertools;
 
 use crate::instance::net::{ComponentId, Move};
 use paramcheck_model::collective::Quantifier;
+use paramcheck_model::component::PortId;
 use paramcheck_model::rule::{InteractionId, RuleId};
+use paramcheck_model::system::System;
 
 /// An interaction with quantified participants, at one node of the rewriting tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +51,19 @@ impl Collective {
         self.quantified.iter().filter(move |covered| covered.quantifier == quantifier)
     }
 
+    /// The participants as they are written, the named (without quantifier) first: the port, and whom each stands
+    /// for. `system` is that of its net.
+    pub fn participants(
+        &self,
+        system: &System,
+    ) -> impl Iterator<Item = (Option<Quantifier>, PortId, &[Menu])> {
+        let written = &system.rules[self.rule].interactions[self.interaction];
+        let named = written.participants.iter().zip(&self.named);
+        let named = named.map(|(&(port, _), menu)| (None, port, std::slice::from_ref(menu)));
+        let quantified = written.quantified.iter().zip(&self.quantified);
+        named.chain(quantified.map(|(one, covered)| (Some(one.quantifier), one.port, &covered.members[..])))
+    }
+
     /// Whether `moves` is one of [`Collective::choices`].
     pub fn has_choice(&self, moves: &[Move]) -> bool {
         let offers = |menu: &Menu, one: &Move| menu.moves.contains(one);
@@ -68,14 +83,20 @@ impl Collective {
 
     /// Every choice with at least one participant: the moves of the named, then of the picked, then of all others.
     pub fn choices(&self) -> impl Iterator<Item = Vec<Move>> + '_ {
+        self.parties().flat_map(|party| {
+            party.into_iter().map(|menu| menu.moves.iter().copied()).multi_cartesian_product()
+        })
+    }
+
+    /// For every way to pick, who takes part then, if anybody does: the named, the picked, all others.
+    pub fn parties(&self) -> impl Iterator<Item = Vec<&Menu>> {
         let picks = self.by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
         let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());
-        let choices = picks.flat_map(move |picked| {
+        let parties = picks.map(move |picked| {
             let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
             let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
-            let menus = self.named.iter().chain(picked.iter().copied()).chain(others);
-            menus.map(|menu| menu.moves.iter().copied()).multi_cartesian_product()
+            self.named.iter().chain(picked.iter().copied()).chain(others).collect_vec()
         });
-        choices.filter(|moves| !moves.is_empty())
+        parties.filter(|party| !party.is_empty())
     }
 }

@@ -115,6 +115,7 @@ pub struct Net {
     components: IndexVec<ComponentId, Component>,
     transitions: IndexVec<NetTransitionId, NetTransition>,
     collectives: Vec<Collective>,
+    document_order: Vec<ComponentId>,
     /// Made when first asked for: who looks for invariants needs none.
     roles: OnceLock<Vec<Roles>>,
     patterns: Vec<PatternOccurrence>,
@@ -157,12 +158,13 @@ impl Net {
             .collect();
         let starting = Lists::new(places, &starting);
         let moving = Lists::new(components.len(), &moving);
-        let (collectives, roles) = (Vec::new(), OnceLock::new());
+
         Net {
             components,
             transitions,
-            collectives,
-            roles,
+            collectives: Vec::new(),
+            document_order: Vec::new(),
+            roles: OnceLock::new(),
             patterns,
             first_place,
             starting,
@@ -172,13 +174,49 @@ impl Net {
     }
 
     /// The same net with these collectives.
-    pub(crate) fn with_collectives(self, collectives: Vec<Collective>) -> Net {
-        Net { collectives, ..self }
+    pub(crate) fn with_collectives(
+        self,
+        collectives: Vec<Collective>,
+        document_order: Vec<ComponentId>,
+    ) -> Net {
+        Net { collectives, document_order, ..self }
     }
 
     /// The collectives, in preorder of the tree. Their choices are not among [`Net::transitions`].
     pub fn collectives(&self) -> &[Collective] {
         &self.collectives
+    }
+
+    /// The components from left to right, as regions mean it. Known only where there are collectives.
+    pub fn document_order(&self) -> &[ComponentId] {
+        &self.document_order
+    }
+
+    /// How many transitions it has, each collective counted as one.
+    pub fn transition_count(&self) -> usize {
+        self.transitions.len() + self.collectives.len()
+    }
+
+    /// The same net without collectives: their choices follow the other transitions.
+    ///
+    /// # Errors
+    /// There are more than `most` choices: the first of the collectives that have the most.
+    pub fn expanded(&self, most: usize) -> Result<Cow<'_, Net>, &Roles> {
+        let count = |roles: &Roles| roles.all().count();
+        let Some(largest) = self.roles().iter().rev().max_by_key(|roles| count(roles)) else {
+            return Ok(Cow::Borrowed(self));
+        };
+        if self.roles().iter().map(count).fold(0, usize::saturating_add) > most {
+            return Err(largest);
+        }
+        let choices = self.roles().iter().flat_map(|roles| roles.transitions(roles.all()));
+        let transitions = self.transitions.iter().cloned().chain(choices).collect();
+        Ok(Cow::Owned(Net::new(
+            self.components.clone(),
+            transitions,
+            self.patterns.clone(),
+            self.first_of_node.clone(),
+        )))
     }
 
     /// The collective that an interaction is at a node.

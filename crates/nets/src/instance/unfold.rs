@@ -224,8 +224,9 @@ impl Layout {
             self.add_internal(system, (node, rule_id), &mut transitions);
             patterns.extend(rule.patterns.iter().filter_map(|pattern| self.occurrence(node, pattern)));
         }
-        let collectives = collective::collectives(system, tree, &self, step)?;
-        Ok(Net::new(self.components, transitions, patterns, self.first_of_node).with_collectives(collectives))
+        let (collectives, order) = collective::collectives(system, tree, &self, step)?;
+        Ok(Net::new(self.components, transitions, patterns, self.first_of_node)
+            .with_collectives(collectives, order))
     }
 
     /// The number of transitions, saturating. A collective counts once for each component that it lists.

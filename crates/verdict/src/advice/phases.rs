@@ -141,11 +141,6 @@ impl Seen {
         };
         let phases = Phases::new(system, &combinations(&self.fired), &combinations(&self.never));
         let never_fired = self.most(|one| phases.mixes(&one.combination))?;
-        // Whom `all` and `some` ask depends on who has the port: with other ports it would be another system.
-        let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
-        if interactions.flat_map(|one| &one.quantified).any(|one| phases.of_port(one.port) > 1) {
-            return None;
-        }
         let split = phases.split(system);
         let budget = &budget.with_work(MAX_WORK);
         budget.check().ok()?;

@@ -110,7 +110,7 @@ impl<'a> Parts<'a> {
                 let part = concerned.get_mut(&agent_of(*counter)?)?;
                 part.exit.push((*counter, *location));
             }
-            let is_plain = triple.guard.is_true() && triple.assignments.is_empty();
+            let is_plain = triple.guard.is_true() && triple.assignments.is_empty() && triple.cases.is_empty();
             let agents: Vec<u32> = concerned.keys().copied().collect();
             if !is_plain || agents != triple.agents {
                 return None;
@@ -213,6 +213,7 @@ impl<'a> Parts<'a> {
                 guard: Expression::TRUE,
                 assignments: Vec::new(),
                 agents: vec![0],
+                cases: Vec::new(),
                 via: None,
                 parts: Vec::new(),
             });

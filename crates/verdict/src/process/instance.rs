@@ -6,7 +6,7 @@ mod runs;
 use std::time::Instant;
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::instance::encode;
+use paramcheck_emulation::instance::{decode, encode};
 use paramcheck_emulation::process::NotEncoded;
 use paramcheck_emulation::question::Question;
 use paramcheck_emulation::replay::Replayed;
@@ -15,10 +15,8 @@ use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{ErrorReach, Reduction, explore_net};
-use paramcheck_nets::explore::trace::Trace;
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::network::Incomplete;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::checker::StateSource;
@@ -84,7 +82,7 @@ impl Subject for InstanceQuestions<'_> {
     }
 
     fn structure(&self, _: &Budget) -> Result<Structure, NotEncoded> {
-        Ok(encode(self.system, self.net))
+        encode(self.system, self.net)
     }
 
     fn questions(&self) -> Vec<Result<Question, String>> {
@@ -94,7 +92,6 @@ impl Subject for InstanceQuestions<'_> {
         self.errors.iter().map(question).chain(self.properties.iter().map(refused)).collect()
     }
 
-    /// Triple n is transition n.
     fn confirm(
         &self,
         _: &Structure,
@@ -102,14 +99,8 @@ impl Subject for InstanceQuestions<'_> {
         run: &Replayed,
         _: &Options,
     ) -> Result<InstanceRun, NoAnswer> {
-        let steps =
-            run.steps.iter().filter_map(|id| self.net.transitions().get(NetTransitionId::new(id.index())));
-        let steps: Vec<_> = steps.cloned().collect();
-        let mut markings = vec![self.net.initial()];
-        for (position, step) in steps.iter().enumerate() {
-            markings.push(step.after(&markings[position]));
-        }
-        let trace = Trace { steps, markings };
+        let no_step = || NoAnswer::NotReplayed("the run has a step that the instance has not".to_owned());
+        let trace = decode(self.net, run).ok_or_else(no_step)?;
         match recheck(self.system, self.net, &self.errors[check], &trace) {
             Ok(()) => Ok(InstanceRun::to(trace)),
             Err(why) => Err(NoAnswer::NotReplayed(format!("the run {why}"))),

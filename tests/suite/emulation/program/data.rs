@@ -51,6 +51,7 @@ fn triple(
         assignments,
         exit: exit.iter().map(|&(at, to)| (counter(at), location(to))).collect(),
         agents: agents.to_vec(),
+        cases: Vec::new(),
         via: None,
         parts: Vec::new(),
     }

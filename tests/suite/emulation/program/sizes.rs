@@ -20,7 +20,7 @@ use paramcheck_text::limits::Budget;
 
 use super::bounded::is_reached;
 use super::{Subject, each, examples};
-use crate::suite::support::{errors, system};
+use crate::suite::support::{case, errors, system};
 
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 6;
@@ -91,7 +91,7 @@ impl Explored {
             distances: found.errors.iter().map(distance).collect(),
             depth: found.depth as u32,
             at_last: at_last(net),
-            subject: Subject { name, structure: encode(model, net), questions: questions.collect() },
+            subject: Subject { name, structure: encode(model, net).unwrap(), questions: questions.collect() },
         }
     }
 
@@ -139,4 +139,14 @@ fn esbmc_agrees_on_instances_of_every_size() {
     // Of most of them every marking is within the bound.
     let whole = count(|instance| instance.depth <= MAX_STEPS);
     assert!(whole * 10 >= instances.len() * 9, "{whole} of {}", instances.len());
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+fn esbmc_agrees_on_collectives() {
+    for name in ["coin-toss", "illinois"] {
+        let model = case(&format!("collectives/{name}.rs"));
+        let net = unfold_within(&model, &trees(&model, 3).next().unwrap(), 20_000).unwrap();
+        Explored::new(name.to_owned(), &model, &net).check();
+    }
 }

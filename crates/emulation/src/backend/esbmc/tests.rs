@@ -33,6 +33,7 @@ pub(in crate::backend) fn round() -> Structure {
             assignments: Vec::new(),
             exit: vec![(counter, LocationId::new((number as usize + 1) % 3))],
             agents: vec![0],
+            cases: Vec::new(),
             via: None,
             parts: Vec::new(),
         });

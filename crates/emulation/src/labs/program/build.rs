@@ -333,6 +333,7 @@ impl Builder<'_, '_> {
             assignments,
             exit,
             agents: agents.clone(),
+            cases: Vec::new(),
             via: None,
             parts: Vec::new(),
         };

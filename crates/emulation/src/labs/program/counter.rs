@@ -86,6 +86,7 @@ pub(super) fn counters(
                             assignments: Vec::new(),
                             exit: vec![(counter, LocationId::new(joined.index()))],
                             agents: vec![number],
+                            cases: Vec::new(),
                             via: None,
                             parts: Vec::new(),
                         },

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::state::{any_of, unsigned};
 use super::{CHOICE, Mode, Shape, Target, Writer, function};
 use crate::expression::Assignment;
-use crate::triple::{CounterId, LocationId, OfferId, Triple, TripleId};
+use crate::triple::{Cases, CounterId, LocationId, OfferId, Triple, TripleId};
 use crate::writers::NotWritable;
 use crate::writers::bounds::values;
 use paramcheck_text::comment::{in_block, remark};
@@ -87,6 +87,8 @@ impl Writer<'_> {
             let to = counter.locations.get(*location).map_or("", |location| &location.name);
             in_block(&format!("{} at {to}", counter.name))
         });
+        let by_cases = triple.cases.iter().map(|cases| &structure.counters[cases.counter].name);
+        let exit = exit.chain(by_cases.map(|name| in_block(&format!("{name} by where it is"))));
         let agents = in_block(&structure.agent_words(triple));
         let text = format!(
             "{}: {}{}{agents}\n *   entry: {}\n *   exit:  {}",
@@ -166,6 +168,7 @@ impl Writer<'_> {
         for (counter, location) in &triple.exit {
             let _ = writeln!(body, "    {} = {};", self.counters[*counter], location.index());
         }
+        triple.cases.iter().for_each(|cases| self.cases(cases, &mut body));
         if self.mode == Mode::Lasso && self.program.is_fair() && triple.label().is_some() {
             for agent in &triple.agents {
                 let _ = writeln!(body, "    acted_{agent} = 1;");
@@ -185,6 +188,22 @@ impl Writer<'_> {
             };
         }
         body
+    }
+
+    /// Moves a counter by where it is.
+    fn cases(&self, cases: &Cases, body: &mut String) {
+        let name = &self.counters[cases.counter];
+        let _ = writeln!(body, "    switch ({name}) {{");
+        for (from, to) in &cases.targets {
+            let _ = writeln!(body, "    case {}:\n        {name} = {};", from.index(), to[0].index());
+            // With random numbers, each outcome is as likely as the others.
+            for (count, other) in (2..).zip(&to[1..]) {
+                let _ = writeln!(body, "        if ({} % {count} == 0) {{", self.any("unsigned"));
+                let _ = writeln!(body, "            {name} = {};\n        }}", other.index());
+            }
+            body.push_str("        break;\n");
+        }
+        body.push_str("    default:\n        break;\n    }\n");
     }
 
     /// Whether the turn decides if a triple may be taken.

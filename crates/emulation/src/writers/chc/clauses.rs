@@ -1,6 +1,6 @@
 //! The clauses.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use super::cell::{Cell, functions, integer};
@@ -207,7 +207,8 @@ impl Writer<'_> {
             ]));
         }
         let mut moves = Vec::new();
-        let values = self.next_values(&save, &mut moves);
+        let mut values = self.next_values(&save, &mut moves);
+        let outcomes = self.add_cases(&mut values);
         let _ = write!(
             body,
             "(let ({})\n  ",
@@ -228,7 +229,7 @@ impl Writer<'_> {
         let _ = write!(body, "(and {})){}", inner.join("\n    "), ")".repeat(depth));
         parts.push(body);
         let saves = self.saved.is_some().then_some(&save);
-        let bound = cells.iter().copied().chain([&self.choice]).chain(saves).chain(&next);
+        let bound = cells.iter().copied().chain([&self.choice]).chain(saves).chain(&outcomes).chain(&next);
         Self::clause(bound, &all_of(&parts), &Self::reach(&next), text);
         Ok(())
     }
@@ -289,6 +290,28 @@ impl Writer<'_> {
             values.push(vec![Self::next_flag(other, &news, save)]);
         }
         values
+    }
+
+    /// Adds to the next `values` of counters where they go by where they are. Gives the free Booleans that
+    /// select one of several outcomes.
+    fn add_cases(&self, values: &mut [Vec<String>]) -> Vec<Cell> {
+        let mut free = BTreeSet::new();
+        for (counter, own) in self.program.structure.cases_by_counter().enumerate() {
+            let cell = self.counter(counter);
+            let mut cases = Vec::new();
+            for ((from, to), triples) in own {
+                let ids: Vec<usize> = triples.iter().map(|id| id.index()).collect();
+                for (number, to) in to.iter().enumerate() {
+                    let mut parts = vec![self.chosen(&ids), cell.is(from.index())];
+                    let outcome = (number > 0).then(|| format!("outcome_{}_{number}", counter.index()));
+                    parts.extend(outcome.clone());
+                    free.extend(outcome);
+                    cases.push((all_of(&parts), cell.literal(to.index() as i64)));
+                }
+            }
+            values[counter.index()] = by_case(cases, std::mem::take(&mut values[counter.index()]));
+        }
+        free.iter().map(|name| Cell::boolean(name)).collect()
     }
 
     /// That one of these is chosen.

@@ -17,7 +17,9 @@ impl Writer<'_> {
             let number = id.index();
             let _ = writeln!(text, "  {}", remark(&format!("{number}: {what}")));
             let now = if self.has_phase { format!("{phase} == 0 && ") } else { String::new() };
-            let _ = write!(text, "  :: d_step {{ {now}{} -> {}", self.takes(id, triple), self.effect(triple));
+            // A `d_step` would always take the first outcome.
+            let kind = if triple.branches() { "atomic" } else { "d_step" };
+            let _ = write!(text, "  :: {kind} {{ {now}{} -> {}", self.takes(id, triple), self.effect(triple));
             if self.terms.plan.needs.did {
                 let _ = write!(text, "{} = {}; ", self.did, self.terms.plan.did_after(triple));
             }
@@ -138,6 +140,17 @@ impl Writer<'_> {
                 self.terms.counters[*counter],
                 self.terms.location(*counter, *location)
             );
+        }
+        for cases in &triple.cases {
+            let name = &self.terms.counters[cases.counter];
+            text.push_str("if ");
+            for (from, targets) in &cases.targets {
+                for to in targets {
+                    let [from, to] = [from, to].map(|location| self.terms.location(cases.counter, *location));
+                    let _ = write!(text, ":: {name} == {from} -> {name} = {to} ");
+                }
+            }
+            text.push_str(":: else fi; ");
         }
         text
     }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use itertools::Itertools;
 
 use super::{NO_STEP, STEP, Writer, value};
-use crate::triple::{CounterId, LocationId, TripleId};
+use crate::triple::{CounterId, LocationId, TripleId, TriplesByCase};
 use paramcheck_text::index::{Idx, IndexVec};
 
 impl Writer<'_> {
@@ -18,6 +18,15 @@ impl Writer<'_> {
         }
         text.push_str("-- a step that changes nothing where nothing is possible\n");
         let _ = writeln!(text, "TRANS {} = {NO_STEP} -> {}", STEP[0], self.stuck);
+    }
+
+    /// Where a counter goes by where it is; of a set NuSMV takes any.
+    fn cases(&self, counter: CounterId, cases: &TriplesByCase<'_>) -> impl Iterator<Item = String> {
+        cases.iter().map(move |((from, to), triples)| {
+            let steps = is_step(&triples.iter().copied().map(value).collect_vec());
+            let to = to.iter().map(|to| self.terms.location(counter, *to)).join(", ");
+            format!("{steps} & {} : {{{to}}}", self.terms.at(counter, [*from]))
+        })
     }
 
     /// What each step changes.
@@ -35,6 +44,7 @@ impl Writer<'_> {
             }
         }
         text.push('\n');
+        let by_cases = structure.cases_by_counter();
         for (id, name) in self.terms.counters.enumerate().filter(|(id, _)| self.varies(*id)) {
             let mut own = std::mem::take(&mut counters[id]);
             own.sort_unstable();
@@ -46,6 +56,7 @@ impl Writer<'_> {
                     let values = group.map(|(_, id)| value(*id)).collect::<Vec<_>>();
                     format!("{} : {}", is_step(&values), self.terms.location(id, location))
                 })
+                .chain(self.cases(id, &by_cases[id]))
                 .collect();
             assign(text, name, &self.terms.initial(id), &cases, name);
         }

@@ -14,13 +14,14 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 
-/// All collectives, in preorder of the tree, but those in which a named component lacks its port.
+/// All collectives, in preorder of the tree, but those in which a named component lacks its port; and the
+/// components in document order, if that was needed.
 pub(super) fn collectives<E>(
     system: &System,
     tree: &RewritingTree,
     layout: &Layout,
     step: &mut impl FnMut() -> Result<(), E>,
-) -> Result<Vec<Collective>, E> {
+) -> Result<(Vec<Collective>, Vec<ComponentId>), E> {
     let mut document = None;
     let mut collectives = Vec::new();
     for &node in &layout.preorder {
@@ -31,7 +32,7 @@ pub(super) fn collectives<E>(
             collectives.extend(document.collective(node, interaction));
         }
     }
-    Ok(collectives)
+    Ok((collectives, document.map_or_else(Vec::new, |document| document.order)))
 }
 
 /// How many components all collectives name or have in their regions, saturating.

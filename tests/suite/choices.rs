@@ -1,0 +1,224 @@
+//! Collectives of instances: regions against a second reading, numbered choices and triples against the list of
+//! all choices, and numbers of markings against published ones.
+
+use std::collections::{BTreeSet, HashMap};
+
+use itertools::Itertools;
+
+use paramcheck_emulation::evolution::{Evolution, State};
+use paramcheck_emulation::instance::encode;
+use paramcheck_model::collective::{Region, Side};
+use paramcheck_model::rule::Atom;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::engine::{End, SearchOptions};
+use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net};
+use paramcheck_nets::instance::enumerate::{smallest_size, trees};
+use paramcheck_nets::instance::isomorphism::canonical_form;
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::support::{case, plain, seeds, system, with_collectives};
+
+/// Calls `each` with small instances of the cases and of random systems.
+fn each_instance(mut each: impl FnMut(&str, &System, &RewritingTree, &Net)) {
+    let mut count = 0;
+    for (name, system) in with_collectives(seeds(60, 100)) {
+        let smallest = smallest_size(&system) as usize;
+        for tree in (smallest..smallest + 4).filter_map(|size| trees(&system, size).take(7).last()) {
+            each(&name, &system, &tree, &unfold(&system, &tree));
+            count += 1;
+        }
+    }
+    assert!(count > 200, "{count}");
+}
+
+fn instance(system: &System, size: usize) -> Net {
+    unfold(system, &trees(system, size).next().unwrap())
+}
+
+fn explored(system: &System, size: usize, reduction: Reduction) -> NetExploration {
+    let options = SearchOptions { max_states: 10_000, ..SearchOptions::default() };
+    explore_net(system, &instance(system, size), &[], reduction, &options, &Budget::unlimited())
+}
+
+#[test]
+fn five_processes_have_the_published_numbers_of_markings() {
+    for (model, count) in [("burns", 5_226), ("mesi", 42), ("berkeley", 117)] {
+        let system = case(&format!("collectives/{model}.rs"));
+        assert_eq!(explored(&system, 5, Reduction::default()).states, count, "{model}");
+        let plain = plain::explore(&instance(&system, 5), count, |_| {}).unwrap();
+        assert_eq!(plain.distances.len(), count, "{model}");
+    }
+}
+
+/// Per node and per component the positions of the atoms that lead there from the root.
+fn addresses(system: &System, tree: &RewritingTree, net: &Net) -> [Vec<Vec<usize>>; 2] {
+    let (mut nodes, mut components) = (vec![vec![]; tree.nodes.len()], vec![vec![]; net.components().len()]);
+    for (number, node) in tree.nodes.iter().enumerate() {
+        let (mut children, mut created) = (node.children.iter(), 0..);
+        for (position, atom) in system.rules[node.rule].atoms.iter().enumerate() {
+            let address = [&nodes[number][..], &[position]].concat();
+            match atom {
+                Atom::Predicate(_) => nodes[*children.next().unwrap()] = address,
+                Atom::Instance(_) => {
+                    components[net.component_at(number, created.next().unwrap()).unwrap().index()] = address
+                }
+            }
+        }
+    }
+    [nodes, components]
+}
+
+#[test]
+fn regions_are_what_addresses_say() {
+    each_instance(|name, system, tree, net| {
+        let [nodes, components] = addresses(system, tree, net);
+        assert!(net.document_order().is_sorted_by_key(|id| &components[id.index()]), "{name}");
+        for collective in net.collectives() {
+            let here = &nodes[collective.node];
+            let atom = |position: usize| [&here[..], &[position]].concat();
+            let is_in = |region: &Region, address: &Vec<usize>| match region {
+                Region::In(atoms) => atoms.iter().any(|&one| address.starts_with(&atom(one))),
+                Region::Around { side, within } => {
+                    let mut above = tree.nodes.iter().zip(&nodes).filter(|(_, top)| here.starts_with(top));
+                    above.all(|(node, top)| {
+                        Some(system.rules[node.rule].head) != *within || address.starts_with(top)
+                    }) && match *side {
+                        None => true,
+                        Some((Side::Left, of)) => *address < atom(of),
+                        Some((Side::Right, of)) => *address > atom(of),
+                    }
+                }
+            };
+            let terms = &system.rules[collective.rule].interactions[collective.interaction].quantified;
+            for (term, covered) in terms.iter().zip_eq(&collective.quantified) {
+                let expected = net.components().indices().filter(|&id| {
+                    let own = &system.types[net.components()[id].component_type];
+                    is_in(&term.region, &components[id.index()])
+                        && own.transitions_on(term.port).count() > 0
+                        && collective.named.iter().all(|menu| menu.component != id)
+                });
+                assert!(expected.eq(covered.members.iter().map(|menu| menu.component)), "{name}");
+            }
+        }
+    });
+}
+
+#[test]
+fn numbered_choices_are_those_of_the_definition() {
+    let mut refused = 0;
+    each_instance(|name, _, _, net| {
+        for collective in net.collectives() {
+            let all: HashMap<Vec<Move>, usize> = collective.choices().take(200).counts();
+            if all.len() == 200 {
+                continue;
+            }
+            let own = net
+                .roles()
+                .iter()
+                .filter(|one| (one.node, one.interaction) == (collective.node, collective.interaction));
+            let numbered = own.flat_map(|roles| roles.transitions(roles.all()));
+            assert_eq!(numbered.map(|step| step.moves).counts(), all, "{name}");
+            // The beginning of one choice with the end of another is a choice only if it is listed.
+            for (one, other) in collective.choices().take(6).tuple_windows() {
+                for (end, start) in (0..=one.len()).cartesian_product(0..=other.len()) {
+                    let mixed = [&one[..end], &other[start..]].concat();
+                    assert_eq!(collective.has_choice(&mixed), all.contains_key(&mixed), "{name}");
+                    refused += usize::from(!all.contains_key(&mixed));
+                }
+            }
+        }
+    });
+    assert!(refused > 1_000, "{refused}");
+}
+
+#[test]
+fn triples_do_what_the_net_does() {
+    each_instance(|name, system, _, net| {
+        let structure = encode(system, net).unwrap();
+        let evolution = Evolution::new(&structure);
+        let marking = |state: &State| -> Marking {
+            structure.counters.indices().map(|id| Idx::new(state.location(id).index())).collect()
+        };
+        let (mut open, mut seen) = (evolution.initial(), BTreeSet::new());
+        while let Some(state) = open.pop().filter(|_| seen.len() < 20) {
+            let here = marking(&state);
+            if net.step_count(&here) > 500 || !seen.insert(state.clone()) {
+                continue;
+            }
+            let steps: Vec<_> = (0..).map_while(|position| net.step(&here, position)).collect();
+            assert!(net.steps(&here).map(|step| step.into_owned()).eq(steps.iter().cloned()), "{name}");
+            let expected =
+                steps.iter().map(|step| (net.step_name(system, step), plain::numbers(&step.after(&here))));
+            let successors = evolution.successors(&state);
+            let found = successors.iter().map(|(id, next)| {
+                (
+                    structure.labels[structure.triples[*id].label().unwrap()].clone(),
+                    plain::numbers(&marking(next)),
+                )
+            });
+            assert_eq!(found.collect::<BTreeSet<_>>(), expected.collect(), "{name}");
+            open.extend(successors.into_iter().map(|(_, next)| next));
+        }
+    });
+}
+
+#[test]
+fn choices_beyond_counting_end_at_the_limit() {
+    let coins = case("collectives/coin-toss.rs");
+    let net = instance(&coins, 70);
+    assert_eq!(net.step_count(&net.initial()), usize::MAX);
+    assert!(net.has(&net.step(&net.initial(), usize::MAX - 1).unwrap()));
+    assert_eq!(encode(&coins, &net).unwrap().triples.len(), 2);
+    for symmetry in [false, true] {
+        assert_eq!(explored(&coins, 30, Reduction { stubborn: false, symmetry }).end, End::StateLimit);
+    }
+    let mesi = case("collectives/mesi.rs");
+    assert!(unfold_within(&mesi, &trees(&mesi, 100).next().unwrap(), 10_000).is_none());
+}
+
+#[test]
+fn reductions_reduce() {
+    let symmetry = Reduction { stubborn: false, symmetry: true };
+    // Any number of sharers, or one owner in one of two states.
+    assert_eq!(explored(&case("collectives/mesi.rs"), 20, symmetry).states, 23);
+    assert!(explored(&case("collectives/burns.rs"), 3, symmetry).families.is_empty());
+    let readers = system(
+        "component A { states a, b; init a; a -go-> b; } component L { states on; init on; guard lit: on; }
+         S() <- new x . <go(x) all lit> (A(x), S()) | new l . L(l);",
+    );
+    assert_eq!(explored(&readers, 9, Reduction { stubborn: true, symmetry: false }).states, 9);
+}
+
+#[test]
+fn regions_tell_nets_apart() {
+    let nets = |region: &str| {
+        let system = system(&format!(
+            "component A {{ states a, b; init a, b; a -go-> b; guard free: a; }}
+             link l(x) = <go(x) all free {region}>;
+             S() <- new x . <l(x)> (A(x), S()) | new x . <l(x)> A(x);"
+        ));
+        trees(&system, 4)
+            .map(|tree| canonical_form(&unfold(&system, &tree), &Budget::unlimited()).unwrap())
+            .unique()
+            .count()
+    };
+    assert_eq!([nets(""), nets("left of x")], [5, 16]);
+}
+
+#[test]
+fn a_round_through_the_predicate_of_a_within_is_not_idle() {
+    let system = system(
+        "component A { states a, b; init a; a -go-> b; guard free: a; }
+         S() <- new x . (A(x), T());
+         T() <- Fence() | new y . <go(y) all free within Fence> A(y);
+         Fence() <- T();",
+    );
+    let covered =
+        trees(&system, 2).map(|tree| unfold(&system, &tree).collectives()[0].quantified[0].members.len());
+    assert_eq!(covered.sorted().collect_vec(), [0, 1]);
+}
