@@ -124,6 +124,10 @@ fn order(net: &Net, steps: &[NetTransition], marked: &BTreeSet<ComponentId>) -> 
     if with_marked.len() <= MAX_MARKED.max(order.len()) {
         order = with_marked;
     }
+    // Left and right may have a meaning.
+    if !net.collectives().is_empty() {
+        return net.document_order().iter().copied().filter(|one| order.binary_search(one).is_ok()).collect();
+    }
     // Beyond this the chart is refused or the work too much.
     if order.len() > MAX_LIFELINES {
         return order;

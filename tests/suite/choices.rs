@@ -214,11 +214,11 @@ fn regions_tell_nets_apart() {
 fn a_round_through_the_predicate_of_a_within_is_not_idle() {
     let system = system(
         "component A { states a, b; init a; a -go-> b; guard free: a; }
-         S() <- new x . (A(x), T());
+         S() <- Fence();
          T() <- Fence() | new y . <go(y) all free within Fence> A(y);
-         Fence() <- T();",
+         Fence() <- T() | new x . (A(x), T());",
     );
     let covered =
         trees(&system, 2).map(|tree| unfold(&system, &tree).collectives()[0].quantified[0].members.len());
-    assert_eq!(covered.sorted().collect_vec(), [0, 1]);
+    assert_eq!(covered.sorted().dedup().collect_vec(), [0, 1]);
 }

@@ -63,6 +63,7 @@ pub fn breadth_first<S: Clone + Eq + Hash>(
     let mut next = 0;
     while let Some(state) = states.get(next).cloned() {
         let mut transitions = Vec::new();
+        let mut is_cut = false;
         let mut visit = |id: TripleId, after: S| {
             if let Err(stop) = pace() {
                 return ControlFlow::Break(stop);
@@ -73,7 +74,9 @@ pub fn breadth_first<S: Clone + Eq + Hash>(
                 Some(known) => *known,
                 None if states.len() >= max_states => {
                     limit = Some(Incomplete::States(max_states));
-                    return ControlFlow::Continue(());
+                    // Its outcomes may be beyond counting.
+                    is_cut = triple.branches();
+                    return if is_cut { ControlFlow::Break(Stop::Work) } else { ControlFlow::Continue(()) };
                 }
                 None => {
                     let new = lts.add_state(is_terminated(&after));
@@ -89,7 +92,9 @@ pub fn breadth_first<S: Clone + Eq + Hash>(
             Ok(()) => successors(&state, &mut visit),
             Err(stop) => ControlFlow::Break(stop),
         };
-        if let ControlFlow::Break(stop) = flow {
+        if let ControlFlow::Break(stop) = flow
+            && !is_cut
+        {
             limit = Some(stop.into());
         }
         if limit.is_some() {

@@ -332,3 +332,27 @@ pub(super) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &
     *left = left.saturating_sub(STATES_PER_INSTANCE + net.member_count());
     is_whole && *left > 0
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use paramcheck_model::lower::load;
+    use paramcheck_text::index::Idx;
+
+    #[test]
+    fn what_the_picked_and_the_covered_do_is_seen() {
+        // Nobody enters c, so the transitions 2 and 5 never fire.
+        let text = "component A { states a, b, c; init a; a -go-> b; a -help-> a; c -help-> a;
+                                  a -hear-> a; b -hear-> a; c -hear-> a; }
+             S() <- new x . <go(x) some help all hear> (A(x), S()) | new x . A(x);";
+        let system = load(text).system.expect("a model");
+        let alive = Explorer::new(&system, &System::deadlock(), 1, &Budget::unlimited()).alive();
+        let seen = alive.iter().map(|firing| {
+            let own: Vec<usize> = firing.combination.iter().map(|(_, one)| one.index()).collect();
+            (own, firing.choice.map(|choice| (choice.quantified, choice.transition.index())))
+        });
+        let mut seen: Vec<_> = seen.collect();
+        seen.sort();
+        assert_eq!(seen, [(vec![], Some((1, 3))), (vec![], Some((1, 4))), (vec![0, 1], None)]);
+    }
+}

@@ -71,3 +71,9 @@ fn pictures_have_a_row_per_collective() {
     let dot = run(&["draw", MSI, "--size", "3", "--as", "dot"]).output_of(0);
     assert_eq!(dot.matches("taillabel=\"all kill\"").count(), 6);
 }
+
+#[test]
+fn the_limit_of_states_ends_the_outcomes_of_a_triple() {
+    let cut = run(&["emulate", COINS, "--size", "50", "--as", "lts", "--max-states", "10"]);
+    assert!(cut.errors.contains("10 states"), "{cut:?}");
+}
