@@ -42,6 +42,7 @@ mod suite {
     #[cfg(all(feature = "mona", feature = "cli"))]
     mod simplify;
     mod simulate;
+    mod summaries;
     mod support;
     mod syntax;
     mod tidy;

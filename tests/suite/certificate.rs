@@ -69,7 +69,14 @@ fn set(predicate: &str, kind: &str, parameters: &[(&str, &[&str])], initial: u64
         weights: None,
     });
     let parameters = shown.collect();
-    PredicateSet { predicate: predicate.to_owned(), kind: kind.to_owned(), parameters, initial }
+    PredicateSet {
+        predicate: predicate.to_owned(),
+        kind: kind.to_owned(),
+        parameters,
+        initial,
+        interior: vec![],
+        pending: vec![],
+    }
 }
 
 fn configuration(
@@ -186,6 +193,8 @@ fn dead_moved() -> Certificate {
         to: to.to_owned(),
     };
     let drop = |interaction, combination: [Move; 2], proof| DroppedInteraction {
+        picked: vec![],
+        choice: None,
         rule: "Three.1".to_owned(),
         interaction,
         combination: combination.to_vec(),

@@ -10,6 +10,7 @@
 //! meaning of interactions ([`question`]) are written a second time on purpose.
 
 mod closure;
+mod collective;
 mod exclusive;
 mod formula;
 mod intern;
@@ -24,10 +25,11 @@ use rustc_hash::FxHashSet;
 
 use self::exclusive::Exclusive;
 use self::formula::Formula;
-use self::question::{Combination, Question};
+use self::question::{Combination, Followed, Move, Question};
 use self::rejection::Section;
 use self::resolve::Names;
 use crate::data::{self, Certificate, Proof};
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
 use paramcheck_model::rule::InteractionId;
@@ -77,7 +79,7 @@ pub fn check(
 fn check_header(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
     let fields = [
         ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", certificate.version.to_string(), data::VERSION.to_string()),
+        ("version", certificate.version.to_string(), certificate.version.clamp(1, data::VERSION).to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("error", certificate.error.clone(), error.name.clone()),
         ("formula", certificate.formula.clone(), print_formula(system, &error.formula)),
@@ -119,30 +121,49 @@ fn resolve_combination(
         return Err(format!("rule {} has no interaction {}", dropped.rule, dropped.interaction));
     }
     let id = InteractionId::new(dropped.interaction);
-    let participants = &rule.interactions[id].participants;
-    if participants.len() != dropped.combination.len() {
-        let (found, expected) = (dropped.combination.len(), participants.len());
-        return Err(format!("{found} transitions for {expected} participants"));
+    let interaction = &rule.interactions[id];
+    let expected = match dropped.choice {
+        Some(_) => [0, 0],
+        None => [interaction.participants.len(), interaction.picked().count()],
+    };
+    for (found, expected) in [dropped.combination.len(), dropped.picked.len()].into_iter().zip(expected) {
+        if found != expected {
+            return Err(format!("{found} transitions for {expected} participants"));
+        }
     }
-    let mut moves = Vec::with_capacity(participants.len());
-    for ((port, variable), given) in participants.iter().zip(&dropped.combination) {
-        let component = names.component(&given.component)?;
-        if !rule.variables[*variable].types.contains(&component) {
+    let mut combination = Combination { rule: rule_id, interaction: id, moves: Vec::new(), choice: None };
+    for ((port, variable), given) in interaction.participants.iter().zip(&dropped.combination) {
+        if !rule.variables[*variable].types.contains(&names.component(&given.component)?) {
             let name = &rule.variables[*variable].name;
             return Err(format!("`{name}` cannot be a `{}`", given.component));
         }
-        let from = resolve::state(system, component, &given.from)?;
-        let to = resolve::state(system, component, &given.to)?;
-        let has_it = system.types[component].transitions_on(*port).any(|(_, t)| (t.from, t.to) == (from, to));
-        if !has_it {
-            let port = &system.ports[*port];
-            let problem =
-                format!("`{}` has no transition {} -{port}-> {}", given.component, given.from, given.to);
-            return Err(problem);
-        }
-        moves.push((component, from, to));
+        combination.moves.push(resolve_move(system, names, *port, given)?);
     }
-    Ok(Combination { rule: rule_id, interaction: id, moves })
+    for (picked, given) in interaction.picked().zip(&dropped.picked) {
+        combination.moves.push(resolve_move(system, names, picked.port, given)?);
+    }
+    if let Some(data::DroppedChoice { quantified, transition }) = &dropped.choice {
+        let all = interaction.quantified.get(*quantified).filter(|one| one.quantifier == Quantifier::All);
+        let all = all.ok_or_else(|| format!("quantified participant {quantified} is no `all`"))?;
+        combination.choice = Some((*quantified, resolve_move(system, names, all.port, transition)?));
+    }
+    Ok(combination)
+}
+
+fn resolve_move(
+    system: &System,
+    names: &Names<'_>,
+    port: PortId,
+    given: &data::Move,
+) -> Result<Move, String> {
+    let component = names.component(&given.component)?;
+    let from = resolve::state(system, component, &given.from)?;
+    let to = resolve::state(system, component, &given.to)?;
+    if !system.types[component].transitions_on(port).any(|(_, t)| (t.from, t.to) == (from, to)) {
+        let port = &system.ports[port];
+        return Err(format!("`{}` has no transition {} -{port}-> {}", given.component, given.from, given.to));
+    }
+    Ok((component, from, to))
 }
 
 /// What all proofs of one certificate have in common.
@@ -167,9 +188,12 @@ impl Checker<'_> {
     ) -> Result<(), Rejection> {
         self.budget.check()?;
         let malformed = |fault| Rejection::Proof { section, fault };
-        let resolved = resolve::resolve(self.system, &self.names, &formula, proof).map_err(malformed)?;
         let offers = &self.offers;
         let question = Question { system: self.system, formula, suspect, dropped, exclusive, offers };
-        closure::check(&question, &resolved, section, self.budget)
+        let followed = Followed::by(&question, self.budget)?;
+        let followed = followed.as_ref();
+        let resolved = resolve::resolve(self.system, &self.names, &question.formula, followed, proof)
+            .map_err(malformed)?;
+        closure::check(&question, followed, &resolved, section, self.budget)
     }
 }

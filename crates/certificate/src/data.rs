@@ -14,8 +14,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The version of the document described here.
-pub const VERSION: u32 = 1;
+/// The version of the document described here. Version 1 had no collectives and no pairs; it is read for ever.
+pub const VERSION: u32 = 2;
+
+/// Among the [`Values`] of a linear sum: a change of any size.
+pub const UNBOUNDED: i16 = 1000;
 
 /// A certificate: the system never reaches the error, in any instance.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +26,7 @@ pub const VERSION: u32 = 1;
 pub struct Certificate {
     /// Always `paramcheck-certificate`.
     pub format: String,
-    /// Always [`VERSION`].
+    /// [`VERSION`], or an earlier one.
     pub version: u32,
     /// The system's name.
     pub system: String,
@@ -73,11 +76,54 @@ pub struct DroppedInteraction {
     pub rule: String,
     /// The interaction's position in the rule, from 0.
     pub interaction: usize,
-    /// The transition of each participant, in the order of the interaction.
+    /// The transition of each named participant, in the order of the interaction.
     pub combination: Vec<Move>,
+    /// The transition of each `some`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub picked: Vec<Move>,
+    /// In place of both: whatever the others do, somebody whom an `all` covers does this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub choice: Option<DroppedChoice>,
     /// The proof that its pre-places are never all marked: one pattern, `patterns == [true]` where it
     /// occurred.
     pub proof: Proof,
+}
+
+/// One transition on the menu of an `all`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DroppedChoice {
+    /// The position of the `all` among the quantified participants, from 0.
+    pub quantified: usize,
+    /// The transition.
+    pub transition: Move,
+}
+
+/// What the components of a subtree can contribute to choices of collectives. Terms that are not listed have no value.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Values {
+    /// Which choices, if not the steps of the system.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of: Option<Choices>,
+    /// The quantified participants, as in `some(1) answer` (with its bit) or `all rest left within Cluster`.
+    pub terms: Vec<String>,
+    /// The borrowed parameters that a pending collective names, by position.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub named: Vec<usize>,
+    /// Each begins with the bits of the `some` that are picked. Then, of a set, the places taken and given, or the
+    /// change for kinds that compare with the initial marking; of a marking, 1 if anybody takes part.
+    pub values: Vec<Vec<i64>>,
+}
+
+/// Choices that a proof follows for a reason of their own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Choices {
+    /// Those that it shows never to fire.
+    Suspect,
+    /// Those that earlier proofs have dropped.
+    Dropped,
 }
 
 /// A transition of a component type.
@@ -139,6 +185,12 @@ pub struct PredicateSet {
     /// at c for `at-least:c` (`trap`: 1), at c + 1 for `exactly:c` and `at-most:c`; always 0 for
     /// `parity`, `linear:b` and `modulo:m`.
     pub initial: u64,
+    /// At most what the components at no parameter do to the set in a collective elsewhere.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub interior: Vec<Values>,
+    /// At most what the collectives below, whose regions go on, do to it so far.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<Values>,
 }
 
 /// The part of a set that belongs to one parameter.
@@ -197,6 +249,12 @@ pub struct ErrorState {
     /// Per different sum in the formula, in the order of first occurrence from left to right: its value for
     /// the components instantiated in the subtree, saturated above the largest number it is compared with.
     pub counts: Vec<u64>,
+    /// How the components at no parameter are ready for a collective elsewhere.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub interior: Vec<Values>,
+    /// The collectives below, whose regions go on, that are enabled so far.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<Values>,
 }
 
 /// A set, and how many of its places the subtree marks.

@@ -8,6 +8,7 @@
 //! comes in as further *reasons*, and is used and dropped alike.
 
 mod apart;
+mod crowds;
 mod exchange;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +24,8 @@ use crate::goal::MARKINGS_PER_LOOK;
 use crate::grammar::{Grammar, Weights, falls_into_parts};
 use crate::pattern::Pattern;
 use crate::{sentence, starts};
+
+pub(crate) use crowds::choose;
 
 /// An instance and its error markings.
 #[derive(Clone, Debug)]
@@ -405,7 +408,7 @@ fn pick(
 ///
 /// # Errors
 /// The budget ended.
-pub(crate) fn choose(
+fn by_rule_and_node(
     system: &System,
     grammar: &Grammar,
     cases: &[Case],

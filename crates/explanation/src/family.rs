@@ -163,7 +163,7 @@ pub(crate) fn refuting(
     }
     let refutes = |((shape, initial, marked), _): &(&Key, &Step)| {
         let kind = grammar.shapes[*shape].kind;
-        kind.admits_initial(*initial) && kind.refutes(*initial, *marked)
+        grammar.shapes[*shape].is_whole && kind.admits_initial(*initial) && kind.refutes(*initial, *marked)
     };
     let best = steps.first()?.iter().filter(refutes);
     let (root, _) = best.min_by_key(|(key, step)| (grammar.shapes[key.0].kind, step.cost))?;

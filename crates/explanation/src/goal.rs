@@ -7,6 +7,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::ErrorCheck;
 use paramcheck_nets::instance::net::{Marking, Net, NetTransition};
 use paramcheck_text::index::Idx;
@@ -35,6 +36,16 @@ pub(crate) enum Goal<'a> {
 
 /// Whether `transition` of an instance is one that `dropped` stands for.
 pub(crate) fn is_dropped(net: &Net, transition: &NetTransition, dropped: &Dropped) -> bool {
+    if let Some(firing) = &dropped.collective {
+        let is_it = |one: &&Collective| {
+            (one.node, Some(one.interaction)) == (transition.node, transition.interaction)
+        };
+        return net
+            .collectives()
+            .iter()
+            .find(is_it)
+            .is_some_and(|one| firing.has(net, one, &transition.moves));
+    }
     transition.rule == dropped.rule
         && transition.interaction == Some(dropped.interaction)
         && transition.moves.len() == dropped.moves.len()
@@ -45,6 +56,18 @@ pub(crate) fn is_dropped(net: &Net, transition: &NetTransition, dropped: &Droppe
 
 /// Whether a transition that `dropped` stands for is enabled in `marking`.
 pub(crate) fn enables(net: &Net, marking: &Marking, dropped: &Dropped) -> bool {
+    if let Some(firing) = &dropped.collective {
+        let own = net
+            .collectives()
+            .iter()
+            .filter(|one| (one.rule, one.interaction) == (firing.rule, firing.interaction));
+        return own.cloned().any(|mut one| {
+            let menus =
+                one.named.iter_mut().chain(one.quantified.iter_mut().flat_map(|all| &mut all.members));
+            menus.for_each(|menu| menu.moves.retain(|step| marking[step.component] == step.from));
+            one.choices().any(|moves| firing.has(net, &one, &moves))
+        });
+    }
     net.enabled(marking).any(|id| is_dropped(net, &net.transitions()[id], dropped))
 }
 

@@ -10,17 +10,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_certificate::data::{DroppedInteraction, Proof};
+use paramcheck_invariants::firing::{Choice, InteractionFiring};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_invariants::summary::Summary;
+use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::rule::{InteractionId, PredicateId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-use self::join::Join;
+use self::collective::Collectives;
+pub(crate) use self::crowd::Crowd;
+use self::join::{Join, Steps};
 use self::parts::{Parts, also_nothing, also_of_like_types, content};
 use crate::NotExplained;
+use crate::family::Family;
 
+mod collective;
+mod crowd;
 mod join;
 mod parts;
 
@@ -28,7 +35,7 @@ mod parts;
 pub(crate) type Weights = Vec<i64>;
 
 /// What a set shows at one variable.
-type Content = (TypeId, Weights);
+pub(crate) type Content = (TypeId, Weights);
 
 /// What a set shows at the parameters of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,9 +49,26 @@ pub(crate) struct Shape {
     pub initial: i64,
     /// Of kinds whose sets fall into parts, whether there is nothing of the set at all.
     pub is_empty: bool,
+    /// At most what collectives do to it.
+    summary: Summary,
+    /// Whether every derivation of it from the root is a set that all steps keep.
+    pub is_whole: bool,
 }
 
 impl Shape {
+    /// A shape of a crowd. It stands for itself, and no other family is made of it.
+    fn unlisted(kind: InvariantKind, predicate: PredicateId) -> Shape {
+        Shape {
+            kind,
+            predicate,
+            contents: Vec::new(),
+            initial: 0,
+            is_empty: false,
+            summary: Summary::default(),
+            is_whole: false,
+        }
+    }
+
     /// Whether nothing of the set can be seen from above.
     pub(crate) fn is_hidden(&self) -> bool {
         self.contents.iter().all(|(_, weights)| is_nothing(weights))
@@ -65,7 +89,7 @@ impl Shape {
     /// Whether a certificate says the same of both.
     pub(crate) fn is_listed_as(&self, other: &Shape) -> bool {
         let said = |one: &Shape| (one.kind, one.predicate, one.initial);
-        said(self) == said(other) && self.contents == other.contents
+        said(self) == said(other) && self.contents == other.contents && self.summary == other.summary
     }
 }
 
@@ -115,6 +139,8 @@ pub(crate) struct Grammar {
     pub productions: Vec<Production>,
     /// Per rule its productions.
     pub of_rule: IndexVec<RuleId, Vec<usize>>,
+    /// Families that can be said without rules and nodes.
+    pub crowds: Vec<(Crowd, Family)>,
 }
 
 /// No more ways to start are told apart at one node.
@@ -129,22 +155,58 @@ pub(crate) struct Dropped {
     pub interaction: InteractionId,
     /// Per participant its type, the state left and the state entered.
     pub moves: Vec<(TypeId, StateId, StateId)>,
+    /// The same as the engine has it, if it is of a collective.
+    pub collective: Option<InteractionFiring>,
 }
 
 impl Dropped {
     /// What `dropped` names in `system`.
     pub(crate) fn resolve(system: &System, dropped: &DroppedInteraction) -> Option<Dropped> {
-        let moves = dropped.combination.iter().map(|one| {
+        let choice = dropped.choice.iter().map(|choice| &choice.transition);
+        let moves = dropped.combination.iter().chain(&dropped.picked).chain(choice).map(|one| {
             let component = type_named(system, &one.component)?;
             let state = |name: &str| system.types[component].state_named(name);
             Some((component, state(&one.from)?, state(&one.to)?))
         });
-        Some(Dropped {
-            rule: rule_named(system, &dropped.rule)?,
-            interaction: InteractionId::new(dropped.interaction),
-            moves: moves.collect::<Option<_>>()?,
-        })
+        let moves: Vec<(TypeId, StateId, StateId)> = moves.collect::<Option<_>>()?;
+        let (rule, interaction) =
+            (rule_named(system, &dropped.rule)?, InteractionId::new(dropped.interaction));
+        let all = dropped.choice.as_ref().map(|choice| choice.quantified);
+        let movers = movers(system, rule, interaction, all)?;
+        let transitions = movers.iter().zip(&moves).map(|((port, _), &(component, from, to))| {
+            let found = system.types[component]
+                .transitions_on(*port)
+                .find(|(_, one)| (one.from, one.to) == (from, to));
+            Some((component, found?.0))
+        });
+        let mut combination: Vec<_> = transitions.collect::<Option<_>>()?;
+        let choice = all.and_then(|quantified| {
+            combination.pop().map(|(component, transition)| Choice { quantified, component, transition })
+        });
+        let is_collective = system.rules[rule].interactions[interaction].is_collective();
+        let collective =
+            is_collective.then_some(InteractionFiring { rule, interaction, combination, choice });
+        Some(Dropped { rule, interaction, moves, collective })
     }
+}
+
+/// The port and the name of those who move in a dropped interaction: somebody of `all`, or else the named and picked.
+pub(crate) fn movers(
+    system: &System,
+    rule: RuleId,
+    interaction: InteractionId,
+    all: Option<usize>,
+) -> Option<Vec<(PortId, &str)>> {
+    let rule = &system.rules[rule];
+    let interaction = rule.interactions.get(interaction)?;
+    if let Some(all) = all {
+        return Some(vec![(interaction.quantified.get(all)?.port, "one of all")]);
+    }
+    let named = interaction
+        .participants
+        .iter()
+        .map(|&(port, variable)| (port, rule.variables[variable].name.as_str()));
+    Some(named.chain(interaction.picked().map(|picked| (picked.port, "somebody"))).collect())
 }
 
 /// Whether a kind compares a marking with the initial one.
@@ -179,13 +241,18 @@ impl Grammar {
         budget: &Budget,
     ) -> Result<Grammar, NotExplained> {
         let (mut shapes, mut listed): (Vec<Shape>, Vec<Shape>) = (Vec::new(), Vec::new());
+        let mut collectives = Collectives::new(system, dropped, budget)?;
         for set in &proof.sets {
             let shape = (|| {
                 let predicates = &mut system.predicates.enumerate();
                 let kind = set.kind.parse().ok()?;
+                let predicate = predicates.find(|(_, one)| one.name == set.predicate)?.0;
+                let summary = collectives.listed(kind, predicate, set);
                 Some(Shape {
                     kind,
-                    predicate: predicates.find(|(_, one)| one.name == set.predicate)?.0,
+                    predicate,
+                    is_whole: predicate != system.root || collectives.is_whole(&summary),
+                    summary,
                     contents: (set.parameters.iter())
                         .map(|one| content(system, kind, &one.component, &one.states, one.weights.as_deref()))
                         .collect::<Option<_>>()?,
@@ -196,7 +263,8 @@ impl Grammar {
             let shape = shape.ok_or(NotExplained::Foreign)?;
             listed.push(shape.clone());
             // What can't be seen from above, and may stand alone where the certificate has more beside it.
-            let alone = falls_into_parts(shape.kind).then(|| [shape.emptied(), shape.hidden()]);
+            let alone = (collectives.is_empty() && falls_into_parts(shape.kind))
+                .then(|| [shape.emptied(), shape.hidden()]);
             for one in [shape].into_iter().chain(alone.into_iter().flatten()) {
                 if !shapes.contains(&one) {
                     shapes.push(one);
@@ -222,7 +290,7 @@ impl Grammar {
         also_of_like_types(system, &mut parts);
         also_nothing(system, &shapes, &mut parts);
         let of_rule = system.rules.iter().map(|_| Vec::new()).collect();
-        let mut grammar = Grammar { listed, shapes, productions: Vec::new(), of_rule };
+        let mut grammar = Grammar { listed, shapes, productions: Vec::new(), of_rule, crowds: Vec::new() };
         let kinds: BTreeSet<InvariantKind> = grammar.shapes.iter().map(|shape| shape.kind).collect();
         let mut attempts = 0;
         for kind in kinds {
@@ -231,11 +299,9 @@ impl Grammar {
                     continue;
                 }
                 let mut join = Join {
-                    system,
-                    rule: (id, rule),
-                    kind,
+                    steps: Steps { system, rule: (id, rule), kind, dropped },
+                    collectives: &mut collectives,
                     parts: &parts,
-                    dropped,
                     budget,
                     attempts: &mut attempts,
                     grammar: &mut grammar,

@@ -75,6 +75,7 @@ impl<'a> Search<'a> {
         }
         let found = match goal {
             Goal::Error(formula) => search.formula(formula)?,
+            Goal::Fires(dropped) if dropped.collective.is_some() => return None,
             Goal::Fires(dropped) => search.some_enabled(|transition| is_dropped(net, transition, dropped)),
             Goal::Anything => search.always,
         };
@@ -229,6 +230,8 @@ impl<'a> Search<'a> {
             parts.iter().map(|part| search.formula(part)).collect()
         };
         Some(match formula {
+            // There are no clauses for collectives.
+            ErrorFormula::Deadlock if !net.collectives().is_empty() => return None,
             ErrorFormula::Deadlock => {
                 let mut open = Vec::new();
                 for (id, component) in net.components().enumerate() {

@@ -4,6 +4,7 @@
 //! at the start, "2 of them" from the error markings of the instance.
 
 mod contradiction;
+mod crowd;
 mod nodes;
 mod places;
 mod subject;
@@ -21,6 +22,7 @@ use crate::{Move, ShownPair};
 
 pub use contradiction::letter;
 pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error, without_error};
+pub(crate) use crowd::as_crowd;
 pub(crate) use places::{Words, length, words};
 pub use sums::term;
 pub(crate) use sums::{Sides, Steps};

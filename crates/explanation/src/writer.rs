@@ -71,13 +71,13 @@ pub(crate) struct Writer<'a> {
 
 /// Who does what in an interaction that never fires.
 pub(crate) fn moves(system: &System, dropped: &Dropped) -> Vec<Move> {
-    let rule = &system.rules[dropped.rule];
-    let participants = rule.interactions.get(dropped.interaction).map(|one| one.participants.as_slice());
-    let moves = participants.unwrap_or_default().iter().zip(&dropped.moves);
+    let all = dropped.collective.as_ref().and_then(|firing| Some(firing.choice?.quantified));
+    let movers = grammar::movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
+    let moves = movers.iter().zip(&dropped.moves);
     let moves = moves.map(|((port, variable), (component, from, to))| {
         let component = &system.types[*component];
         Move {
-            variable: rule.variables[*variable].name.clone(),
+            variable: (*variable).to_owned(),
             component: component.name.clone(),
             port: system.ports[*port].to_string(),
             from: component.states[*from].name.clone(),
@@ -110,8 +110,9 @@ impl Writer<'_> {
     ) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
         let (dropped, pairs) = self.known(everything);
-        let grammar = Grammar::new(system, proof, dropped, budget)?;
+        let mut grammar = Grammar::new(system, proof, dropped, budget)?;
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
+        grammar.add_crowds(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
             let choice = choose(system, &grammar, &cases, &self.others(&cases, everything), budget)?;
             let found =
@@ -386,7 +387,7 @@ impl Writer<'_> {
         // Remainders may change either way.
         let is_exact = family.is_exact(grammar) || matches!(kind, InvariantKind::Modulo(_));
         let words = sentence::words(system, &pattern, scope.is_everywhere, kind.is_weighted());
-        ShownSet {
+        let set = ShownSet {
             kind: kind.to_string(),
             summary: sentence::summary(&pattern, (kind, &scope, is_constant), &words),
             is_exact: family.is_exact(grammar),
@@ -408,6 +409,10 @@ impl Writer<'_> {
             alike: Vec::new(),
             alike_summaries: Vec::new(),
             alike_sets: Vec::new(),
+        };
+        match grammar.crowds.iter().find(|(_, of)| of == family) {
+            Some((crowd, _)) => sentence::as_crowd(system, crowd, &scope, set),
+            None => set,
         }
     }
 

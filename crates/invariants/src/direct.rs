@@ -26,9 +26,11 @@ mod grammar;
 mod intern;
 mod level;
 mod place;
+mod readiness;
 mod refute;
 mod sets;
 mod stronger;
+mod summaries;
 
 use std::convert::Infallible;
 
@@ -36,6 +38,7 @@ use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::outcome::{self, Scout};
 use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
+use crate::summary::Plan;
 use paramcheck_certificate::data::{Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::system::System;
@@ -51,7 +54,8 @@ use fixpoint::{Fixpoint, Halt};
 use frame::Frame;
 use grammar::{Grammar, SymbolId};
 use place::Places;
-use sets::{Parts, SetState, Sets};
+use sets::{Interned, SetState, Sets};
+use summaries::Summaries;
 
 pub use stronger::{Excluded, excluded};
 
@@ -187,7 +191,7 @@ impl<'e, 'a> Session<'e, 'a> {
         let learner = Learner {
             engine,
             budget,
-            parts: Parts::default(),
+            interned: Interned::default(),
             learnt: vec![],
             dead: DeadInteractions::default(),
             exclusive: Exclusive::default(),
@@ -223,7 +227,12 @@ impl Prover for Session<'_, '_> {
     }
 
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
-        self.learner.dead.insert(firing.rule, firing.interaction, firing.combination.clone());
+        self.learner.dead.insert(&firing);
+        if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_collective() {
+            // Summaries are about other choices from now on.
+            self.learner.learnt.clear();
+            self.learner.interned = Interned::default();
+        }
         self.dropped.push((firing, proof));
         self.is_stale = true;
     }
@@ -257,7 +266,7 @@ type Learnt = (SymbolId, SetState);
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
     budget: &'e Budget,
-    parts: Parts,
+    interned: Interned<'e>,
     learnt: Vec<Learnt>,
     dead: DeadInteractions,
     exclusive: Exclusive,
@@ -285,8 +294,8 @@ impl<'e> Learner<'e, '_> {
     ) -> Result<Answer<Proof>, Stop> {
         // A question may be too small for a look at the budget on the way, and there may be many.
         self.budget.check()?;
-        let dead = self.dead.clone();
-        let mut sets = self.sets(&dead, kinds)?;
+        question.frame.follow_collectives(self.budget)?;
+        let mut sets = self.sets(kinds)?;
         let mut left = effort;
         let answer = loop {
             let is_first = sets.is_empty();
@@ -319,7 +328,7 @@ impl<'e> Learner<'e, '_> {
                 break Answer::Candidate(tree, marking);
             }
         };
-        self.parts = sets.into_parts();
+        self.interned = sets.into_interned();
         Ok(answer)
     }
 
@@ -355,22 +364,23 @@ impl<'e> Learner<'e, '_> {
             let joins = derivation.joins().map(|(created, parts)| (component(created), parts)).collect();
             let mut refuted = None;
             for &kind in kinds {
-                refuted = refute::find(&net, &joins, &self.dead, kind, &marked, self.budget)?
-                    .map(|set| (kind, set));
+                let Some(set) = refute::find(&net, &joins, &self.dead, kind, &marked, self.budget)? else {
+                    continue;
+                };
+                let weight = |node: usize, atom: usize, state| {
+                    net.component_at(node, atom).map_or(0, |component| set[net.place(component, state)])
+                };
+                refuted = derivation.states(system, sets, kind, weight, self.budget)?;
                 if refuted.is_some() {
                     break;
                 }
             }
-            let Some((kind, set)) = refuted else {
+            let Some(states) = refuted else {
                 if derivation.tree.size() == smallest {
                     return Ok(Some(derivation.clone()));
                 }
                 continue;
             };
-            let weight = |node: usize, atom: usize, state| {
-                net.component_at(node, atom).map_or(0, |component| set[net.place(component, state)])
-            };
-            let states = derivation.states(system, sets, kind, weight, self.budget)?;
             for (symbol, state) in states {
                 self.budget.check()?;
                 if sets.learn(symbol, state.clone()) {
@@ -425,10 +435,9 @@ impl<'e> Learner<'e, '_> {
                 used = fewer;
                 continue;
             }
-            let dead = self.dead.clone();
-            let Ok(sets) = self.sets(&dead, &fewer) else { return best };
+            let Ok(sets) = self.sets(&fewer) else { return best };
             let answer = self.check(&mut question.frame, &sets, &mut u64::MAX.clone());
-            self.parts = sets.into_parts();
+            self.interned = sets.into_interned();
             match answer {
                 Ok(Ok(proof)) => {
                     best = proof;
@@ -442,12 +451,13 @@ impl<'e> Learner<'e, '_> {
     }
 
     /// What has been learnt of these kinds.
-    fn sets<'s>(&mut self, dead: &'s DeadInteractions, kinds: &[InvariantKind]) -> Result<Sets<'s>, Stop>
-    where
-        'e: 's,
-    {
-        let mut sets =
-            Sets::new(self.engine.system, &self.engine.grammar, dead, std::mem::take(&mut self.parts));
+    fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
+        let Direct { system, grammar, .. } = self.engine;
+        if self.interned.1.is_none() {
+            let plan = Plan::of_steps(system, self.dead.all(), self.budget)?;
+            self.interned.1 = plan.map(|plan| Summaries::new(grammar, plan));
+        }
+        let mut sets = Sets::new(system, grammar, self.dead.clone(), std::mem::take(&mut self.interned));
         for (symbol, state) in &self.learnt {
             self.budget.check()?;
             if kinds.contains(&state.kind) {

@@ -10,6 +10,8 @@ use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, TransitionId, TypeId};
 use paramcheck_model::rule::{Combination, Interaction, InteractionId, Rule, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_nets::instance::collective::Collective;
+use paramcheck_nets::instance::net::{Move, Net};
 
 /// An interaction of a rule in one combination.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -22,6 +24,24 @@ pub struct InteractionFiring {
     pub combination: Combination,
     /// In place of a combination: whatever the others do, somebody whom an `all` covers does this.
     pub choice: Option<Choice>,
+}
+
+impl InteractionFiring {
+    /// Whether it stands for a choice of `collective`, given as by [`Collective::choices`].
+    pub fn has(&self, net: &Net, collective: &Collective, moves: &[Move]) -> bool {
+        let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
+        let picked = collective.quantified.iter().filter(|one| one.quantifier == Quantifier::Some).count();
+        let (single, others) = moves.split_at(collective.named.len() + picked);
+        (self.rule, self.interaction) == (collective.rule, collective.interaction)
+            && match self.choice {
+                None => single.iter().map(name).eq(self.combination.iter().copied()),
+                Some(Choice { quantified, component, transition }) => others.iter().any(|one| {
+                    let mut covered = collective.quantified[quantified].members.iter();
+                    name(one) == (component, transition)
+                        && covered.any(|menu| menu.component == one.component)
+                }),
+            }
+    }
 }
 
 /// One transition on the menu of an `all`.

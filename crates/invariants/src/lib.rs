@@ -5,7 +5,7 @@
 //! ([`InvariantChoice`](strategy::InvariantChoice)). A proof with its certificate goes out, or the smallest
 //! marking that no invariant excludes. [`kind`] is the table of kinds, [`direct`] the engine,
 //! [`mod@strategy`] the table of attempts that every engine follows, [`outcome`] and [`record`] what an
-//! engine reports.
+//! engine reports, [`summary`] what a subtree shows of collectives.
 //!
 //! Not here: whether an instance really reaches that marking (crate `verdict`), and the check of a
 //! certificate (crate `certificate`, which has a table of kinds of its own).
@@ -43,3 +43,4 @@ pub mod kind;
 pub mod outcome;
 pub mod record;
 pub mod strategy;
+pub mod summary;

@@ -94,6 +94,16 @@ pub enum Atom {
     Predicate(PredicateAtom),
 }
 
+impl Atom {
+    /// The variable of an instance atom, or the arguments of a predicate atom.
+    pub fn variables(&self) -> &[VariableId] {
+        match self {
+            Atom::Instance(instance) => std::slice::from_ref(&instance.variable),
+            Atom::Predicate(call) => &call.arguments,
+        }
+    }
+}
+
 /// `Type(x)`, `Type[s](x)`, `Type[*](x)`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InstanceAtom {

@@ -372,7 +372,14 @@ pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
             if combination.len() == definition.participants.len() {
                 let proof = Proof { parts: Vec::new(), sets: Vec::new(), configurations: Vec::new() };
                 let rule = rule.label.clone();
-                combinations.push(DroppedInteraction { rule, interaction, combination, proof });
+                combinations.push(DroppedInteraction {
+                    rule,
+                    interaction,
+                    combination,
+                    picked: vec![],
+                    choice: None,
+                    proof,
+                });
             }
         }
     }

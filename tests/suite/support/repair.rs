@@ -209,6 +209,8 @@ fn all_sets(system: &System, kinds: &[Kind<'_>], most: usize) -> Option<Vec<Pred
         }
         for initial in 0..=*initial {
             sets.extend(shown.iter().map(|parameters| PredicateSet {
+                interior: vec![],
+                pending: vec![],
                 predicate: predicate.name.clone(),
                 kind: (*kind).to_owned(),
                 parameters: parameters.clone(),

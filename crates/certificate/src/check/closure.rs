@@ -7,14 +7,17 @@
 //! Invariant: no combination is lost. A row disappears only where a dropped transition is enabled
 //! (such a marking is not reachable) or where the error cannot come true any more.
 
+mod collective;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::collective::{Scale, Summary};
 use super::kind::Kind;
 use super::premises;
-use super::question::{Item, Question};
+use super::question::{Followed, Item, Question};
 use super::rejection::{Fault, Nearest, Rejection, Section};
 use super::resolve::{Claim, PartId, Resolved, Set, SetId, parameter_types, unpassed_parameters};
-use super::table::{Entry, EntrySetId, Joiner, Meter, Plan, Rows, Shown, Store, Table};
+use super::table::{BLANK, Entry, EntrySetId, Joiner, Meter, Plan, Rows, Shown, Store, Table};
 use paramcheck_model::component::TypeId;
 use paramcheck_model::rule::{Atom, InstanceAtom, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -26,11 +29,12 @@ use paramcheck_text::limits::{Budget, Stop};
 /// [`Fault::NotClosed`] or [`Fault::NotRefuted`] for the first failure, [`Rejection::Stopped`].
 pub(super) fn check(
     question: &Question<'_>,
+    followed: Option<&Followed<'_>>,
     resolved: &Resolved,
     section: Section,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let mut closure = Closure::new(question, resolved, section, budget);
+    let mut closure = Closure::new(question, followed, resolved, section, budget);
     for rule in premises::occurring_rules(question.system) {
         closure.check_rule(rule)?;
     }
@@ -87,6 +91,7 @@ type Covers = FxHashMap<(PredicateId, Shown), Vec<usize>>;
 
 struct Closure<'a> {
     question: &'a Question<'a>,
+    followed: Option<&'a Followed<'a>>,
     resolved: &'a Resolved,
     section: Section,
     store: Store,
@@ -95,28 +100,43 @@ struct Closure<'a> {
     configurations: IndexVec<PredicateId, Rows>,
     /// The configurations by what must be equal for one to cover a marking.
     covers: Covers,
+    /// The listed sets, by all but their summaries.
+    alike: FxHashMap<Set, Vec<SetId>>,
 }
 
 impl<'a> Closure<'a> {
-    fn new(question: &'a Question<'a>, resolved: &'a Resolved, section: Section, budget: &'a Budget) -> Self {
+    fn new(
+        question: &'a Question<'a>,
+        followed: Option<&'a Followed<'a>>,
+        resolved: &'a Resolved,
+        section: Section,
+        budget: &'a Budget,
+    ) -> Self {
         let mut store = Store::new();
         let mut configurations: IndexVec<PredicateId, Rows> =
             question.system.predicates.iter().map(|_| Rows::default()).collect();
         let mut covers = Covers::default();
+        let mut alike: FxHashMap<Set, Vec<SetId>> = FxHashMap::default();
+        let mut summaries = Vec::new();
+        for (id, mut set) in (0..).zip(resolved.sets.iter().cloned()) {
+            summaries.push(store.summaries.intern(std::mem::take(&mut set.summary)));
+            alike.entry(set).or_default().push(id);
+        }
         for (position, configuration) in resolved.configurations.iter().enumerate() {
             let error = store.errors.number(question, configuration.error.clone());
             let entries = configuration.refuting.iter().map(|claim| {
                 let set = resolved.sets.get(claim.set);
                 let (kind, parts, initial) = (set.kind, set.parts.clone(), set.initial);
-                Entry { kind, parts, initial, marked: claim.marked }
+                Entry { kind, parts, initial, marked: claim.marked, summary: summaries[claim.set as usize] }
             });
             let entries = store.entry_set(entries);
-            let shown = Shown { places: configuration.places.clone(), error };
+            let shown = Shown { places: configuration.places.clone(), error, ready: BLANK };
             covers.entry((configuration.predicate, shown.clone())).or_default().push(position);
+            let shown = Shown { ready: store.summaries.intern(configuration.ready.clone()), ..shown };
             configurations[configuration.predicate].entry(shown).or_default().insert(entries);
         }
         let meter = Meter::new(budget);
-        Closure { question, resolved, section, store, meter, configurations, covers }
+        Closure { question, followed, resolved, section, store, meter, configurations, covers, alike }
     }
 
     fn fault(&self, fault: Fault) -> Rejection {
@@ -134,8 +154,15 @@ impl<'a> Closure<'a> {
         }
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
         for (shown, entry_sets) in result.rows {
-            let key = (rule.head, shown);
-            let candidates = self.covers.get(&key).map_or(&[][..], Vec::as_slice);
+            let ready = self.store.summaries.get(shown.ready);
+            let key = (rule.head, Shown { ready: BLANK, ..shown });
+            let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
+            if let Some(followed) = self.followed {
+                let wants_step = self.question.formula.has_deadlock(false);
+                let listed = |candidate: usize| &self.resolved.configurations[candidate].ready;
+                candidates
+                    .retain(|&one| followed.ready.stands_for(rule.head, listed(one), ready, wants_step));
+            }
             for entries in entry_sets {
                 self.meter.tick()?;
                 let available =
@@ -165,14 +192,19 @@ impl<'a> Closure<'a> {
             let entry = self.store.entries.get(*number);
             let (kind, parts, initial) = (entry.kind, entry.parts.clone(), entry.initial);
             // A set that is not listed cannot be claimed: nothing is lost by leaving it out.
-            let Some(set) = self.resolved.sets.find(&Set { predicate, kind, parts, initial }) else {
-                continue;
+            let alike = self.alike.get(&Set { predicate, kind, parts, initial, summary: Summary::new() });
+            let has_all_values = |set: &SetId| {
+                let mut both =
+                    self.store.summaries.get(entry.summary).iter().zip(&self.resolved.sets.get(*set).summary);
+                both.all(|(actual, listed)| Scale::Set(kind).is_within(actual, listed))
             };
-            if kind.is_lower_bound() {
-                let best = available.bounds.entry(set).or_insert(entry.marked);
-                *best = entry.marked.max(*best);
-            } else {
-                available.counts.insert((set, entry.marked));
+            for set in alike.into_iter().flatten().copied().filter(has_all_values) {
+                if kind.is_lower_bound() {
+                    let best = available.bounds.entry(set).or_insert(entry.marked);
+                    *best = entry.marked.max(*best);
+                } else {
+                    available.counts.insert((set, entry.marked));
+                }
             }
         }
         available
@@ -204,7 +236,13 @@ impl<'a> Closure<'a> {
         let is_parameter = |variable: VariableId| variable.index() < rule.parameter_count;
         let everything = self.unit();
         let mut waiting = Vec::new();
-        let atoms = self.atom_tables(rule_id, rule);
+        let mut atoms = self.atom_tables(rule_id, rule);
+        if let Some(followed) = self.followed {
+            for (at, table) in atoms.iter_mut().enumerate() {
+                *table =
+                    self.with_factors(followed, (rule_id, (at < rule.atoms.len()).then_some(at)), table)?;
+            }
+        }
         let occurrences = Occurrences::of(&atoms);
         for table in &atoms {
             self.meter.check()?;
@@ -234,7 +272,10 @@ impl<'a> Closure<'a> {
             let plan = Plan::new(&result.variables, &table.variables, items, is_needed);
             result = self.join(rule_id, &result, &table, &plan)?;
         }
-        Ok(result)
+        match self.followed {
+            Some(followed) => self.finished(followed, rule_id, &result),
+            None => Ok(result),
+        }
     }
 
     fn join(&mut self, rule: RuleId, left: &Table, right: &Table, plan: &Plan) -> Result<Table, Stop> {
@@ -246,10 +287,16 @@ impl<'a> Closure<'a> {
     /// The table of no atom at all: one row, and the empty set of every kind in use.
     fn unit(&mut self) -> Table {
         let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.kind).collect();
-        let entries = kinds.into_iter().map(|kind| Entry { kind, parts: [].into(), initial: 0, marked: 0 });
+        let entries = kinds.into_iter().map(|kind| Entry {
+            kind,
+            parts: [].into(),
+            initial: 0,
+            marked: 0,
+            summary: BLANK,
+        });
         let entries = self.store.entry_set(entries);
         let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let shown = Shown { places: [].into(), error };
+        let shown = Shown { places: [].into(), error, ready: BLANK };
         let rows = Rows::from_iter([(shown, FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
@@ -301,11 +348,11 @@ impl<'a> Closure<'a> {
                     let part = self.resolved.parts.get(*id);
                     let (start, now) = (part.weight(*initial), part.weight(state));
                     let (initial, marked) = (kind.initial_of(start), kind.marked_of(start, now));
-                    let entry = Entry { kind: *kind, parts: [*id].into(), initial, marked };
+                    let entry = Entry { kind: *kind, parts: [*id].into(), initial, marked, summary: BLANK };
                     kind.is_useful(initial, marked).then_some(entry)
                 });
                 let entries = self.store.entry_set(entries);
-                let shown = Shown { places: [(component, state)].into(), error };
+                let shown = Shown { places: [(component, state)].into(), error, ready: BLANK };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
@@ -322,11 +369,11 @@ impl<'a> Closure<'a> {
             let choices = self.choices(rule_id, variable, *component, false);
             let entries = choices
                 .into_iter()
-                .map(|(kind, id)| Entry { kind, parts: [id].into(), initial: 0, marked: 0 })
+                .map(|(kind, id)| Entry { kind, parts: [id].into(), initial: 0, marked: 0, summary: BLANK })
                 .filter(|entry| entry.kind.is_useful(0, 0));
             let entries = self.store.entry_set(entries);
             for state in system.types[*component].states.indices() {
-                let shown = Shown { places: [(*component, state)].into(), error };
+                let shown = Shown { places: [(*component, state)].into(), error, ready: BLANK };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
@@ -354,12 +401,21 @@ impl<'a> Closure<'a> {
     fn check_root(&self) -> Result<(), Rejection> {
         let root = self.question.system.root;
         for (position, configuration) in self.resolved.configurations.iter().enumerate() {
-            if configuration.predicate != root || !self.question.formula.holds(&configuration.error) {
+            if configuration.predicate != root {
+                continue;
+            }
+            // What is still pending ends here.
+            let enabled = self.followed.map(|all| all.ready.hits_at_root(Scale::Ready, &configuration.ready));
+            let error = self.question.enabling(&configuration.error, &enabled.unwrap_or_default());
+            if !error.is_some_and(|error| self.question.formula.holds(&error)) {
                 continue;
             }
             let is_refuted = configuration.refuting.iter().any(|claim| {
                 let set = self.resolved.sets.get(claim.set);
                 set.kind.refutes(set.initial, claim.marked)
+                    && self.followed.is_none_or(|all| {
+                        all.sets.hits_at_root(Scale::Set(set.kind), &set.summary).is_empty()
+                    })
             });
             if !is_refuted {
                 return Err(self.fault(Fault::NotRefuted { configuration: position }));

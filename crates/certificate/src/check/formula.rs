@@ -192,6 +192,12 @@ impl Formula {
         self.groups.iter().position(|known| *known == group)
     }
 
+    /// Whether `deadlock` is in it as it is (`positive`), or negated.
+    pub(super) fn has_deadlock(&self, positive: bool) -> bool {
+        let is_it = |one: &Operation| matches!(one, Operation::Literal { atom: Atom::Deadlock, positive: sign } if *sign == positive);
+        self.program.iter().any(is_it)
+    }
+
     /// The error state of nothing at all.
     pub(super) fn empty_state(&self) -> ErrorState {
         ErrorState {
@@ -199,6 +205,7 @@ impl Formula {
             unfinished: false,
             patterns: vec![false; self.pattern_count],
             counts: vec![0; self.sums.len()],
+            ..ErrorState::default()
         }
     }
 
@@ -234,6 +241,7 @@ impl Formula {
             unfinished: self.mentions_deadlock && !is_final,
             patterns: vec![false; self.pattern_count],
             counts: self.sums.iter().map(weight_in).collect(),
+            ..ErrorState::default()
         }
     }
 
@@ -245,6 +253,7 @@ impl Formula {
             unfinished: left.unfinished || right.unfinished,
             patterns: left.patterns.iter().zip(&right.patterns).map(|(l, r)| *l || *r).collect(),
             counts: values.map(|((l, r), sum)| l.saturating_add(*r).min(sum.cap)).collect(),
+            ..ErrorState::default()
         }
     }
 

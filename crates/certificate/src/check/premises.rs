@@ -12,6 +12,7 @@ use rustc_hash::FxHashSet;
 
 use super::rejection::Rejection;
 use super::resolve::parameter_types;
+use paramcheck_model::collective::MAX_PICKED;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
@@ -112,6 +113,9 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
     }
     for (id, interaction) in rule.interactions.enumerate() {
         let variables: Vec<VariableId> = interaction.participants.iter().map(|(_, v)| *v).collect();
+        if interaction.picked().count() > MAX_PICKED {
+            return Some(format!("interaction {} has too many `some`", id.index()));
+        }
         if !is_distinct(&variables) {
             return Some(format!("a component takes part twice in interaction {}", id.index()));
         }

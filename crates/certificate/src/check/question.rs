@@ -8,13 +8,17 @@ use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::collective::{Collectives, Variant};
 use super::exclusive::Exclusive;
 use super::formula::Formula;
 use super::kind::Kind;
+use super::rejection::Rejection;
 use super::resolve::{Part, Place};
+use crate::data::{Choices, ErrorState};
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
+use paramcheck_text::limits::Budget;
 
 /// A transition of a component type that takes part in an interaction: type, state left, state entered.
 pub(super) type Move = (TypeId, StateId, StateId);
@@ -26,8 +30,39 @@ pub(super) struct Combination {
     pub(super) rule: RuleId,
     /// The interaction.
     pub(super) interaction: InteractionId,
-    /// The participants' transitions.
+    /// The transitions of the named participants, then of the picked ones.
     pub(super) moves: Vec<Move>,
+    /// In place of these, an `all` by its position and a transition that somebody of it takes.
+    pub(super) choice: Option<(usize, Move)>,
+}
+
+/// The choices of collectives that one proof follows.
+pub(super) struct Followed<'a> {
+    /// For sets: all that are not dropped.
+    pub(super) sets: Collectives<'a>,
+    /// For markings: all, if the error speaks of deadlock; the suspect; the dropped ones.
+    pub(super) ready: Collectives<'a>,
+}
+
+impl<'a> Followed<'a> {
+    /// `None` for a model without collectives.
+    ///
+    /// # Errors
+    /// See [`Collectives::new`].
+    pub(super) fn by(question: &Question<'a>, budget: &Budget) -> Result<Option<Self>, Rejection> {
+        let Question { system, formula, suspect, dropped, .. } = question;
+        if !system.has_collectives() {
+            return Ok(None);
+        }
+        let mut ready: Vec<_> =
+            dropped.iter().filter_map(|one| Variant::of(system, Choices::Dropped, one)).collect();
+        ready.extend(suspect.and_then(|one| Variant::of(system, Choices::Suspect, one)));
+        if formula.has_deadlock(true) || formula.has_deadlock(false) {
+            ready.extend(Variant::steps(system, &[], budget)?);
+        }
+        let sets = Collectives::new(system, &Variant::steps(system, dropped, budget)?, budget)?;
+        Ok(Some(Followed { sets, ready: Collectives::new(system, &ready, budget)? }))
+    }
 }
 
 /// An error and what was dropped.
@@ -99,11 +134,11 @@ pub(super) enum Effect {
 }
 
 impl Question<'_> {
-    /// The interactions and patterns of a rule, each with its variables.
+    /// The interactions of a rule but its collectives, and its patterns, each with its variables.
     pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Vec<VariableId>, Item)> {
         let rule = &self.system.rules[rule_id];
         let mut items = Vec::new();
-        for (id, interaction) in rule.interactions.enumerate() {
+        for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| !one.is_collective()) {
             let (ports, variables) = interaction.participants.iter().copied().unzip();
             let dropped = self.dropped_of(rule_id, id).map(pre_places).collect();
             items.push((variables, Item::Interaction { id, ports, dropped }));
@@ -118,7 +153,9 @@ impl Question<'_> {
         let exclusive = exclusive.into_iter();
         items.extend(exclusive.map(|(variables, states)| (variables.to_vec(), Item::Exclusive { states })));
         match self.suspect {
-            Some(suspect) if suspect.rule == rule_id => {
+            Some(suspect)
+                if suspect.rule == rule_id && !rule.interactions[suspect.interaction].is_collective() =>
+            {
                 let participants = &rule.interactions[suspect.interaction].participants;
                 let variables = participants.iter().map(|(_, variable)| *variable).collect();
                 let matches = pre_places(suspect).into_iter().map(|place| vec![place]).collect();
@@ -135,6 +172,15 @@ impl Question<'_> {
             }
         }
         items
+    }
+
+    /// The error state of a marking that enables these choices as well; `None` if it is not reachable.
+    pub(super) fn enabling(&self, state: &ErrorState, enabled: &[Option<Choices>]) -> Option<ErrorState> {
+        enabled.iter().try_fold(state.clone(), |state, choices| match choices {
+            None => Some(self.formula.add(&state, &self.formula.live_state())),
+            Some(Choices::Suspect) => Some(self.formula.add(&state, &self.formula.pattern_state(0))),
+            Some(Choices::Dropped) => None,
+        })
     }
 
     /// What `item` does where its variables' components are at `places`.

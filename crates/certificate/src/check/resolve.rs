@@ -8,9 +8,11 @@
 
 use rustc_hash::FxHashMap;
 
+use super::collective::{Scale, Summary};
 use super::formula::Formula;
 use super::intern::Interner;
 use super::kind::Kind;
+use super::question::Followed;
 use super::rejection::Fault;
 use crate::data::{self, ErrorState, Proof};
 use paramcheck_model::component::{StateId, TypeId};
@@ -53,6 +55,8 @@ pub(super) struct Set {
     pub(super) parts: Box<[PartId]>,
     /// The saturated number of places initially marked below.
     pub(super) initial: i64,
+    /// At most what collectives do to it.
+    pub(super) summary: Summary,
 }
 
 /// The number of a [`Set`] in [`Resolved::sets`]; equal numbers, equal sets.
@@ -76,8 +80,10 @@ pub(super) struct Configuration {
     pub(super) predicate: PredicateId,
     /// Per parameter the place.
     pub(super) places: Box<[Place]>,
-    /// The error state.
+    /// The error state, without its readiness.
     pub(super) error: ErrorState,
+    /// Its readiness for collectives.
+    pub(super) ready: Summary,
     /// The claims that can still be of use.
     pub(super) refuting: Vec<Claim>,
 }
@@ -189,6 +195,7 @@ struct Resolver<'a> {
     system: &'a System,
     names: &'a Names<'a>,
     formula: &'a Formula,
+    followed: Option<&'a Followed<'a>>,
 }
 
 /// Reads `proof`, whose error states are those of `formula`.
@@ -199,9 +206,10 @@ pub(super) fn resolve(
     system: &System,
     names: &Names<'_>,
     formula: &Formula,
+    followed: Option<&Followed<'_>>,
     proof: &Proof,
 ) -> Result<Resolved, Box<Fault>> {
-    let resolver = Resolver { system, names, formula };
+    let resolver = Resolver { system, names, formula, followed };
     let mut resolved = Resolved {
         parts: Interner::default(),
         sets: Interner::default(),
@@ -295,7 +303,22 @@ impl Resolver<'_> {
         let initial = i64::try_from(set.initial).ok().filter(|count| kind.is_initial(*count));
         let initial =
             initial.ok_or_else(|| format!("{} is no initial count for `{}`", set.initial, set.kind))?;
-        Ok(Set { predicate, kind, parts: ids.into(), initial })
+        let summary = self.summary(Scale::Set(kind), predicate, [&set.interior, &set.pending])?;
+        Ok(Set { predicate, kind, parts: ids.into(), initial, summary })
+    }
+
+    fn summary(
+        &self,
+        scale: Scale,
+        predicate: PredicateId,
+        lists: [&[data::Values]; 2],
+    ) -> Result<Summary, String> {
+        match (self.followed, scale) {
+            (Some(followed), Scale::Set(_)) => followed.sets.read(scale, predicate, lists),
+            (Some(followed), Scale::Ready) => followed.ready.read(scale, predicate, lists),
+            (None, _) if lists.iter().all(|list| list.is_empty()) => Ok(Summary::new()),
+            (None, _) => Err("the model has no collectives".to_owned()),
+        }
     }
 
     fn configuration(
@@ -333,8 +356,10 @@ impl Resolver<'_> {
                 refuting.push(Claim { position, set: id, marked: entry.marked });
             }
         }
-        let error = configuration.error.clone();
-        Ok(Configuration { predicate, places: places.into(), error, refuting })
+        let mut error = configuration.error.clone();
+        let (interior, pending) = (std::mem::take(&mut error.interior), std::mem::take(&mut error.pending));
+        let ready = self.summary(Scale::Ready, predicate, [&interior, &pending])?;
+        Ok(Configuration { predicate, places: places.into(), error, ready, refuting })
     }
 
     fn arity(&self, predicate: PredicateId, found: usize) -> Result<(), String> {

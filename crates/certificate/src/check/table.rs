@@ -13,6 +13,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::collective::{Scale, Summary};
 use super::intern::Interner;
 use super::kind::Kind;
 use super::question::{Effect, Item, Question};
@@ -33,7 +34,12 @@ pub(super) struct Entry {
     pub(super) initial: i64,
     /// The same for the marking; for kinds that compare with the initial marking, the change.
     pub(super) marked: i64,
+    /// The number of what collectives do to it.
+    pub(super) summary: u32,
 }
+
+/// The number of the summary without any set of values: of no atom, or where there is no collective.
+pub(super) const BLANK: u32 = 0;
 
 /// The number of a set of entries in [`Store::entry_sets`].
 pub(super) type EntrySetId = u32;
@@ -45,6 +51,8 @@ pub(super) struct Shown {
     pub(super) places: Box<[Place]>,
     /// The number of the error state.
     pub(super) error: u32,
+    /// The number of its readiness for collectives.
+    pub(super) ready: u32,
 }
 
 /// The lines of a table: all that show the same together.
@@ -136,12 +144,34 @@ pub(super) struct Store {
     pub(super) entries: Interner<Entry>,
     /// Sets of entries, ascending.
     pub(super) entry_sets: Interner<Box<[u32]>>,
+    /// Summaries of collectives, and their products.
+    pub(super) summaries: Interner<Summary>,
+    products: FxHashMap<(Scale, u32, u32), u32>,
 }
 
 impl Store {
     /// Nothing yet.
     pub(super) fn new() -> Self {
-        Store { errors: ErrorStates::new(), entries: Interner::default(), entry_sets: Interner::default() }
+        let mut summaries = Interner::default();
+        summaries.intern(Summary::new());
+        Store {
+            errors: ErrorStates::new(),
+            entries: Interner::default(),
+            entry_sets: Interner::default(),
+            summaries,
+            products: FxHashMap::default(),
+        }
+    }
+
+    /// The factors of two groups of atoms of one rule, multiplied.
+    fn times(&mut self, scale: Scale, left: u32, right: u32) -> u32 {
+        if left == BLANK {
+            return right;
+        }
+        *self.products.entry((scale, left, right)).or_insert_with(|| {
+            let both = self.summaries.get(left).iter().zip(self.summaries.get(right));
+            self.summaries.intern(both.map(|(left, right)| scale.times(left, right)).collect())
+        })
     }
 
     /// The number of a set of entries.
@@ -307,7 +337,8 @@ impl Joiner<'_, '_> {
                 let sum = self.store.errors.add(self.question, shown.error, partner.error);
                 let Some(error) = self.error_after(plan, &places, sum) else { continue };
                 let places = plan.keep.iter().map(|position| places[*position]).collect();
-                let result = rows.entry(Shown { places, error }).or_default();
+                let ready = self.store.times(Scale::Ready, shown.ready, partner.ready);
+                let result = rows.entry(Shown { places, error, ready }).or_default();
                 for left in entries {
                     for right in *partner_entries {
                         self.meter.tick()?;
@@ -407,6 +438,7 @@ impl Joiner<'_, '_> {
             }
         }
         let parts = plan.keep.iter().map(|position| parts[*position]).collect();
-        Some(self.store.entries.intern(Entry { kind, parts, initial, marked }))
+        let summary = self.store.times(Scale::Set(kind), left.summary, right.summary);
+        Some(self.store.entries.intern(Entry { kind, parts, initial, marked, summary }))
     }
 }

@@ -10,6 +10,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::collective::Collectives;
 use super::parts::Parts;
 use super::{
     Content, Dropped, Grammar, Production, Shape, Weights, falls_into_parts, is_nothing, is_relative,
@@ -21,12 +22,10 @@ const MAX_PRODUCTIONS: usize = 20_000;
 const MAX_ATTEMPTS: usize = 2_000_000;
 
 /// All productions of one rule for one kind, atom by atom.
-pub(super) struct Join<'a> {
-    pub(super) system: &'a System,
-    pub(super) rule: (RuleId, &'a Rule),
-    pub(super) kind: InvariantKind,
+pub(super) struct Join<'a, 's> {
+    pub(super) steps: Steps<'a>,
+    pub(super) collectives: &'a mut Collectives<'s>,
     pub(super) parts: &'a Parts,
-    pub(super) dropped: &'a [Dropped],
     pub(super) budget: &'a Budget,
     pub(super) attempts: &'a mut usize,
     pub(super) grammar: &'a mut Grammar,
@@ -39,7 +38,7 @@ pub(super) struct Join<'a> {
     pub(super) children: Vec<usize>,
 }
 
-impl Join<'_> {
+impl Join<'_, '_> {
     /// Chooses for the atoms from `position` on.
     pub(super) fn atoms(&mut self, position: usize) -> Result<(), NotExplained> {
         *self.attempts += 1;
@@ -49,14 +48,15 @@ impl Join<'_> {
         if self.attempts.is_multiple_of(1024) {
             self.budget.check().map_err(NotExplained::Stopped)?;
         }
-        let (id, rule) = self.rule;
+        let (id, rule) = self.steps.rule;
         match rule.atoms.get(position) {
             None => self.borrowed(0),
             Some(Atom::Instance(atom)) => {
-                let known = self.parts.get(&(self.kind, id, atom.variable)).map_or(&[][..], Vec::as_slice);
+                let known =
+                    self.parts.get(&(self.steps.kind, id, atom.variable)).map_or(&[][..], Vec::as_slice);
                 let fitting = known.iter().filter(|content| content.0 == atom.component);
                 for content in fitting.cloned().collect::<Vec<_>>() {
-                    if !self.keeps_internal(&content) {
+                    if !self.steps.keeps_internal(&content) {
                         continue;
                     }
                     for (weight, starts) in self.classes(&content.1, &atom.initial) {
@@ -74,7 +74,7 @@ impl Join<'_> {
             Some(Atom::Predicate(call)) => {
                 for shape in 0..self.grammar.shapes.len() {
                     let Shape { kind, predicate, contents, initial, .. } = &self.grammar.shapes[shape];
-                    if (*kind, *predicate) == (self.kind, call.predicate) {
+                    if (*kind, *predicate) == (self.steps.kind, call.predicate) {
                         let (contents, initial) = (contents.clone(), *initial);
                         self.children.push(shape);
                         self.initial += initial;
@@ -90,7 +90,7 @@ impl Join<'_> {
 
     /// Chooses for the parameters that no atom knows, from `position` on.
     fn borrowed(&mut self, position: usize) -> Result<(), NotExplained> {
-        let (id, rule) = self.rule;
+        let (id, rule) = self.steps.rule;
         if position >= rule.parameter_count {
             return self.finish();
         }
@@ -98,7 +98,7 @@ impl Join<'_> {
             return self.borrowed(position + 1);
         }
         let variable = VariableId::new(position);
-        let known = self.parts.get(&(self.kind, id, variable)).map_or(&[][..], Vec::as_slice);
+        let known = self.parts.get(&(self.steps.kind, id, variable)).map_or(&[][..], Vec::as_slice);
         for content in known.iter().cloned() {
             self.bind(&[variable], &[content], |join| join.borrowed(position + 1))?;
         }
@@ -112,7 +112,7 @@ impl Join<'_> {
         contents: &[Content],
         next: impl FnOnce(&mut Self) -> Result<(), NotExplained>,
     ) -> Result<(), NotExplained> {
-        let (_, rule) = self.rule;
+        let (_, rule) = self.steps.rule;
         let before = self.bound.clone();
         let mut agrees = variables.len() == contents.len();
         for (variable, content) in variables.iter().zip(contents) {
@@ -131,22 +131,16 @@ impl Join<'_> {
     fn classes(&self, weights: &Weights, initial: &[StateId]) -> BTreeMap<i64, Vec<StateId>> {
         let mut classes: BTreeMap<i64, Vec<StateId>> = BTreeMap::new();
         for state in initial {
-            let weight = if is_relative(self.kind) { 0 } else { weights[state.index()] };
+            let weight = if is_relative(self.steps.kind) { 0 } else { weights[state.index()] };
             classes.entry(weight).or_default().push(*state);
         }
         classes
     }
 
-    fn keeps_internal(&self, (component, weights): &Content) -> bool {
-        let mut transitions = self.system.types[*component].internal_transitions();
-        transitions
-            .all(|(_, one)| self.kind.admits_transition(weights[one.from.index()], weights[one.to.index()]))
-    }
-
     /// Of kinds whose sets fall into parts: whether what was chosen has nothing in the set. `None` where it has a part
     /// below that can't be seen from here, so that no step changes it together with the rest, beside something else.
     fn is_empty(&self, bound: &[Content]) -> Option<bool> {
-        if !falls_into_parts(self.kind) {
+        if !falls_into_parts(self.steps.kind) || !self.collectives.is_empty() {
             return Some(false);
         }
         let children = || self.children.iter().map(|child| &self.grammar.shapes[*child]);
@@ -157,31 +151,59 @@ impl Join<'_> {
 
     /// Adds the production that was chosen, if its shape is listed and every transition keeps the set.
     fn finish(&mut self) -> Result<(), NotExplained> {
-        let (id, rule) = self.rule;
+        let (id, rule) = self.steps.rule;
         let Some(bound) = self.bound.iter().cloned().collect::<Option<Vec<Content>>>() else { return Ok(()) };
         let contents = bound[..rule.parameter_count].to_vec();
         let initial = match usize::try_from(self.initial) {
-            Ok(sum) if !is_relative(self.kind) => i64::from(self.kind.saturate(sum)),
+            Ok(sum) if !is_relative(self.steps.kind) => i64::from(self.steps.kind.saturate(sum)),
             _ => 0,
         };
         let Some(is_empty) = self.is_empty(&bound) else { return Ok(()) };
-        let shape = Shape { kind: self.kind, predicate: rule.head, contents, initial, is_empty };
-        let Some(shape) = self.grammar.shapes.iter().position(|known| *known == shape) else { return Ok(()) };
-        let (mut needs, mut is_constant) = (BTreeSet::new(), true);
-        for interaction in rule.interactions.indices() {
-            let Some((broken_without, constant)) = self.keeps(interaction, &bound) else { return Ok(()) };
-            needs.extend(broken_without);
-            is_constant &= constant;
+        let outline = Shape { contents, initial, is_empty, ..Shape::unlisted(self.steps.kind, rule.head) };
+        let shapes = self.listed_as(&outline, &bound);
+        if shapes.is_empty() {
+            return Ok(());
         }
+        let Some((mut needs, mut is_constant)) = self.steps.all_keep(&bound) else { return Ok(()) };
+        needs.extend(&self.collectives.needs);
+        is_constant &= self.collectives.is_empty();
         let places: Vec<Weights> =
             rule.instance_atoms().map(|atom| bound[atom.variable.index()].1.clone()).collect();
         for (atom, weights) in rule.instance_atoms().zip(&places) {
-            let mut alone = self.system.types[atom.component].internal_transitions();
+            let mut alone = self.steps.system.types[atom.component].internal_transitions();
             is_constant &= alone.all(|(_, one)| weights[one.from.index()] == weights[one.to.index()]);
         }
         let children = self.children.clone();
-        let production =
-            Production { shape, rule: id, places, starts: self.starts.clone(), children, needs, is_constant };
+        let production = Production {
+            shape: shapes[0],
+            rule: id,
+            places,
+            starts: self.starts.clone(),
+            children,
+            needs,
+            is_constant,
+        };
+        shapes.into_iter().try_for_each(|shape| self.add(Production { shape, ..production.clone() }))
+    }
+
+    /// The listed shapes that the set counts as: like `outline`, with the least summaries that have its values.
+    fn listed_as(&mut self, outline: &Shape, bound: &[Content]) -> Vec<usize> {
+        let shapes = &self.grammar.shapes;
+        let head = |one: &Shape| (one.kind, one.predicate, one.initial, one.is_empty);
+        let below: Vec<_> = self.children.iter().map(|child| &shapes[*child].summary).collect();
+        let (summary, is_kept) = self.collectives.at_node(outline.kind, self.steps.rule.0, bound, &below);
+        let covers = |shape: usize, summary| self.collectives.algebra.covers(&shapes[shape].summary, summary);
+        let alike = (0..shapes.len())
+            .filter(|at| head(&shapes[*at]) == head(outline) && shapes[*at].contents == outline.contents);
+        let all: Vec<usize> = alike.filter(|at| is_kept && covers(*at, &summary)).collect();
+        all.iter()
+            .copied()
+            .filter(|one| !all.iter().any(|other| other != one && covers(*one, &shapes[*other].summary)))
+            .collect()
+    }
+
+    fn add(&mut self, production: Production) -> Result<(), NotExplained> {
+        let id = production.rule;
         let productions = &mut self.grammar.productions;
         if self.grammar.of_rule[id].iter().any(|known| productions[*known] == production) {
             return Ok(());
@@ -192,6 +214,33 @@ impl Join<'_> {
         self.grammar.of_rule[id].push(productions.len());
         productions.push(production);
         Ok(())
+    }
+}
+
+/// The transitions of one rule, but those of its collectives, held against sets of one kind.
+pub(super) struct Steps<'a> {
+    pub(super) system: &'a System,
+    pub(super) rule: (RuleId, &'a Rule),
+    pub(super) kind: InvariantKind,
+    pub(super) dropped: &'a [Dropped],
+}
+
+impl Steps<'_> {
+    pub(super) fn keeps_internal(&self, (component, weights): &Content) -> bool {
+        let mut transitions = self.system.types[*component].internal_transitions();
+        transitions
+            .all(|(_, one)| self.kind.admits_transition(weights[one.from.index()], weights[one.to.index()]))
+    }
+
+    /// As [`Steps::keeps`], for all interactions.
+    pub(super) fn all_keep(&self, bound: &[Content]) -> Option<(BTreeSet<usize>, bool)> {
+        let (mut needs, mut is_constant) = (BTreeSet::new(), true);
+        for (interaction, _) in self.rule.1.interactions.enumerate().filter(|(_, one)| !one.is_collective()) {
+            let (broken_without, constant) = self.keeps(interaction, bound)?;
+            needs.extend(broken_without);
+            is_constant &= constant;
+        }
+        Some((needs, is_constant))
     }
 
     /// Whether all transitions of an interaction keep the set: then the dropped ones that would not, and

@@ -277,7 +277,7 @@ fn by_rules(made: &[(&str, &str)]) -> String {
 }
 
 /// `busy`, `waiting`; of a sum its terms, a text per side.
-fn states_of(states: &[Weighted], sides: Option<Sides>) -> Vec<String> {
+pub(super) fn states_of(states: &[Weighted], sides: Option<Sides>) -> Vec<String> {
     match sides {
         Some(sides) => sides.terms(states),
         None => {

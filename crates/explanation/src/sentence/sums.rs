@@ -125,6 +125,9 @@ type Change = (String, i64, i64);
 #[derive(Default)]
 pub(crate) struct Steps(BTreeMap<Vec<Change>, Vec<BTreeSet<String>>>);
 
+/// No more choices of one collective are looked at: small instances show what each participant does.
+const MAX_CHOICES: usize = 256;
+
 impl Steps {
     /// Adds what the transitions of an instance change of one of its sets.
     pub(crate) fn add(
@@ -134,18 +137,21 @@ impl Steps {
         set: &Set,
         happens: impl Fn(&NetTransition) -> bool,
     ) {
-        for transition in net.transitions().iter().filter(|one| happens(one)) {
-            let ports = transition.interaction.map(|one| &system.rules[transition.rule].interactions[one]);
+        let choices = net.collectives().iter().flat_map(|one| {
+            let (node, rule, interaction) = (one.node, one.rule, Some(one.interaction));
+            one.choices().take(MAX_CHOICES).map(move |moves| NetTransition { node, rule, interaction, moves })
+        });
+        for transition in net.transitions().iter().cloned().chain(choices).filter(happens) {
             let mut changes: Vec<(Change, String)> = Vec::new();
-            for (position, step) in transition.moves.iter().enumerate() {
+            for step in &transition.moves {
                 let weights = &set[step.component.index()];
                 let [from, to] = [step.from, step.to].map(|state| weights[state.index()]);
                 if from == to {
                     continue;
                 }
-                let port = ports.and_then(|one| one.participants.get(position));
-                let port = port.map_or_else(String::new, |(port, _)| system.ports[*port].to_string());
                 let component = &system.types[net.components()[step.component].component_type];
+                let port = component.transitions[step.transition].port;
+                let port = port.map_or_else(String::new, |port| system.ports[port].to_string());
                 let name = |state| &component.states[state].name;
                 let way = format!("{} {} -> {}", component.name, name(step.from), name(step.to));
                 let [left, right] = [1, -1].map(|side| (side * to).max(0) - (side * from).max(0));

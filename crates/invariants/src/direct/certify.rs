@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use paramcheck_certificate::data::{
-    Certificate, Configuration, DroppedInteraction, ErrorState, ExclusivePair, Move, ParameterSet, Part,
-    Place, PredicateSet, PrivatePlace, Proof, Refuting, VERSION,
+    Certificate, Configuration, DroppedChoice, DroppedInteraction, ErrorState, ExclusivePair, Move,
+    ParameterSet, Part, Place, PredicateSet, PrivatePlace, Proof, Refuting, VERSION,
 };
+use paramcheck_model::component::{TransitionId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
 use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_model::system::System;
@@ -43,23 +44,20 @@ pub(crate) fn certificate(
     });
     let dropped = dropped
         .iter()
-        .map(|(firing, proof)| DroppedInteraction {
-            rule: system.rules[firing.rule].label.clone(),
-            interaction: firing.interaction.index(),
-            combination: firing
-                .combination
-                .iter()
-                .map(|&(component, transition)| {
-                    let definition = &system.types[component];
-                    let transition = &definition.transitions[transition];
-                    Move {
-                        component: definition.name.clone(),
-                        from: definition.states[transition.from].name.clone(),
-                        to: definition.states[transition.to].name.clone(),
-                    }
-                })
-                .collect(),
-            proof: proof.clone(),
+        .map(|(firing, proof)| {
+            let named = system.rules[firing.rule].interactions[firing.interaction].participants.len();
+            let mut moves = firing.combination.iter().map(|&one| named_move(system, one));
+            DroppedInteraction {
+                rule: system.rules[firing.rule].label.clone(),
+                interaction: firing.interaction.index(),
+                combination: moves.by_ref().take(named).collect(),
+                picked: moves.collect(),
+                choice: firing.choice.map(|choice| DroppedChoice {
+                    quantified: choice.quantified,
+                    transition: named_move(system, (choice.component, choice.transition)),
+                }),
+                proof: proof.clone(),
+            }
         })
         .collect();
     Certificate {
@@ -71,6 +69,16 @@ pub(crate) fn certificate(
         exclusive: exclusive.collect(),
         dropped,
         proof,
+    }
+}
+
+fn named_move(system: &System, (component, transition): (TypeId, TransitionId)) -> Move {
+    let definition = &system.types[component];
+    let transition = &definition.transitions[transition];
+    Move {
+        component: definition.name.clone(),
+        from: definition.states[transition.from].name.clone(),
+        to: definition.states[transition.to].name.clone(),
     }
 }
 
@@ -100,6 +108,8 @@ pub(crate) fn proof(
                 let kind = sets.symbols[symbol].states[set].kind;
                 let position = *positions[set].get_or_insert_with(|| {
                     let state = &sets.symbols[symbol].states[set];
+                    let summary = sets.summaries.as_ref().map(|all| all.write(id, state.summary));
+                    let [interior, pending] = summary.unwrap_or_default();
                     proof.sets.push(PredicateSet {
                         predicate: predicate.name.clone(),
                         kind: state.kind.to_string(),
@@ -109,6 +119,8 @@ pub(crate) fn proof(
                             .map(|&part| parameter_set(system, sets, kind, part))
                             .collect(),
                         initial: state.initial.into(),
+                        interior,
+                        pending,
                     });
                     proof.sets.len() - 1
                 });
@@ -125,6 +137,8 @@ pub(crate) fn proof(
                 Place { component: definition.name.clone(), state: definition.states[state].name.clone() }
             });
             let error = fixpoint.error_of(symbol, configuration);
+            let [interior, pending] =
+                fixpoint.frame().readiness_of(id, fixpoint.configuration(symbol, configuration).cell);
             proof.configurations.push(Configuration {
                 predicate: predicate.name.clone(),
                 places: shown.collect(),
@@ -133,6 +147,8 @@ pub(crate) fn proof(
                     unfinished: error.unfinished,
                     patterns: error.patterns,
                     counts: error.counts,
+                    interior,
+                    pending,
                 },
                 refuting,
             });

@@ -1,27 +1,81 @@
 //! Interactions that provably never fire, in no instance.
 //!
-//! One entry is an interaction of a rule in one combination of component types and transitions. A
-//! dropped combination constrains no set any more, and a marking that enables it is not reachable.
+//! One entry is an interaction of a rule in one combination of component types and transitions, or with one
+//! choice of an `all`. What is dropped constrains no set any more, and a marking that enables it is not reachable.
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use paramcheck_model::rule::Combination;
-use paramcheck_model::rule::{InteractionId, RuleId};
+use crate::firing::InteractionFiring;
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::rule::{Combination, InteractionId, RuleId};
+use paramcheck_nets::instance::collective::{Collective, Menu};
+use paramcheck_nets::instance::net::{Move, Net};
 
-/// The combinations dropped so far.
+/// The firings dropped so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DeadInteractions {
+    firings: Vec<InteractionFiring>,
     by_interaction: FxHashMap<(RuleId, InteractionId), Vec<Combination>>,
 }
 
 impl DeadInteractions {
     /// Drops one more.
-    pub(crate) fn insert(&mut self, rule: RuleId, interaction: InteractionId, combination: Combination) {
-        self.by_interaction.entry((rule, interaction)).or_default().push(combination);
+    pub(crate) fn insert(&mut self, firing: &InteractionFiring) {
+        if firing.choice.is_none() {
+            self.by_interaction
+                .entry((firing.rule, firing.interaction))
+                .or_default()
+                .push(firing.combination.clone());
+        }
+        self.firings.push(firing.clone());
+    }
+
+    /// All of them, in the order dropped.
+    pub(crate) fn all(&self) -> &[InteractionFiring] {
+        &self.firings
+    }
+
+    /// Collectives whose choices are those of `net` that are not dropped. Somebody's menu may be empty.
+    pub(crate) fn collectives_left(&self, net: &Net) -> Vec<Collective> {
+        let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
+        let mut left = Vec::new();
+        for mut collective in net.collectives().iter().cloned() {
+            let (rule, interaction) = (collective.rule, collective.interaction);
+            let own =
+                self.firings.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
+            for choice in own.filter_map(|firing| firing.choice) {
+                for menu in &mut collective.quantified[choice.quantified].members {
+                    menu.moves.retain(|one| name(one) != (choice.component, choice.transition));
+                }
+            }
+            let Some(dropped) = self.of(rule, interaction) else {
+                left.push(collective);
+                continue;
+            };
+            let names = |menus: &mut [Menu]| {
+                menus.iter().flat_map(|menu| &menu.moves).map(name).unique().collect_vec()
+            };
+            let combinations = named_and_picked(&mut collective).map(names).multi_cartesian_product();
+            for combination in combinations.filter(|combination| !dropped.contains(combination)) {
+                let mut part = collective.clone();
+                for (menus, only) in named_and_picked(&mut part).zip(combination) {
+                    menus.iter_mut().for_each(|menu| menu.moves.retain(|one| name(one) == only));
+                }
+                left.push(part);
+            }
+        }
+        left
     }
 
     /// The dropped combinations of an interaction, if there are any.
     pub(crate) fn of(&self, rule: RuleId, interaction: InteractionId) -> Option<&[Combination]> {
         self.by_interaction.get(&(rule, interaction)).map(Vec::as_slice)
     }
+}
+
+/// Per participant that a combination speaks of, who it may be.
+fn named_and_picked(collective: &mut Collective) -> impl Iterator<Item = &mut [Menu]> {
+    let picked = collective.quantified.iter_mut().filter(|covered| covered.quantifier == Quantifier::Some);
+    collective.named.chunks_mut(1).chain(picked.map(|covered| covered.members.as_mut_slice()))
 }

@@ -14,6 +14,7 @@ use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
 use super::level;
 use super::place::Places;
 use super::sets::{Part, SetState, Sets};
+use super::summaries::NOTHING;
 
 /// A component of the instance: tree node and instance atom.
 pub(crate) type Owner = (usize, usize);
@@ -225,7 +226,7 @@ impl Derivation {
     }
 
     /// What a set of this instance shows at every step. `weight(node, atom, state)` is the weight that the
-    /// state of that component has in the set.
+    /// state of that component has in the set. `None` if summaries can't follow it: they cut linear sums off.
     ///
     /// # Errors
     /// `budget` ended.
@@ -236,11 +237,11 @@ impl Derivation {
         kind: InvariantKind,
         weight: impl Fn(usize, usize, StateId) -> i8,
         budget: &Budget,
-    ) -> Result<Vec<(SymbolId, SetState)>, Stop> {
+    ) -> Result<Option<Vec<(SymbolId, SetState)>>, Stop> {
         let mut pace = budget.pace();
         let grammar = sets.grammar();
         let mut initial = vec![0i64; self.steps.len()];
-        let mut states = Vec::with_capacity(self.steps.len());
+        let mut states: Vec<(SymbolId, SetState)> = Vec::with_capacity(self.steps.len());
         for here in (0..self.steps.len()).rev() {
             pace()?;
             let step = &self.steps[here];
@@ -250,7 +251,7 @@ impl Derivation {
                 initial[here] = i64::from(weight(node, atom, start));
             }
             let owners: Option<Vec<Owner>> = step.slots.iter().copied().collect();
-            let Some(owners) = owners else { continue };
+            let Some(owners) = owners else { return Ok(None) };
             let part = |&(node, atom): &Owner| {
                 let component = grammar.instance(system, self.tree.nodes[node].rule, atom)?.component;
                 let weights = system.types[component].states.indices().map(|state| weight(node, atom, state));
@@ -258,10 +259,14 @@ impl Derivation {
             };
             let found: Option<Box<[_]>> =
                 owners.iter().map(|owner| Some(sets.parts.intern(part(owner)?))).collect();
-            let Some(found) = found else { continue };
+            let Some(found) = found else { return Ok(None) };
             let initial = level::initial(kind, initial[here]);
-            states.push((step.symbol, SetState { kind, parts: found, initial }));
+            let mut below = step.children.iter().map(|child| &states[self.steps.len() - 1 - child].1);
+            let joined = step.production.zip(below.next());
+            let summary = joined.map_or(Some(NOTHING), |(id, left)| sets.summary(id, left, below.next()));
+            let Some(summary) = summary else { return Ok(None) };
+            states.push((step.symbol, SetState { kind, parts: found, initial, summary }));
         }
-        Ok(states)
+        Ok(states.last().is_some_and(|(_, root)| sets.is_whole(root.summary)).then_some(states))
     }
 }

@@ -177,6 +177,16 @@ impl ErrorAutomaton {
         &self.groups
     }
 
+    /// Whether the formula speaks of `deadlock`.
+    pub(crate) fn tracks_deadlock(&self) -> bool {
+        self.tracks_deadlock
+    }
+
+    /// Whether it does so under a negation.
+    pub(crate) fn denies_deadlock(&self) -> bool {
+        denies_deadlock(&self.formula, false)
+    }
+
     fn intern(&mut self, row: &[u64]) -> ErrorStateId {
         let id = self.states.intern(row);
         if self.hopeless.len() < self.states.len() {
@@ -266,6 +276,15 @@ impl ErrorAutomaton {
     /// Whether a whole instance in this state is an error.
     pub(crate) fn is_error(&self, id: ErrorStateId) -> bool {
         may_be(&self.formula, self.view(id), true)
+    }
+}
+
+fn denies_deadlock(node: &Node, is_negated: bool) -> bool {
+    match node {
+        Node::Deadlock => is_negated,
+        Node::Count { .. } | Node::Pattern(_) => false,
+        Node::Not(inner) => denies_deadlock(inner, !is_negated),
+        Node::And(parts) | Node::Or(parts) => parts.iter().any(|part| denies_deadlock(part, is_negated)),
     }
 }
 

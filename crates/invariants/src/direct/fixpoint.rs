@@ -6,7 +6,7 @@
 //! error of, so of two configurations of one cell the one with the larger Q is dropped, unless it
 //! comes from a smaller tree. Configurations are settled in the order of their trees' size (Knuth's
 //! generalisation of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
-//! instance.
+//! instance. Cells that differ only in their readiness for collectives are compared too: one *kin*.
 //!
 //! Lists of configurations are chained through the configurations: there may be a million cells with one
 //! each.
@@ -39,7 +39,7 @@ pub(crate) struct Configuration {
     pub origin: Origin,
     /// Settled, waiting, or dropped.
     status: Status,
-    /// The next one, not dropped, of the same cell.
+    /// The next one, not dropped, of the same kin.
     next: Option<u32>,
     /// The next one of the same cell that joins were tried with.
     next_met: Option<u32>,
@@ -77,7 +77,7 @@ enum Status {
 struct SymbolState {
     refuting: Interner<u64>,
     configurations: Vec<Configuration>,
-    /// Per cell, the first of its configurations that are not dropped, and of those met.
+    /// Per cell, the first configuration of its kin that is not dropped, and the first of its own that was met.
     first: Vec<(Option<u32>, Option<u32>)>,
 }
 
@@ -264,10 +264,13 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let wanted = state.refuting.get(joined.refuting);
         let size = |id: u32| state.refuting_of(id).iter().map(|word| word.count_ones()).sum::<u32>();
         let mut best: Option<(u32, u32)> = None;
-        let mut next = state.first.get(joined.cell as usize)?.0;
+        let mut next = state.first.get(self.frame.kin(joined.symbol, joined.cell) as usize)?.0;
         while let Some(id) = next {
             next = state.configurations[id as usize].next;
-            if !is_subset(state.refuting_of(id), wanted) {
+            let cell = state.configurations[id as usize].cell;
+            if !is_subset(state.refuting_of(id), wanted)
+                || !self.frame.is_nearer(joined.symbol, cell, joined.cell)
+            {
                 continue;
             }
             if needed.contains(&id) {
@@ -277,6 +280,11 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             best = Some(best.map_or(candidate, |best| best.min(candidate)));
         }
         best.map(|(_, id)| id)
+    }
+
+    /// The cells.
+    pub(crate) fn frame(&self) -> &Frame<'a> {
+        self.frame
     }
 
     /// A configuration.
@@ -328,14 +336,18 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             self.record_failing(Configuration { status: Status::Settled, ..configuration.clone() });
         }
         let state = &mut self.symbols[symbol];
-        let first = state.at(cell).0;
+        let kin = self.frame.kin(symbol, cell);
+        let first = state.at(kin).0;
         let mine = state.refuting.get(refuting);
         let mut next = first;
         let mut compared = 1;
         while let Some(other) = next {
             compared += 1;
             let other = &state.configurations[other as usize];
-            if other.size <= size && is_subset(state.refuting.get(other.refuting), mine) {
+            if other.size <= size
+                && is_subset(state.refuting.get(other.refuting), mine)
+                && self.frame.is_nearer(symbol, other.cell, cell)
+            {
                 return compared;
             }
             next = other.next;
@@ -347,7 +359,8 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             next = other.next;
             let is_beaten = other.status == Status::Waiting
                 && size <= other.size
-                && is_subset(mine, state.refuting.get(other.refuting));
+                && is_subset(mine, state.refuting.get(other.refuting))
+                && self.frame.is_nearer(symbol, cell, other.cell);
             if !is_beaten {
                 before = Some(id);
                 continue;
@@ -361,7 +374,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let id = state.configurations.len() as u32;
         configuration.next = first;
         state.configurations.push(configuration);
-        state.at(cell).0 = Some(id);
+        state.at(kin).0 = Some(id);
         self.created += 1;
         self.queue.push(Reverse((size, self.created, symbol, id)));
         compared
@@ -468,7 +481,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     }
 
     /// Whether a marking of a whole instance is an error that no set refutes.
-    fn fails(&self, cell: CellId, refuting: u32) -> bool {
+    fn fails(&mut self, cell: CellId, refuting: u32) -> bool {
         self.frame.is_error(cell)
             && !self.sets.refutes(self.symbols[self.frame.grammar().root].refuting.get(refuting))
     }

@@ -1,16 +1,21 @@
 //! What parts of markings make together, whatever sets have been learnt: places and error states.
 //!
-//! A *cell* of a symbol is the places of its slots and an error state: what a configuration shows beside its
-//! Q. Which cells exist, and which cell two parts' cells make by a production, depends on the system, the
+//! A *cell* of a symbol is the places of its slots, an error state and its readiness for collectives: what a
+//! configuration shows beside its Q.
+//!
+//! Which cells exist, and which cell two parts' cells make by a production, depends on the system, the
 //! error, the dropped interactions and the states that exclude each other alone. So the fixpoints of a
 //! question, one after each set learnt, share one [`Frame`]; it grows as they need it.
 
 use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
-use paramcheck_model::rule::{Combination, Parameter};
+use crate::summary::Member;
+use paramcheck_certificate::data::Values;
+use paramcheck_model::rule::{Combination, Parameter, PredicateId};
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
 use super::error::{ErrorAutomaton, ErrorState, ErrorStateId, Group};
@@ -18,6 +23,8 @@ use super::exclusive::Exclusive;
 use super::grammar::{Grammar, Production, ProductionId, SlotInteraction, SymbolId, SymbolKind};
 use super::intern::Interner;
 use super::place::{PlaceId, Places};
+use super::readiness::{Enabled, Readiness};
+use super::summaries::{NOTHING, SummaryId};
 
 /// The number of a cell of a symbol.
 pub(crate) type CellId = u32;
@@ -49,7 +56,12 @@ enum Joint {
 struct SymbolFrame {
     places: Interner<PlaceId>,
     cells: Vec<(u32, ErrorStateId)>,
+    /// The first cell with these places and this error state: the *kin* of all that have them.
     ids: FxHashMap<(u32, ErrorStateId), CellId>,
+    /// Per cell its kin and its readiness.
+    ready: Vec<(CellId, SummaryId)>,
+    /// The cells that are not the first of their kin.
+    further: FxHashMap<(CellId, SummaryId), CellId>,
     /// Per cell and production in which the symbol is a part (as left, then as right), the key of what must
     /// agree with the other part.
     keys: Vec<u32>,
@@ -74,6 +86,7 @@ pub(crate) struct Frame<'a> {
     exclusive: Exclusive,
     suspect: Option<&'a InteractionFiring>,
     error: ErrorAutomaton,
+    readiness: Option<Readiness<'a>>,
     symbols: IndexVec<SymbolId, SymbolFrame>,
     productions: IndexVec<ProductionId, ProductionFrame>,
     leaves: Vec<Leaf>,
@@ -95,6 +108,8 @@ impl<'a> Frame<'a> {
             places: Interner::new(symbol.slots),
             cells: vec![],
             ids: FxHashMap::default(),
+            ready: vec![],
+            further: FxHashMap::default(),
             keys: vec![],
         });
         let productions = grammar.productions.iter().map(|production| ProductionFrame {
@@ -113,6 +128,7 @@ impl<'a> Frame<'a> {
             exclusive,
             suspect,
             error,
+            readiness: None,
             symbols,
             productions,
             leaves,
@@ -121,6 +137,18 @@ impl<'a> Frame<'a> {
         };
         frame.seed();
         frame
+    }
+
+    /// Prepares for the collectives that matter to the question. To be called before anything is joined.
+    ///
+    /// # Errors
+    /// `budget` ended.
+    pub(crate) fn follow_collectives(&mut self, budget: &Budget) -> Result<(), Stop> {
+        if self.readiness.is_none() {
+            self.readiness =
+                Readiness::new((self.system, self.grammar), &self.error, self.suspect, &self.dead, budget)?;
+        }
+        Ok(())
     }
 
     /// The error's automaton, for another frame in place of this one.
@@ -155,8 +183,29 @@ impl<'a> Frame<'a> {
     }
 
     /// Whether a whole instance that shows this cell of the root is in the error.
-    pub(crate) fn is_error(&self, cell: CellId) -> bool {
-        self.error.is_error(self.symbols[self.grammar.root].cells[cell as usize].1)
+    pub(crate) fn is_error(&mut self, cell: CellId) -> bool {
+        let root = &self.symbols[self.grammar.root];
+        let enabled = self.readiness.as_ref().map(|readiness| readiness.at_root(root.ready[cell as usize].1));
+        let error = self.enabling(root.cells[cell as usize].1, enabled.unwrap_or_default());
+        error.is_some_and(|error| self.error.is_error(error))
+    }
+
+    /// The first cell that differs from `cell` in nothing but readiness.
+    pub(crate) fn kin(&self, symbol: SymbolId, cell: CellId) -> CellId {
+        self.symbols[symbol].ready[cell as usize].0
+    }
+
+    /// Of two cells of one kin: whether every context that makes an error of `other` makes one of `one`.
+    pub(crate) fn is_nearer(&self, symbol: SymbolId, one: CellId, other: CellId) -> bool {
+        let ready = |cell: CellId| self.symbols[symbol].ready[cell as usize].1;
+        one == other
+            || self.readiness.as_ref().is_some_and(|all| all.is_nearer(symbol, ready(one), ready(other)))
+    }
+
+    /// The interior and the pending readiness of a cell of a predicate, as a certificate has them.
+    pub(crate) fn readiness_of(&self, predicate: PredicateId, cell: CellId) -> [Vec<Values>; 2] {
+        let ready = self.symbols[SymbolId::new(predicate.index())].ready[cell as usize].1;
+        self.readiness.as_ref().map(|all| all.summaries.write(predicate, ready)).unwrap_or_default()
     }
 
     /// The key of what must agree between a cell and its partners in a production. `position` is that of the
@@ -205,18 +254,43 @@ impl<'a> Frame<'a> {
         };
         let Joint::Fits { places, live, patterns } = joint else { return None };
         let error = self.error.mark(error, live, patterns);
-        (!self.error.is_hopeless(error)).then(|| self.cell(production.result, places, error))
+        let (ready, enabled) = self.collectives(id, left, right).unwrap_or_default();
+        let error = self.enabling(error, enabled)?;
+        (!self.error.is_hopeless(error)).then(|| self.cell(production.result, places, error, ready))
     }
 
-    /// The cell of places and an error state.
-    fn cell(&mut self, symbol: SymbolId, places: u32, error: ErrorStateId) -> CellId {
+    /// The readiness that two cells make, and what finishes enabled; `None` if no collective matters.
+    fn collectives(&mut self, id: ProductionId, left: CellId, right: CellId) -> Option<(SummaryId, Enabled)> {
+        let (readiness, production) = (self.readiness.as_mut()?, &self.grammar.productions[id]);
+        let mut lift = |side, symbol: SymbolId, cell: CellId| {
+            let state = &self.symbols[symbol];
+            let places = state.cells[cell as usize].0;
+            let members = state.places.get(places).iter().map(|&place| self.places.get(place));
+            let members = members.map(|(component, state)| Member::At(component, state));
+            readiness.lift((id, side), state.ready[cell as usize].1, places, members)
+        };
+        let parts = (lift(0, production.left, left), production.right.map(|symbol| lift(1, symbol, right)));
+        Some(readiness.join(id, parts))
+    }
+
+    /// The error state of a marking that enables these choices too; `None` if it is not reachable.
+    fn enabling(&mut self, error: ErrorStateId, enabled: Enabled) -> Option<ErrorStateId> {
+        // A suspect is the only pattern of its question.
+        (!enabled.dropped).then(|| self.error.mark(error, enabled.step, u64::from(enabled.suspect)))
+    }
+
+    /// The cell of places, an error state and a readiness.
+    fn cell(&mut self, symbol: SymbolId, places: u32, error: ErrorStateId, ready: SummaryId) -> CellId {
         let state = &mut self.symbols[symbol];
-        if let Some(&cell) = state.ids.get(&(places, error)) {
-            return cell;
-        }
         let cell = state.cells.len() as CellId;
+        let kin = *state.ids.entry((places, error)).or_insert(cell);
+        let is_first = kin == cell || state.ready[kin as usize].1 == ready;
+        let known = if is_first { kin } else { *state.further.entry((kin, ready)).or_insert(cell) };
+        if known != cell {
+            return known;
+        }
         state.cells.push((places, error));
-        state.ids.insert((places, error), cell);
+        state.ready.push((kin, ready));
         let definition = &self.grammar.symbols[symbol];
         let places = state.places.get(places);
         let as_left = definition.as_left.iter().map(|&production| (production, true));
@@ -269,7 +343,7 @@ impl<'a> Frame<'a> {
             return;
         }
         let places = self.symbols[symbol].places.intern(&[place]);
-        let cell = self.cell(symbol, places, error);
+        let cell = self.cell(symbol, places, error, NOTHING);
         self.leaves.push(Leaf { symbol, place, start, cell });
     }
 

@@ -23,6 +23,7 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::place::{PlaceId, Places};
+use crate::summary::Site;
 
 define_index! {
     /// A symbol of the binary grammar.
@@ -87,7 +88,7 @@ pub(crate) struct Production {
     pub(crate) variables: Vec<VariableId>,
     /// Slots (of the left, of the right: numbered within the right) bound to the same variable.
     pub(crate) shared: Vec<(usize, usize)>,
-    /// Interactions whose participants are together for the first time.
+    /// Interactions, but collectives, whose participants are together for the first time.
     pub(crate) interactions: Vec<SlotInteraction>,
     /// Patterns whose variables are together for the first time.
     pub(crate) patterns: Vec<SlotPattern>,
@@ -95,6 +96,8 @@ pub(crate) struct Production {
     pub(crate) output: Vec<usize>,
     /// For predicate parts, which predicate atom of the rule each is (left, right).
     pub(crate) children: [Option<usize>; 2],
+    /// Where in the rule each part stands (left, right), unless it is a prefix.
+    pub(crate) sites: [Option<Site>; 2],
 }
 
 /// An interaction over slots.
@@ -136,6 +139,7 @@ struct Part {
     symbol: SymbolId,
     variables: Vec<VariableId>,
     child: Option<usize>,
+    site: Option<Site>,
 }
 
 impl Part {
@@ -212,18 +216,24 @@ impl Grammar {
         let rule = &system.rules[rule_id];
         let mut parts = Vec::new();
         let (mut instances, mut predicates) = (0, 0);
-        for atom in &rule.atoms {
+        for (position, atom) in rule.atoms.iter().enumerate() {
+            let site = Some(Site::Atom(position));
             match atom {
                 Atom::Instance(instance) => {
                     let kind =
                         SymbolKind::Instance { rule: rule_id, atom: instances, variable: instance.variable };
                     let symbol = self.symbol(kind, 1);
-                    parts.push(Part { symbol, variables: vec![instance.variable], child: None });
+                    parts.push(Part { symbol, variables: vec![instance.variable], child: None, site });
                     instances += 1;
                 }
                 Atom::Predicate(call) => {
                     let symbol = SymbolId::new(call.predicate.index());
-                    parts.push(Part { symbol, variables: call.arguments.clone(), child: Some(predicates) });
+                    parts.push(Part {
+                        symbol,
+                        variables: call.arguments.clone(),
+                        child: Some(predicates),
+                        site,
+                    });
                     predicates += 1;
                 }
             }
@@ -233,7 +243,12 @@ impl Grammar {
             let taken = rule.predicate_atoms().any(|call| call.arguments.contains(&variable));
             if parameter.ownership == Ownership::Borrowed && !taken {
                 let symbol = self.symbol(SymbolKind::Borrowed { rule: rule_id, variable }, 1);
-                parts.push(Part { symbol, variables: vec![variable], child: None });
+                parts.push(Part {
+                    symbol,
+                    variables: vec![variable],
+                    child: None,
+                    site: Some(Site::Parameter(position)),
+                });
             }
         }
         parts
@@ -278,12 +293,13 @@ impl Grammar {
                 patterns,
                 output: kept.iter().filter_map(|&variable| slots.of(variable)).collect(),
                 variables,
+                sites: [left.site, right.as_ref().and_then(|right| right.site)],
                 children: [left.child, right.and_then(|right| right.child)],
             });
             if last {
                 return Ok(());
             }
-            left = Part { symbol: result, variables: kept, child: None };
+            left = Part { symbol: result, variables: kept, child: None, site: None };
         }
     }
 }
@@ -344,8 +360,10 @@ impl<'a> Waiting<'a> {
     fn new(system: &System, rule: &'a Rule, mut parts: Vec<Part>) -> Self {
         parts.reverse();
         let interactions = rule.interactions.iter();
-        let interactions =
-            interactions.map(|interaction| distinct(interaction.participants.iter().map(|p| p.1)));
+        // A collective keeps no variable in sight: its summary has what the named contribute.
+        let interactions = interactions.map(|interaction| {
+            distinct(interaction.participants.iter().filter(|_| !interaction.is_collective()).map(|p| p.1))
+        });
         let patterns = rule.patterns.iter();
         let patterns = patterns.map(|pattern| distinct(pattern.conditions.iter().map(|part| part.0)));
         let variables_of: Vec<Vec<VariableId>> = interactions.chain(patterns).collect();
@@ -435,7 +453,8 @@ impl<'a> Waiting<'a> {
     }
 
     fn slot_interaction(&self, id: InteractionId, slots: &Slots) -> Option<SlotInteraction> {
-        let participants = self.rule.interactions[id].participants.iter();
+        let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_collective())?;
+        let participants = interaction.participants.iter();
         let participants = participants.map(|&(port, variable)| Some((port, slots.of(variable)?)));
         Some(SlotInteraction { id, participants: participants.collect::<Option<_>>()? })
     }

@@ -3,8 +3,9 @@
 //! One variable per place is true if the place is in θ; the conditions of the kind's table become
 //! clauses over counters that stop just above the bound. The set found is made minimal: small sets
 //! show nothing at most nodes of the tree, so what is learnt from them fits many instances. Sets with
-//! weights have clauses of their own, in [`weighted`].
+//! weights have clauses of their own, in [`weighted`], and so have collectives, in [`collective`].
 
+mod collective;
 mod weighted;
 
 use std::collections::BTreeSet;
@@ -59,8 +60,9 @@ pub(crate) fn find(
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
     let alive = net.transitions().iter().filter(|transition| !is_dead(net, dead, transition));
+    let collectives = dead.collectives_left(net);
     if kind.is_weighted() {
-        return weighted::find(net, joins, alive, kind, marking, budget);
+        return weighted::find(net, joins, (alive, &collectives), kind, marking, budget);
     }
     let mut encoder = Encoder::new(budget);
     encoder.members = (0..net.place_count()).map(|_| encoder.member()).collect();
@@ -77,6 +79,9 @@ pub(crate) fn find(
             encoder.transition(kind, &pre, &post);
         }
     }
+    let members = encoder.members.clone();
+    let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
+    collective::keep(&mut encoder, net, &collectives, kind, lacks)?;
     let initial: Vec<Lit> = net
         .components()
         .enumerate()

@@ -7,9 +7,14 @@
 //! that the transition conditions allow then counts as a set, in every instance. Any choice of
 //! learnt states is sound: fewer sets refute less.
 //!
+//! With collectives a state has a summary too. A combination then counts as every learnt state whose summary has
+//! at least its values: fewer values are easier to complete.
+//!
 //! Rejected: building the whole automaton, trimming and minimising it, which needs the enumeration
 //! first; decision diagrams over places, whose products cost more than the few states that proofs
 //! use.
+
+mod collective;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -26,6 +31,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use super::dead::DeadInteractions;
 use super::grammar::{Grammar, ProductionId, SlotInteraction, SymbolId};
 use super::level::{self, levels};
+use super::summaries::{NOTHING, Summaries, SummaryId};
 
 /// An interned [`Part`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -50,6 +56,8 @@ pub(crate) struct SetState {
     /// How many of its places are initially marked by the components created below; saturated; 0 for
     /// relative kinds, which count them with the marked ones.
     pub(crate) initial: u8,
+    /// What the choices of collectives do to it.
+    pub(crate) summary: SummaryId,
 }
 
 /// Weights before and after transitions, each pair once.
@@ -112,7 +120,8 @@ pub(crate) struct SymbolSets {
     pub(crate) first_element: Vec<usize>,
     /// Per element, the position of its state.
     state_of: Vec<u32>,
-    ids: FxHashMap<SetState, usize>,
+    /// The positions of the states, by all but their summaries.
+    ids: FxHashMap<SetState, Vec<usize>>,
 }
 
 impl SymbolSets {
@@ -155,15 +164,19 @@ fn set_bit(words: &mut [u64], position: usize) {
 pub(crate) struct ProductionSets {
     /// Per state of the left, the states of right and result that go with it, by their first elements.
     pub(crate) by_left: Vec<Vec<(u32, u32)>>,
-    /// Combinations whose result is not learnt (yet).
-    waiting: FxHashMap<SetState, Vec<(usize, usize)>>,
+    /// Combinations for which a result may yet be learnt, by all of it but the summary.
+    waiting: FxHashMap<SetState, Vec<(usize, usize, SummaryId)>>,
+    /// Per side and state its factors.
+    lifted: FxHashMap<(usize, usize), SummaryId>,
 }
 
 /// All states learnt, at all symbols, with their combinations.
 pub(crate) struct Sets<'a> {
     system: &'a System,
     grammar: &'a Grammar,
-    dead: &'a DeadInteractions,
+    dead: DeadInteractions,
+    /// The summaries in use, if there are collectives.
+    pub(crate) summaries: Option<Summaries<'a>>,
     /// The parts in use.
     pub(crate) parts: Parts,
     /// Per symbol.
@@ -172,18 +185,22 @@ pub(crate) struct Sets<'a> {
     pub(crate) productions: IndexVec<ProductionId, ProductionSets>,
 }
 
+/// What the numbers in states stand for.
+pub(crate) type Interned<'a> = (Parts, Option<Summaries<'a>>);
+
 impl<'a> Sets<'a> {
-    /// Nothing learnt; `parts` may hold parts of earlier runs.
+    /// Nothing learnt; what earlier runs have interned is kept.
     pub(crate) fn new(
         system: &'a System,
         grammar: &'a Grammar,
-        dead: &'a DeadInteractions,
-        parts: Parts,
+        dead: DeadInteractions,
+        (parts, summaries): Interned<'a>,
     ) -> Self {
         Sets {
             system,
             grammar,
             dead,
+            summaries,
             parts,
             symbols: grammar.symbols.iter().map(|_| SymbolSets::default()).collect(),
             productions: grammar.productions.iter().map(|_| ProductionSets::default()).collect(),
@@ -203,18 +220,29 @@ impl<'a> Sets<'a> {
     /// Adds a state at a symbol with all combinations it makes possible. `false` if it was known.
     pub(crate) fn learn(&mut self, symbol: SymbolId, state: SetState) -> bool {
         let here = &mut self.symbols[symbol];
-        if here.ids.contains_key(&state) {
+        let outline = SetState { summary: NOTHING, ..state.clone() };
+        let alike = here.ids.entry(outline.clone()).or_default();
+        if alike.iter().any(|&known| here.states[known].summary == state.summary) {
             return false;
         }
         let id = here.states.len();
         here.first_element.push(here.state_of.len());
         here.state_of.extend(std::iter::repeat_n(id as u32, levels(state.kind)));
-        here.ids.insert(state.clone(), id);
-        here.states.push(state.clone());
+        alike.push(id);
+        let summary = state.summary;
+        here.states.push(state);
         let grammar = self.grammar;
         for &production in &grammar.symbols[symbol].made_by {
-            for (left, right) in self.productions[production].waiting.remove(&state).unwrap_or_default() {
-                self.push(production, left, right, id);
+            let Some((outline, waiting)) = self.productions[production].waiting.remove_entry(&outline) else {
+                continue;
+            };
+            for &(left, right, made) in &waiting {
+                if self.covers(summary, made) {
+                    self.push(production, left, right, id);
+                }
+            }
+            if summary != NOTHING {
+                self.productions[production].waiting.insert(outline, waiting);
             }
         }
         for &production in &grammar.symbols[symbol].as_left {
@@ -277,12 +305,19 @@ impl<'a> Sets<'a> {
             kind,
             parts: production.output.iter().map(|&slot| parts[slot]).collect(),
             initial: level::initial(kind, initial),
+            summary: NOTHING,
         };
+        let Some(summary) = self.summary_of_learnt(id, left, right) else { return };
         let right = right.unwrap_or(0);
-        match self.symbols[production.result].ids.get(&result) {
-            Some(&known) => self.push(id, left, right, known),
-            None => self.productions[id].waiting.entry(result).or_default().push((left, right)),
+        let alike = self.symbols[production.result].ids.get(&result).map_or(&[][..], Vec::as_slice);
+        if let (NOTHING, &[known]) = (summary, alike) {
+            return self.push(id, left, right, known);
         }
+        let states = &self.symbols[production.result].states;
+        let covering: Vec<usize> =
+            alike.iter().copied().filter(|&one| self.covers(states[one].summary, summary)).collect();
+        covering.into_iter().for_each(|known| self.push(id, left, right, known));
+        self.productions[id].waiting.entry(result).or_default().push((left, right, summary));
     }
 
     /// Whether all net transitions that an interaction stands for meet the kind's condition.
@@ -416,12 +451,14 @@ impl<'a> Sets<'a> {
     /// Whether among the elements of a whole instance is a set that refutes its marking.
     pub(crate) fn refutes(&self, bits: &[u64]) -> bool {
         let root = &self.symbols[self.grammar.root];
-        root.elements_in(bits)
-            .any(|(set, level)| level::refutes(root.states[set].kind, root.states[set].initial, level))
+        root.elements_in(bits).any(|(set, level)| {
+            let state = &root.states[set];
+            level::refutes(state.kind, state.initial, level) && self.is_whole(state.summary)
+        })
     }
 
-    /// Gives the interned parts back, for another run.
-    pub(crate) fn into_parts(self) -> Parts {
-        self.parts
+    /// Gives back what is interned, for another run.
+    pub(crate) fn into_interned(self) -> Interned<'a> {
+        (self.parts, self.summaries)
     }
 }

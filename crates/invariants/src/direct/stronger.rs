@@ -10,8 +10,9 @@ use super::dead::DeadInteractions;
 use super::refute::{Joins, find, is_dead};
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
+use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Instances with more components are not looked at.
@@ -20,6 +21,8 @@ const MAX_SIZE: usize = 64;
 const MAX_COUNT: usize = 12;
 /// The greatest bound of linear sums that is looked at.
 const MAX_DIFFERENCE: usize = 40;
+/// Linear algebra needs every choice of a collective: with as many it is not tried.
+const MAX_CHOICES: usize = 5_000;
 /// The prime powers among the moduli that there are, 2 being parity.
 const MODULI: [i64; 10] = [2, 3, 4, 5, 7, 8, 9, 11, 13, 16];
 
@@ -46,9 +49,7 @@ pub fn excluded(
     budget: &Budget,
 ) -> Result<Excluded, Stop> {
     let mut dead = DeadInteractions::default();
-    for InteractionFiring { rule, interaction, combination, .. } in dropped {
-        dead.insert(*rule, *interaction, combination.clone());
-    }
+    dropped.iter().for_each(|firing| dead.insert(firing));
     let size = net.components().len();
     if size > MAX_SIZE {
         return Ok(Excluded::NotFound);
@@ -65,13 +66,22 @@ pub fn excluded(
             return Ok(Excluded::By(kind));
         }
     }
+    let collectives = dead.collectives_left(net);
+    let mut steps: Vec<Vec<Move>> =
+        collectives.iter().flat_map(Collective::choices).take(MAX_CHOICES).collect();
+    if steps.len() == MAX_CHOICES {
+        return Ok(Excluded::NotFound);
+    }
+    steps.extend(
+        net.transitions().iter().filter(|one| !is_dead(net, &dead, one)).map(|one| one.moves.clone()),
+    );
     for modulus in MODULI {
         budget.check()?;
         let kind = match u8::try_from(modulus) {
             Ok(2) | Err(_) => InvariantKind::Parity,
             Ok(modulus) => InvariantKind::Modulo(modulus),
         };
-        if !tried.contains(&kind) && !is_combination(net, &dead, marking, modulus) {
+        if !tried.contains(&kind) && !is_combination(net, &steps, marking, modulus) {
             return Ok(Excluded::By(kind));
         }
     }
@@ -116,11 +126,11 @@ fn joins(net: &Net) -> Joins<'static> {
 /// Whether the difference between `marking` and the initial one is a sum of what transitions do, modulo
 /// `modulus`, a prime power. If so, no sum of weights modulo it that every transition keeps tells the two
 /// markings apart; if not, one does.
-fn is_combination(net: &Net, dead: &DeadInteractions, marking: &Marking, modulus: i64) -> bool {
+fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i64) -> bool {
     let mut rows: Vec<Vec<i64>> = Vec::new();
-    for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
+    for moves in steps {
         let mut row = vec![0_i64; net.place_count()];
-        for change in &transition.moves {
+        for change in moves {
             row[net.place(change.component, change.from)] -= 1;
             row[net.place(change.component, change.to)] += 1;
         }

@@ -142,7 +142,8 @@ fn comparisons_of_one_sum_share_its_value() {
 fn exact_at_the_root() {
     let both = ErrorFormula::And(vec![ErrorFormula::Deadlock, not(count(0, Comparison::AtLeast, 2))]);
     let formula = Formula::new(&both).unwrap();
-    let state = |live, unfinished, sum| ErrorState { live, unfinished, patterns: vec![], counts: vec![sum] };
+    let state =
+        |live, unfinished, sum| ErrorState { live, unfinished, counts: vec![sum], ..ErrorState::default() };
     assert!(formula.holds(&state(false, true, 1)));
     assert!(!formula.holds(&state(true, true, 1)));
     assert!(!formula.holds(&state(false, false, 1)));

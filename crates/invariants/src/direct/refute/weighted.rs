@@ -10,17 +10,18 @@ use std::collections::BTreeSet;
 use batsat::Lit;
 
 use crate::kind::InvariantKind;
+use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Encoder, Joins};
+use super::{Encoder, Joins, collective};
 
-/// As [`super::find`], for weighted kinds; `alive` are the transitions that count.
+/// As [`super::find`], for weighted kinds; `alive` and `collectives` have the transitions that count.
 pub(super) fn find<'n>(
     net: &Net,
     joins: &Joins<'_>,
-    alive: impl Iterator<Item = &'n NetTransition>,
+    (alive, collectives): (impl Iterator<Item = &'n NetTransition>, &[Collective]),
     kind: InvariantKind,
     marking: &Marking,
     budget: &Budget,
@@ -57,7 +58,8 @@ pub(super) fn find<'n>(
             clauses.grows(kind.cap().into(), joins, change);
         }
     }
-    let Weighted { encoder, weights } = clauses;
+    let Weighted { mut encoder, weights } = clauses;
+    collective::keep(&mut encoder, net, collectives, kind, |place, weight| lacks(&weights[place], weight))?;
     let found = encoder.minimal()?;
     Ok(found.map(|members| {
         let mut rest = members.into_iter();
@@ -67,6 +69,14 @@ pub(super) fn find<'n>(
         };
         weights.iter().map(weight).collect()
     }))
+}
+
+/// A clause's literals that say that a place with these `choices` does not have `weight`.
+fn lacks(choices: &[(i8, Lit)], weight: i8) -> Vec<Lit> {
+    if weight == 0 {
+        return choices.iter().map(|&(_, literal)| literal).collect();
+    }
+    choices.iter().filter(|(known, _)| *known == weight).map(|&(_, literal)| !literal).collect()
 }
 
 struct Weighted<'a> {
@@ -105,14 +115,6 @@ impl<'a> Weighted<'a> {
             .collect()
     }
 
-    /// A clause's literals that say that `place` does not have `weight`.
-    fn lacks(&self, place: usize, weight: i8) -> Vec<Lit> {
-        if weight == 0 {
-            return self.weights[place].iter().map(|&(_, literal)| literal).collect();
-        }
-        self.has(place, weight).into_iter().map(|literal| !literal).collect()
-    }
-
     /// A transition with these places before and after it does not make the weight grow.
     fn never_grows(&mut self, pre: &[usize], post: &[usize]) {
         let of = |more: &[usize], less: &[usize]| -> Vec<Lit> {
@@ -149,7 +151,7 @@ impl<'a> Weighted<'a> {
         for (place, sign) in terms {
             let next: Vec<Lit> = (0..modulus).map(|_| self.encoder.fresh()).collect();
             for weight in 0..modulus {
-                let but = self.lacks(place, weight as i8);
+                let but = lacks(&self.weights[place], weight as i8);
                 for (residue, &sum) in sums.iter().enumerate() {
                     let total = (residue as i64 + sign * weight as i64).rem_euclid(modulus as i64) as usize;
                     self.encoder.clause(but.iter().copied().chain([!sum, next[total]]));
@@ -191,8 +193,10 @@ impl<'a> Weighted<'a> {
         let literals: Vec<Lit> = (1 - bound..=bound).map(|_| self.encoder.fresh()).collect();
         for before in -1..=1 {
             for after in -1..=1 {
-                let but: Vec<Lit> =
-                    self.lacks(start, before).into_iter().chain(self.lacks(now, after)).collect();
+                let but: Vec<Lit> = lacks(&self.weights[start], before)
+                    .into_iter()
+                    .chain(lacks(&self.weights[now], after))
+                    .collect();
                 let change = i64::from(after - before);
                 if change < -bound {
                     self.encoder.clause(but);

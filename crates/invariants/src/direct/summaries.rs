@@ -1,0 +1,89 @@
+//! Summaries of collectives along the binary grammar: the one way in which two parts' summaries are joined.
+//!
+//! Sets of places ([`sets`](super::sets)) and markings ([`readiness`](super::readiness)) both come here. A summary
+//! is a number; that of a leaf, and of everything without collectives, is [`NOTHING`].
+
+use rustc_hash::FxHashMap;
+
+use super::grammar::{Grammar, ProductionId, SymbolKind};
+use crate::summary::{Algebra, Measure, Member, Plan, Purpose, Summary, ValuesId};
+use paramcheck_certificate::data::Values;
+use paramcheck_model::rule::PredicateId;
+
+/// The number of a summary.
+pub(crate) type SummaryId = u32;
+
+/// The summary without any set of values.
+pub(crate) const NOTHING: SummaryId = 0;
+
+/// The summaries met under one plan.
+pub(crate) struct Summaries<'a> {
+    grammar: &'a Grammar,
+    pub(crate) plan: Plan<'a>,
+    pub(crate) algebra: Algebra,
+    list: Vec<Summary>,
+    ids: FxHashMap<Summary, SummaryId>,
+}
+
+impl<'a> Summaries<'a> {
+    pub(crate) fn new(grammar: &'a Grammar, plan: Plan<'a>) -> Self {
+        let mut summaries =
+            Summaries { grammar, plan, algebra: Algebra::default(), list: vec![], ids: FxHashMap::default() };
+        summaries.intern(Summary::default());
+        summaries
+    }
+
+    fn intern(&mut self, summary: Summary) -> SummaryId {
+        *self.ids.entry(summary).or_insert_with_key(|summary| {
+            self.list.push(summary.clone());
+            self.list.len() as SummaryId - 1
+        })
+    }
+
+    pub(crate) fn get(&self, id: SummaryId) -> &[ValuesId] {
+        &self.list[id as usize]
+    }
+
+    /// The factors of one side (0: left, 1: right) of a production, which shows `summary` and `members`.
+    pub(crate) fn lift(
+        &mut self,
+        measure: Measure,
+        (id, side): (ProductionId, usize),
+        summary: SummaryId,
+        members: &[Member<'_>],
+    ) -> SummaryId {
+        let production = &self.grammar.productions[id];
+        let Some(site) = production.sites[side] else { return summary };
+        let below = &self.list[summary as usize];
+        let factors = self.plan.lift(&mut self.algebra, measure, (production.rule, site), below, members);
+        self.intern(factors)
+    }
+
+    /// What a production makes of the factors of its parts. For `found` see [`Plan::close`].
+    pub(crate) fn join(
+        &mut self,
+        measure: Measure,
+        id: ProductionId,
+        (left, right): (SummaryId, Option<SummaryId>),
+        found: impl FnMut(Purpose),
+    ) -> SummaryId {
+        let production = &self.grammar.productions[id];
+        let left = &self.list[left as usize];
+        let mut joined =
+            right.map_or_else(|| left.clone(), |right| self.algebra.join(left, &self.list[right as usize]));
+        if let SymbolKind::Predicate(_) = self.grammar.symbols[production.result].kind {
+            joined = self.plan.close(&mut self.algebra, measure, production.rule, &joined, found);
+        }
+        self.intern(joined)
+    }
+
+    /// See [`Plan::at_root`].
+    pub(crate) fn at_root(&self, id: SummaryId) -> impl Iterator<Item = Purpose> {
+        self.plan.at_root(&self.algebra, self.get(id))
+    }
+
+    /// See [`Plan::write`].
+    pub(crate) fn write(&self, predicate: PredicateId, id: SummaryId) -> [Vec<Values>; 2] {
+        self.plan.write(&self.algebra, predicate, self.get(id))
+    }
+}

@@ -1,0 +1,141 @@
+//! Summaries: what a subtree shows of collectives, without their choices being listed.
+//!
+//! A choice of a collective has a *value*, the sum of what its participants contribute ([`values`]). They choose
+//! independently, but for being picked once. So the values of all choices are a product over disjoint parts of
+//! the instance. Beside its parameters a subtree shows a [`Summary`], one set of values per [`Key`]:
+//!
+//! - *interior*: what its components contribute to a collective elsewhere;
+//! - *pending*: what its own collectives have so far, where their regions go on outside.
+//!
+//! Which products a rule computes depends on the system alone ([`plan`]). Each has one factor per atom. So atoms
+//! are [lifted](Plan::lift) one by one, [joined](Algebra::join) in any order, and the rule is
+//! [closed](Plan::close) at the end. The same plan serves sets of places and markings; only the [`Measure`] differs.
+//!
+//! Not here: what to do with a finished value (module `direct`). `docs/engine.md` has the argument.
+
+mod document;
+mod plan;
+mod selection;
+pub(crate) mod values;
+
+use paramcheck_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_model::rule::RuleId;
+use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
+
+pub use plan::Plan;
+use plan::{Key, Role};
+pub use selection::Purpose;
+pub(crate) use selection::Selection;
+use values::Value;
+pub use values::{Algebra, Measure, ValuesId};
+
+/// Sets of values: of a predicate one per key, of some atoms of a rule one per product. Empty without collectives.
+pub type Summary = Box<[ValuesId]>;
+
+/// Where a factor of a rule comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Site {
+    /// An atom, by its position in the rule.
+    Atom(usize),
+    /// A borrowed parameter, by its position, that the rule passes to no atom.
+    Parameter(usize),
+}
+
+/// One component, as a measure sees it.
+#[derive(Clone, Copy, Debug)]
+pub enum Member<'a> {
+    /// Its type, and the weight of each of its states in a set.
+    Weighted(TypeId, &'a [i8]),
+    /// Its type and its current state.
+    At(TypeId, StateId),
+}
+
+impl Member<'_> {
+    /// What it contributes in a role.
+    fn values(self, system: &System, measure: Measure, role: &Role) -> Vec<Value> {
+        let (Member::Weighted(component, _) | Member::At(component, _)) = self;
+        let definition = &system.types[component];
+        let mut values = Vec::new();
+        let mut choose = |picked, menu: &[(TypeId, TransitionId)]| {
+            let own =
+                menu.iter().filter(|(of, _)| *of == component).map(|&(_, id)| &definition.transitions[id]);
+            values.extend(own.filter_map(|transition| match self {
+                Member::Weighted(_, weights) => {
+                    measure.of_move(picked, weights[transition.from.index()], weights[transition.to.index()])
+                }
+                Member::At(_, state) => measure.of_move(picked, 1, 0).filter(|_| transition.from == state),
+            }));
+        };
+        match role {
+            Role::Named(menu) => choose(0, menu),
+            Role::Covered(terms) => {
+                terms.iter().for_each(|term| choose(term.pick, &term.menu));
+                let mut all = terms.iter().filter(|term| term.pick == 0);
+                if all.all(|term| definition.transitions_on(term.port).next().is_none()) {
+                    values.push(Value::default());
+                }
+            }
+        }
+        values
+    }
+}
+
+impl Plan<'_> {
+    /// The factors of one site of `rule`. `below` is the summary of a predicate atom; `members` are the components at
+    /// the site's variables.
+    pub fn lift(
+        &self,
+        algebra: &mut Algebra,
+        measure: Measure,
+        (rule, site): (RuleId, Site),
+        below: &[ValuesId],
+        members: &[Member<'_>],
+    ) -> Summary {
+        let site = match site {
+            Site::Atom(atom) => atom,
+            Site::Parameter(position) => self.system.rules[rule].atoms.len() + position,
+        };
+        let nobody = algebra.intern(measure, vec![Value::default()]);
+        let factors = self.products[rule].iter().map(|product| {
+            let factor = &product.factors[site];
+            let below = factor.below.map_or(nobody, |key| below[key]);
+            factor.roles.iter().fold(below, |values, (slot, role)| {
+                let own = algebra.intern(measure, members[*slot].values(self.system, measure, role));
+                algebra.product(values, own)
+            })
+        });
+        factors.collect()
+    }
+
+    /// The summary of the head of `rule`, from the join of all its sites. `found` is called for each collective that
+    /// finishes here with a choice that is enabled, or that breaks the set.
+    pub fn close(
+        &self,
+        algebra: &mut Algebra,
+        measure: Measure,
+        rule: RuleId,
+        joined: &[ValuesId],
+        mut found: impl FnMut(Purpose),
+    ) -> Summary {
+        let none = algebra.intern(measure, Vec::new());
+        let mut summary = vec![none; self.keys[self.system.rules[rule].head].len()];
+        for (product, &values) in self.products[rule].iter().zip(joined) {
+            match product.key {
+                Some(key) => summary[key] = algebra.unite(summary[key], values, product.ends),
+                None if algebra.has_witness(values, product.ends) => found(product.purpose),
+                None => {}
+            }
+        }
+        summary.into()
+    }
+
+    /// What [`Plan::close`] finds, for the collectives that are pending in a whole instance.
+    pub fn at_root(&self, algebra: &Algebra, summary: &[ValuesId]) -> impl Iterator<Item = Purpose> {
+        self.keys[self.system.root].iter().zip(summary).filter_map(|((purpose, key), &values)| {
+            let Key::Pending { terms, .. } = key else { return None };
+            let picks = terms.iter().fold(0, |picks, (term, _)| picks | term.pick);
+            algebra.has_witness(values, picks).then_some(*purpose)
+        })
+    }
+}

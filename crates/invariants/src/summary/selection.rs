@@ -1,0 +1,103 @@
+//! Which choices of a collective a question is about: all, those of one firing, or those that are not dropped.
+//!
+//! A [`Selection`] gives each participant a menu of transitions, and has every choice from these menus.
+
+use crate::firing::{Choice, InteractionFiring, firings, menu};
+use paramcheck_model::collective::{Quantifier, Region};
+use paramcheck_model::component::{PortId, TransitionId, TypeId};
+use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
+use paramcheck_model::system::System;
+
+/// Why choices are followed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Purpose {
+    /// They are steps: a set must survive them, and a marking that enables one is no deadlock.
+    Step,
+    /// They are suspected of never firing: a marking that enables one is looked for.
+    Suspect,
+    /// They never fire: a marking that enables one is not reachable.
+    Dropped,
+}
+
+/// Transitions that a participant may take.
+pub(super) type Menu = Vec<(TypeId, TransitionId)>;
+
+/// A quantified participant without its region.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Term {
+    /// The bit of a `some`; 0 for `all`.
+    pub pick: u16,
+    pub port: PortId,
+    pub menu: Menu,
+}
+
+/// Some choices of one collective.
+#[derive(Clone, Debug)]
+pub(crate) struct Selection<'a> {
+    pub(super) purpose: Purpose,
+    pub(super) rule: RuleId,
+    interaction: InteractionId,
+    pub(super) named: Vec<(VariableId, Menu)>,
+    pub(super) terms: Vec<(Term, &'a Region)>,
+}
+
+impl<'a> Selection<'a> {
+    /// Every collective of every reachable rule, whole.
+    pub(crate) fn all(system: &'a System) -> impl Iterator<Item = Self> {
+        let reachable =
+            system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
+        reachable.flat_map(move |(id, rule)| {
+            rule.interactions.indices().filter_map(move |one| Self::whole(system, Purpose::Step, id, one))
+        })
+    }
+
+    /// The choices of `firing`; `None` if it is no collective.
+    pub(crate) fn of(system: &'a System, purpose: Purpose, firing: &InteractionFiring) -> Option<Self> {
+        let mut selection = Self::whole(system, purpose, firing.rule, firing.interaction)?.only(firing);
+        if let Some(Choice { quantified, component, transition }) = firing.choice {
+            // "Somebody of them does this" is one more `some`.
+            let pick = 1 << system.rules[firing.rule].interactions[firing.interaction].picked().count();
+            let (Term { port, .. }, region) = selection.terms[quantified];
+            selection.terms.push((Term { pick, port, menu: vec![(component, transition)] }, region));
+        }
+        Some(selection)
+    }
+
+    /// Its choices that are in none of `dropped`.
+    pub(super) fn without(mut self, system: &System, dropped: &[InteractionFiring]) -> Vec<Self> {
+        let (rule, interaction) = (self.rule, self.interaction);
+        let own = || dropped.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
+        for Choice { quantified, component, transition } in own().filter_map(|firing| firing.choice) {
+            self.terms[quantified].0.menu.retain(|&other| other != (component, transition));
+        }
+        if own().all(|firing| firing.choice.is_some()) {
+            return vec![self];
+        }
+        let left =
+            firings(system, rule, interaction).into_iter().filter(|one| own().all(|other| other != one));
+        left.map(|firing| self.clone().only(&firing)).collect()
+    }
+
+    fn whole(system: &'a System, purpose: Purpose, rule: RuleId, interaction: InteractionId) -> Option<Self> {
+        let definition =
+            Some(&system.rules[rule].interactions[interaction]).filter(|one| one.is_collective())?;
+        let menu = |port| menu(system, system.types.indices(), port);
+        let named = definition.participants.iter().map(|&(port, variable)| (variable, menu(port))).collect();
+        let mut picked = 0;
+        let terms = definition.quantified.iter().map(|one| {
+            let is_picked = u16::from(one.quantifier == Quantifier::Some);
+            let pick = is_picked << picked;
+            picked += is_picked;
+            (Term { pick, port: one.port, menu: menu(one.port) }, &one.region)
+        });
+        Some(Selection { purpose, rule, interaction, named, terms: terms.collect() })
+    }
+
+    /// With the named and the picked doing what the combination of `firing` says.
+    fn only(mut self, firing: &InteractionFiring) -> Self {
+        let picked = self.terms.iter_mut().filter(|(term, _)| term.pick != 0).map(|(term, _)| &mut term.menu);
+        let menus = self.named.iter_mut().map(|(_, menu)| menu).chain(picked);
+        menus.zip(&firing.combination).for_each(|(menu, &only)| *menu = vec![only]);
+        self
+    }
+}

@@ -1,0 +1,208 @@
+//! Values of choices, and sets of them with their product.
+//!
+//! A *witness* is a whole choice of the sort that is looked for: one that breaks a set of places, or one that a
+//! marking enables. Sets of values keep only what can matter for that: no value that is never a witness whatever
+//! is added, and none beside another that becomes one whenever it does.
+
+use rustc_hash::FxHashMap;
+
+use super::Summary;
+use crate::kind::InvariantKind;
+use paramcheck_certificate::data::UNBOUNDED;
+
+/// What is added up over the participants of a choice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Measure {
+    /// What they take from a set of this kind, and give to it.
+    Set(InvariantKind),
+    /// Whether there is one at all, each being ready in a marking.
+    Ready,
+}
+
+/// What some participants of a choice contribute.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Value {
+    /// One bit for each `some` that is picked among them.
+    pub picked: u16,
+    /// The places that they take, capped; 0 for relative kinds. For readiness: 1 if there is a participant.
+    pub pre: i16,
+    /// The places that they give, capped; for relative kinds the change.
+    pub post: i16,
+}
+
+/// Linear sums are followed at least this far: two participants can make that much.
+const MIN_CUT_OFF: i16 = 4;
+
+impl Measure {
+    /// The value of one transition between places of these weights. `None`: it is in no witness.
+    pub(crate) fn of_move(self, picked: u16, from: i8, to: i8) -> Option<Value> {
+        self.value(picked, from.into(), to.into())
+    }
+
+    /// The value of two disjoint groups together. `None`: they are in no witness.
+    pub(crate) fn sum(self, one: Value, other: Value) -> Option<Value> {
+        let sum = self.value(one.picked | other.picked, one.pre + other.pre, one.post + other.post);
+        sum.filter(|_| one.picked & other.picked == 0)
+    }
+
+    fn value(self, picked: u16, pre: i16, post: i16) -> Option<Value> {
+        let Measure::Set(kind) = self else { return Some(Value { picked, pre: pre.min(1), post: 0 }) };
+        let (cap, change) = (i16::from(kind.cap()), post - pre);
+        let (pre, post) = match kind {
+            InvariantKind::AtLeast(_) => (post < cap).then_some((pre.min(cap), post))?,
+            InvariantKind::Exactly(_) | InvariantKind::AtMost(_) => {
+                (pre < cap).then_some((pre, post.min(cap)))?
+            }
+            InvariantKind::Parity | InvariantKind::Modulo(_) => (0, change.rem_euclid(cap + 1)),
+            // Both cuts round up, so they only lose sets.
+            InvariantKind::Linear(_) if change > cap.max(MIN_CUT_OFF) => (0, UNBOUNDED),
+            InvariantKind::Linear(_) => (0, change.max(-cap.max(MIN_CUT_OFF))),
+        };
+        Some(Value { picked, pre, post })
+    }
+
+    /// Whether a whole choice with this value is a witness.
+    pub(crate) fn is_witness(self, value: Value) -> bool {
+        match self {
+            Measure::Set(kind) => !kind.admits_transition(value.pre.into(), value.post.into()),
+            Measure::Ready => value.pre > 0,
+        }
+    }
+
+    /// Whether all that completes `other` to a witness does so for `one`.
+    fn dominates(self, one: Value, other: Value) -> bool {
+        one.picked == other.picked
+            && match self {
+                Measure::Ready | Measure::Set(InvariantKind::AtLeast(_)) => {
+                    one.pre >= other.pre && one.post <= other.post
+                }
+                Measure::Set(InvariantKind::AtMost(_) | InvariantKind::Linear(_)) => {
+                    one.pre <= other.pre && one.post >= other.post
+                }
+                Measure::Set(_) => one == other,
+            }
+    }
+}
+
+/// A set of values in an [`Algebra`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ValuesId(u32);
+
+/// The sets of values met so far. They are few, so every operation is remembered.
+#[derive(Clone, Debug, Default)]
+pub struct Algebra {
+    sets: Vec<(Measure, Vec<Value>)>,
+    ids: FxHashMap<(Measure, Vec<Value>), ValuesId>,
+    products: FxHashMap<(ValuesId, ValuesId), ValuesId>,
+    unions: FxHashMap<(ValuesId, ValuesId, u16), ValuesId>,
+}
+
+impl Algebra {
+    pub(super) fn intern(&mut self, measure: Measure, mut values: Vec<Value>) -> ValuesId {
+        values.sort_unstable();
+        values.dedup();
+        if values.len() > 1 {
+            let all = values.clone();
+            values
+                .retain(|&value| !all.iter().any(|&other| other != value && measure.dominates(other, value)));
+        }
+        *self.ids.entry((measure, values)).or_insert_with_key(|set| {
+            self.sets.push(set.clone());
+            ValuesId(self.sets.len() as u32 - 1)
+        })
+    }
+
+    pub(super) fn get(&self, id: ValuesId) -> (Measure, &[Value]) {
+        let (measure, values) = &self.sets[id.0 as usize];
+        (*measure, values)
+    }
+
+    /// The values of two disjoint parts together.
+    pub(super) fn product(&mut self, left: ValuesId, right: ValuesId) -> ValuesId {
+        if let Some(&known) = self.products.get(&(left, right)) {
+            return known;
+        }
+        let ((measure, ones), (_, others)) = (self.get(left), self.get(right));
+        let sums =
+            ones.iter().flat_map(|&one| others.iter().filter_map(move |&other| measure.sum(one, other)));
+        let product = self.intern(measure, sums.collect());
+        self.products.insert((left, right), product);
+        product
+    }
+
+    /// `known`, and those of `more` in which the `some` of `ends` are picked; these are then forgotten.
+    pub(super) fn unite(&mut self, known: ValuesId, more: ValuesId, ends: u16) -> ValuesId {
+        if let Some(&union) = self.unions.get(&(known, more, ends)) {
+            return union;
+        }
+        let (measure, values) = self.get(more);
+        let picked = values.iter().filter(|value| value.picked & ends == ends);
+        let picked = picked.map(|&value| Value { picked: value.picked & !ends, ..value });
+        let union = self.intern(measure, picked.chain(self.get(known).1.iter().copied()).collect());
+        self.unions.insert((known, more, ends), union);
+        union
+    }
+
+    /// Whether a value in which just `picks` are picked is a witness.
+    pub(super) fn has_witness(&self, id: ValuesId, picks: u16) -> bool {
+        let (measure, values) = self.get(id);
+        values.iter().any(|&value| value.picked == picks && measure.is_witness(value))
+    }
+
+    /// Whether every context that makes a witness of a value of `small` makes one of a value of `large`.
+    pub(crate) fn includes(&self, large: ValuesId, small: ValuesId) -> bool {
+        large == small || {
+            let ((measure, large), (_, small)) = (self.get(large), self.get(small));
+            small.iter().all(|&value| large.iter().any(|&other| measure.dominates(other, value)))
+        }
+    }
+
+    /// Whether a set of places that shows `small` is an invariant wherever one that shows `large` is.
+    pub fn covers(&self, large: &[ValuesId], small: &[ValuesId]) -> bool {
+        large.iter().zip(small).all(|(&large, &small)| self.includes(large, small))
+    }
+
+    /// The factors of two disjoint groups of sites of one rule together.
+    pub fn join(&mut self, left: &[ValuesId], right: &[ValuesId]) -> Summary {
+        left.iter().zip(right).map(|(&left, &right)| self.product(left, right)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Values of up to two moves, each with its plain sums.
+    fn groups(kind: InvariantKind) -> Vec<(Option<Value>, i64, i64)> {
+        let sums = || 2 * kind.weights().start()..=2 * kind.weights().end();
+        let group = |pre: i8, post: i8| (Measure::Set(kind).of_move(0, pre, post), pre.into(), post.into());
+        sums().flat_map(|pre| sums().map(move |post| group(pre, post))).collect()
+    }
+
+    #[test]
+    fn caps_and_dominance_lose_no_witness() {
+        let weighted = [InvariantKind::LINEAR, InvariantKind::Modulo(3)];
+        for kind in InvariantKind::all_up_to(3).into_iter().chain(weighted) {
+            let measure = Measure::Set(kind);
+            let breaks = |one: Option<Value>, rest: Option<Value>| {
+                one.zip(rest)
+                    .and_then(|(one, rest)| measure.sum(one, rest))
+                    .is_some_and(|sum| measure.is_witness(sum))
+            };
+            for (one, pre, post) in groups(kind) {
+                for (rest, more_pre, more_post) in groups(kind) {
+                    assert_eq!(
+                        breaks(one, rest),
+                        !kind.admits_transition(pre + more_pre, post + more_post),
+                        "{kind}"
+                    );
+                    for (other, ..) in groups(kind) {
+                        let is_above =
+                            other.zip(one).is_some_and(|(other, one)| measure.dominates(other, one));
+                        assert!(!is_above || !breaks(one, rest) || breaks(other, rest), "{kind}");
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Proofs about collectives: the known answers, a naive twin that lists every choice, exploration, and forged
+//! certificates. See [`support::scale`] for how many random systems.
+
+mod forged;
+mod twin;
+
+use paramcheck_certificate::check::check;
+use paramcheck_certificate::data::Certificate;
+use paramcheck_invariants::direct::{Direct, Outcome};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_model::error::NamedError;
+use paramcheck_model::system::System;
+use paramcheck_nets::explore::sweep::Sweep;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+
+use super::support::{self, NoScout, random};
+
+/// What the direct engine finds. The checker must accept a proof.
+fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {
+    let outcome = Direct::new(system).decide(error, choice, &mut NoScout, budget);
+    if let Outcome::Proved { evidence, .. } = &outcome {
+        assert_eq!(check(system, error, evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
+    }
+    outcome
+}
+
+fn proof(system: &System, error: &str, choice: &InvariantChoice) -> Option<Certificate> {
+    match outcome(system, &system.error_named(error).expect("it is defined"), choice, &Budget::unlimited()) {
+        Outcome::Proved { evidence, .. } => Some(*evidence),
+        _ => None,
+    }
+}
+
+fn is_reached(system: &System, error: &NamedError) -> bool {
+    Sweep::search(system, &error.formula, 1..=5, 20_000).find(&Budget::unlimited()).is_some()
+}
+
+#[test]
+fn every_known_verdict_comes_out() {
+    let expected = support::expected("collectives");
+    for (model, error, entry) in &expected {
+        let system = support::case(model);
+        let named = system.error_named(error).expect("it is defined");
+        match decide(&system, &named, &Options::default()).expect("no bug").status {
+            Status::Proved(_) => assert_eq!(entry["verdict"], "proved", "{model} {error}"),
+            Status::Violated(reached) => {
+                assert_eq!(entry["smallest_size"], reached.tree.size(), "{model} {error}")
+            }
+            Status::Unknown(_) => panic!("{model} {error} is unknown"),
+        }
+    }
+    assert!(expected.len() > 110);
+}
+
+#[test]
+fn traps_and_mutexes_prove_what_they_are_known_to() {
+    let mut compared = 0;
+    for (model, error, entry) in support::expected("collectives") {
+        let system = support::case(&model);
+        for kinds in ["trap", "mutex", "trap+mutex"] {
+            let Some(suffices) = entry["alone"][kinds].as_bool() else { continue };
+            let choice = InvariantChoice::only(kinds.split('+').map(|kind| kind.parse().expect("a kind")));
+            assert_eq!(proof(&system, &error, &choice).is_some(), suffices, "{model} {error} by {kinds}");
+            compared += 1;
+        }
+    }
+    assert!(compared > 250, "{compared}");
+}
+
+/// A token that would be doubled by one transition in a broadcast, or by a partner, if anybody were ever `odd`.
+const NEVER_ODD: &str =
+    "component P { states idle, token, odd; init idle; token -give-> idle; idle -take-> token;
+        guard ring: *; guard hear: idle, token; odd -hear-> token; odd -hear-> idle; }
+    S() <- new x . <give(x) some take + ring(x) QUANTIFIER hear> (P[token](x), More());
+    More() <- new x . <give(x) some take> (P(x), More()) | new x . <give(x) some take> P(x);
+    error two = #token >= 2;";
+
+#[test]
+fn what_never_happens_is_dropped_from_a_collective() {
+    for quantifier in ["all", "some"] {
+        let system = support::system(&NEVER_ODD.replace("QUANTIFIER", quantifier));
+        let sets = InvariantChoice::only([InvariantKind::SIPHON, InvariantKind::MUTEX]);
+        assert_eq!(proof(&system, "two", &sets), None);
+        let mut certificate =
+            proof(&system, "two", &InvariantChoice { dead_interactions: true, ..sets }).expect("a proof");
+        let mut moves = certificate
+            .dropped
+            .iter()
+            .flat_map(|one| one.picked.iter().chain(one.choice.iter().map(|choice| &choice.transition)));
+        assert!(moves.any(|one| (one.from.as_str(), one.to.as_str()) == ("odd", "token")));
+        // What does happen can't be dropped by the same proof.
+        let last = certificate.dropped.last_mut().expect("there is one");
+        for one in last.picked.iter_mut().chain(last.choice.iter_mut().map(|choice| &mut choice.transition)) {
+            (one.from, one.to) = ("idle".to_owned(), "idle".to_owned());
+        }
+        assert!(check(&system, &system.errors.as_slice()[0], &certificate, &Budget::unlimited()).is_err());
+    }
+}
+
+/// `decide` itself rechecks certificates and replays traces.
+#[test]
+fn verdicts_agree_with_exploration() {
+    let (mut proved, mut violated, mut unknown) = (0, 0, 0);
+    for seed in support::seeds(100, 400) {
+        let (text, system) = random::collective::system(seed);
+        for error in support::errors(&system) {
+            let budget = Budget::unlimited().with_work(50_000);
+            let verdict =
+                decide(&system, &error, &Options { max_states: 2_000, budget, ..Options::default() });
+            match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status {
+                Status::Proved(_) => {
+                    assert!(
+                        !is_reached(&system, &error),
+                        "seed {seed}, {}: proved, but reached\n{text}",
+                        error.name
+                    );
+                    proved += 1;
+                }
+                Status::Violated(_) => violated += 1,
+                Status::Unknown(_) => unknown += 1,
+            }
+        }
+    }
+    assert!(
+        proved.min(violated) > 50 + 5 * unknown,
+        "{proved} proved, {violated} violated, {unknown} unknown"
+    );
+}
