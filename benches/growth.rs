@@ -9,12 +9,11 @@
     reason = "a benchmark is a program of its own"
 )]
 
-const LIMITS: [&str; 4] = ["--time-limit", "60", "--memory-limit", "8192"];
-
 /// Name, text at a size, error, first size, next size.
 type Family = (&'static str, fn(usize) -> String, &'static str, usize, fn(usize) -> usize);
 
-use paramcheck_bench::{families, measure};
+use paramcheck_bench::{cases, families};
+
 fn main() {
     let double: fn(usize) -> usize = |n| 2 * n;
     let one_more: fn(usize) -> usize = |n| n + 1;
@@ -28,18 +27,6 @@ fn main() {
     ];
     for (name, family, error, first, next) in families {
         println!("{name}, {error}:");
-        let mut n = first;
-        loop {
-            let text = family(n);
-            let mut arguments = vec!["-", "--error", error, "--quiet"];
-            arguments.extend(LIMITS);
-            let run = measure::run(&arguments, &text);
-            let (seconds, mib) = (run.time.as_secs_f64(), run.peak_kib / 1024);
-            println!("  {n:>5}  {:>10.1} ms  {mib:>6} MiB  exit {}", seconds * 1e3, run.code);
-            if run.code != 0 || seconds > 60.0 {
-                break;
-            }
-            n = next(n);
-        }
+        cases::growth(family, error, std::iter::successors(Some(first), |&n| Some(next(n))), "60");
     }
 }

@@ -1,4 +1,5 @@
-//! What the benchmarks share: runs of the whole program ([`measure`]) and systems that grow ([`families`]).
+//! What the benchmarks share: runs of the whole program ([`measure`]), tables of them ([`cases`]), and
+//! systems that grow ([`families`]).
 
 #![allow(
     clippy::expect_used,
@@ -7,5 +8,6 @@
     reason = "a benchmark is a program of its own"
 )]
 
+pub mod cases;
 pub mod families;
 pub mod measure;

@@ -122,8 +122,18 @@ fn every_model_is_listed_and_every_listed_model_exists() {
 }
 
 /// One test per family, so that they run side by side; this list must be complete.
-const FAMILIES: [&str; 9] =
-    ["", "chains", "hierarchies", "modelling", "philosophers", "rings", "stars", "trees", "unknown"];
+const FAMILIES: [&str; 10] = [
+    "",
+    "chains",
+    "classic",
+    "hierarchies",
+    "modelling",
+    "philosophers",
+    "rings",
+    "stars",
+    "trees",
+    "unknown",
+];
 
 #[test]
 fn every_family_is_tested() {
@@ -140,6 +150,11 @@ fn the_ring() {
 #[test]
 fn chains() {
     check_family("chains");
+}
+
+#[test]
+fn classic() {
+    check_family("classic");
 }
 
 #[test]

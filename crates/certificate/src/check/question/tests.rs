@@ -63,7 +63,7 @@ fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Combination> {
         }
         moves = longer;
     }
-    moves.into_iter().map(|moves| Combination { rule, interaction, moves }).collect()
+    moves.into_iter().map(|moves| Combination { rule, interaction, moves, choice: None }).collect()
 }
 
 #[test]
@@ -157,7 +157,8 @@ fn large_interactions_are_not_listed() {
     interaction.participants = (0..60).map(|position| (port, VariableId::new(position))).collect();
     let offers = offers(&system);
     let moves = vec![(TypeId::new(0), StateId::new(0), StateId::new(0)); 60];
-    let dropped = [Combination { rule: RuleId::new(0), interaction: InteractionId::new(0), moves }];
+    let dropped =
+        [Combination { rule: RuleId::new(0), interaction: InteractionId::new(0), moves, choice: None }];
     let formula = Formula::single_pattern();
     let question = Question {
         system: &system,

@@ -1,0 +1,42 @@
+//! Tables of whole-process times: of the questions of a folder of cases, and of a family that grows.
+
+use std::fs;
+
+use crate::measure;
+
+/// Prints the median time of each question of a folder of `tests/cases`.
+pub fn questions(folder: &str) {
+    let folder = measure::root().join("tests/cases").join(folder);
+    let expected = fs::read_to_string(folder.join("expected.json")).expect("the cases are there");
+    let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
+    println!("{:<34} {:<10} {:>10} {:>9} {:>5}", "model", "error", "median ms", "peak KiB", "exit");
+    let mut times = Vec::new();
+    for (model, errors) in expected.as_object().expect("an object") {
+        let text = fs::read_to_string(folder.join(model)).expect("a model");
+        for error in errors.as_object().expect("an object").keys() {
+            let run = || measure::run(&["-", "--error", error, "--quiet"], &text);
+            let mut runs: Vec<_> = (0..15).map(|_| run()).collect();
+            runs.sort_by_key(|run| run.time);
+            let (time, peak) = (runs[7].time, runs[7].peak_kib);
+            let millis = time.as_secs_f64() * 1e3;
+            println!("{model:<34} {error:<10} {millis:>10.1} {peak:>9} {:>5}", runs[7].code);
+            times.push(time);
+        }
+    }
+    times.sort();
+    let (middle, last) = (times[times.len() / 2], times[times.len() - 1]);
+    println!("{} questions: median {middle:.1?}, slowest {last:.1?}", times.len());
+}
+
+/// Prints the time of `error` in `family` at each size, until it is not proved within `seconds` and 8 GiB.
+pub fn growth(family: fn(usize) -> String, error: &str, sizes: impl Iterator<Item = usize>, seconds: &str) {
+    for n in sizes {
+        let arguments = ["-", "--error", error, "--quiet", "--time-limit", seconds, "--memory-limit", "8192"];
+        let run = measure::run(&arguments, &family(n));
+        let (millis, mib) = (run.time.as_secs_f64() * 1e3, run.peak_kib / 1024);
+        println!("  {n:>5}  {millis:>10.1} ms  {mib:>6} MiB  exit {}", run.code);
+        if run.code != 0 {
+            break;
+        }
+    }
+}
