@@ -8,15 +8,16 @@
 // Answer: all proved. Nobody to the left of who is inside has a ticket, or can get one.
 
 component Proc {
-  states out, wait, crit;
-  init out;
-  out -ticket-> wait;  guard none: out;
-  wait -enter-> crit;
-  crit -> out;
+    states out, wait, crit;
+    init out;
+    out -ticket-> wait;
+    guard none: out;
+    wait -enter-> crit;
+    crit -> out;
 }
 
 link proc(x) = <ticket(x) all none right of x + enter(x) all none left of x>;
 
-Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> Proc(x);
+Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> (Proc(x));
 
 critical crit;

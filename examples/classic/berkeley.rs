@@ -8,17 +8,22 @@
 // Answer: all proved. `exclusive2` needs pairs: it rests on the other two errors.
 
 component Cache {
-  states invalid, unowned, shared, exclusive;
-  init invalid;
-  invalid -read-> unowned;          guard snoop: invalid, unowned, shared;  exclusive -snoop-> shared;
-  unowned, shared -hit-> exclusive; guard drop: exclusive, invalid;  unowned, shared -drop-> invalid;
-  invalid -miss-> exclusive;        * -kill-> invalid;
-  unowned, shared, exclusive -> invalid;
+    states invalid, unowned, shared, exclusive;
+    init invalid;
+    invalid -read-> unowned;
+    guard snoop: invalid, unowned, shared;
+    exclusive -snoop-> shared;
+    unowned, shared -hit-> exclusive;
+    guard drop: exclusive, invalid;
+    unowned, shared -drop-> invalid;
+    invalid -miss-> exclusive;
+    * -kill-> invalid;
+    unowned, shared, exclusive -> invalid;
 }
 
 link cache(x) = <read(x) all snoop + hit(x) all drop + miss(x) all kill>;
 
-Bus() <- new x . <cache(x)> (Cache(x), Bus()) | new x . <cache(x)> Cache(x);
+Bus() <- new x . <cache(x)> (Cache(x), Bus()) | new x . <cache(x)> (Cache(x));
 
 error exclusive2 = #exclusive >= 2;
 error withshared = #exclusive >= 1 & #shared >= 1;

@@ -9,20 +9,23 @@
 // other.
 
 component Proc {
-  states q1, q2, q3, q4, q5, q6;
-  init q1;
-  q1 -> q2;
-  q2, q4 -back-> q1;   guard flag: q4, q5, q6;
-  q2 -up-> q3;  q4 -check-> q5;  guard noflag: q1, q2, q3;
-  q3 -> q4;
-  q5 -enter-> q6;
-  q6 -> q1;
+    states q1, q2, q3, q4, q5, q6;
+    init q1;
+    q1 -> q2;
+    q2, q4 -back-> q1;
+    guard flag: q4, q5, q6;
+    q2 -up-> q3;
+    q4 -check-> q5;
+    guard noflag: q1, q2, q3;
+    q3 -> q4;
+    q5 -enter-> q6;
+    q6 -> q1;
 }
 
-link proc(x) = <back(x) some flag left of x
-              + up(x) all noflag left of x + check(x) all noflag left of x
-              + enter(x) all noflag right of x>;
+link proc(x) =
+    <back(x) some flag left of x + up(x) all noflag left of x + check(x) all noflag left of x
+      + enter(x) all noflag right of x>;
 
-Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> Proc(x);
+Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> (Proc(x));
 
 critical q6;

@@ -7,22 +7,39 @@
 // Answer: all proved. Who enters sees no other flag at 2, and keeps its own there.
 
 component Proc {
-  states n1, n2, n3, n4, n5, n6, n7, p1, p2, p3, p4, p5, p6, p7;
-  init n1;
-  n1 -> n2;  p1 -> p2;
-  n2 -free-> n3;   p2 -free-> p3;   guard freed: n1, n2, n3, n4, n5, n6, n7, p1, p7;   // who has the pointer has flag 0
-  n3 -point-> p4;  p3 -point-> p4;
-  n1, p1 -lose-> n1;  n2, p2 -lose-> n2;  n3, p3 -lose-> n3;  n4, p4 -lose-> n4;
-  n5, p5 -lose-> n5;  n6, p6 -lose-> n6;  n7, p7 -lose-> n7;
-  n4 -> n5;  p4 -> p5;
-  n5 -enter-> n6;  p5 -enter-> p6;  guard noflag2: n1, n2, n3, n4, n7, p1, p2, p3, p4, p7;
-  n5 -back-> n2;   p5 -back-> p2;   guard flag2: n5, n6, p5, p6;
-  n6 -> n7;  p6 -> p7;  n7 -> n1;  p7 -> p1;
+    states n1, n2, n3, n4, n5, n6, n7, p1, p2, p3, p4, p5, p6, p7;
+    init n1;
+    n1 -> n2;
+    p1 -> p2;
+    n2 -free-> n3;
+    p2 -free-> p3;
+    guard freed: n1, n2, n3, n4, n5, n6, n7, p1, p7; // who has the pointer has flag 0
+    n3 -point-> p4;
+    p3 -point-> p4;
+    n1, p1 -lose-> n1;
+    n2, p2 -lose-> n2;
+    n3, p3 -lose-> n3;
+    n4, p4 -lose-> n4;
+    n5, p5 -lose-> n5;
+    n6, p6 -lose-> n6;
+    n7, p7 -lose-> n7;
+    n4 -> n5;
+    p4 -> p5;
+    n5 -enter-> n6;
+    p5 -enter-> p6;
+    guard noflag2: n1, n2, n3, n4, n7, p1, p2, p3, p4, p7;
+    n5 -back-> n2;
+    p5 -back-> p2;
+    guard flag2: n5, n6, p5, p6;
+    n6 -> n7;
+    p6 -> p7;
+    n7 -> n1;
+    p7 -> p1;
 }
 
 link proc(x) = <free(x) all freed + point(x) all lose + enter(x) all noflag2 + back(x) some flag2>;
 
-Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> Proc(x);
+Procs() <- new x . <proc(x)> (Proc(x), Procs()) | new x . <proc(x)> (Proc(x));
 
 critical n6, p6;
 

@@ -7,16 +7,18 @@
 // Answer: all proved. Whoever enters has looked at everybody else.
 
 component Proc {
-  states idle, read, write;
-  init idle;
-  idle -toread-> read;    guard nowriter: idle, read;
-  idle -towrite-> write;  guard nobody: idle;
-  read, write -> idle;
+    states idle, read, write;
+    init idle;
+    idle -toread-> read;
+    guard nowriter: idle, read;
+    idle -towrite-> write;
+    guard nobody: idle;
+    read, write -> idle;
 }
 
 link proc(x) = <toread(x) all nowriter + towrite(x) all nobody>;
 
-Room() <- new x . <proc(x)> (Proc(x), Room()) | new x . <proc(x)> Proc(x);
+Room() <- new x . <proc(x)> (Proc(x), Room()) | new x . <proc(x)> (Proc(x));
 
 error writers = #write >= 2;
 error mixed = #write >= 1 & #read >= 1;
