@@ -107,7 +107,7 @@ impl Lines<'_> {
         };
         let Reason { shapes, used_shapes, exclusive, .. } = &explanation.reason;
         let mut parts = Vec::new();
-        if *shapes > 0 {
+        if *used_shapes > 0 {
             parts.push(of_all(*used_shapes, *shapes, "shape"));
         }
         if explanation.dropped > 0 {
