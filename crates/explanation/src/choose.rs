@@ -9,6 +9,7 @@
 
 mod apart;
 mod exchange;
+mod whole;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -418,6 +419,7 @@ pub(crate) fn choose(
     let beside: Vec<&Excluded> = needed.iter().map(|at| &reasons[*at]).collect();
     exchange::exchange(system, grammar, cases, &mut families, &beside, budget)?;
     let count = families.len();
+    whole::prefer_whole(system, grammar, cases, &mut families, &beside, budget)?;
     unite(system, grammar, cases, &mut families);
     let is_united = families.len() < count;
     let is_apart = apart::take_apart(system, grammar, cases, &mut families);

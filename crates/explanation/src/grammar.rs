@@ -69,7 +69,8 @@ impl Shape {
     }
 }
 
-fn is_nothing(weights: &Weights) -> bool {
+/// Whether no state is in the set.
+pub(crate) fn is_nothing(weights: &Weights) -> bool {
     weights.iter().all(|weight| *weight == 0)
 }
 

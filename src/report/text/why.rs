@@ -16,8 +16,10 @@ use paramcheck_explanation::{Explanation, Place, Reason, ShownSet, letter, term}
 const MAX_STEPS: usize = 20;
 /// Of a longer one, so many at the beginning and at the end.
 const MAX_END_STEPS: usize = 5;
-/// Where there are more sets, those that are needed in other instances only are counted.
-const MAX_ALL: usize = 16;
+/// Once the sets of a reason have taken so many lines, before these are wrapped, the others are counted.
+const MAX_LINES: usize = 60;
+/// Of no more interactions is it said why they never fire.
+const MAX_NEVER: usize = 3;
 /// No more sets of one family are spelled out.
 const MAX_SETS: usize = 3;
 /// No more families of the same states are said.
@@ -52,12 +54,13 @@ impl Lines<'_> {
     pub(super) fn briefly(&mut self, why: &Why) {
         match why {
             Why::Explained(explanation) => {
-                let (shown, _) = shown(&explanation.reason, self.at_most(MAX_ALL));
+                let (shown, more) = shown(&explanation.reason, self.at_most(MAX_LINES));
                 let mut sums = 0;
-                for (position, set) in shown {
+                for (position, set) in shown.iter().enumerate() {
                     sums += usize::from(is_sum(set));
                     self.set(&format!("set {}", position + 1), set, sums == 1 && is_sum(set));
                 }
+                self.left_out(more, "more set");
                 self.so(&explanation.reason);
             }
             Why::Unexplained { unexplained } => self.fact("sets", &format!("not in words: {unexplained}")),
@@ -69,6 +72,13 @@ impl Lines<'_> {
         if self.style.detail == Detail::WhyInFull { usize::MAX } else { most }
     }
 
+    /// Says that the proof needs `count` things that were not said, if any.
+    fn left_out(&mut self, count: usize, noun: &str) {
+        if count > 0 {
+            self.fact("left out", &format!("{} needed: `why --verbose` shows all", plural_are(count, noun)));
+        }
+    }
+
     fn explanation(&mut self, explanation: &Explanation, question: &Question) {
         if let Some(kinds) = &explanation.instead {
             self.fact(
@@ -77,7 +87,8 @@ impl Lines<'_> {
             );
         }
         self.reason(false, &explanation.reason, explanation);
-        for (position, never) in explanation.never_fires.iter().enumerate() {
+        let most = self.at_most(MAX_NEVER);
+        for (position, never) in explanation.never_fires.iter().enumerate().take(most) {
             let number = position + 1;
             self.fact(
                 &format!("never {number}"),
@@ -85,6 +96,7 @@ impl Lines<'_> {
             );
             self.reason(true, &never.reason, explanation);
         }
+        self.left_out(explanation.never_fires.len().saturating_sub(most), "more dead interaction");
         let shown = shown_for(explanation);
         if explanation.reason.shapes > 0 && explanation.no_error_up_to.is_none() {
             self.fact("shown", &shown);
@@ -122,10 +134,10 @@ impl Lines<'_> {
     }
 
     fn reason(&mut self, is_never: bool, reason: &Reason, explanation: &Explanation) {
-        let (shown, more) = shown(reason, self.at_most(MAX_ALL));
+        let (shown, more) = shown(reason, self.at_most(MAX_LINES));
         let mut said: Vec<(&str, String)> = Vec::new();
         let mut sums = 0;
-        for (position, set) in shown {
+        for (position, set) in shown.iter().enumerate() {
             // As in the sentences of the explanation.
             let name = if is_never { letter(position) } else { (position + 1).to_string() };
             sums += usize::from(is_sum(set));
@@ -145,12 +157,7 @@ impl Lines<'_> {
             }
             self.instance_of(set, explanation);
         }
-        if more > 0 {
-            self.fact(
-                "more",
-                &format!("{} needed in other instances: see --verbose", plural_are(more, "set")),
-            );
-        }
+        self.left_out(more, "more set");
         for (position, pair) in reason.exclusive.iter().enumerate() {
             self.fact("exclusive", &pair.says);
             if reason.exclusive.get(position + 1).is_none_or(|next| next.because != pair.because) {
@@ -288,14 +295,21 @@ fn shown_for(explanation: &Explanation) -> String {
     format!("these sets exclude every marking that is an error in {}{open}", parts.join(" and in "))
 }
 
-/// The sets to be shown with their positions, and how many are left out; where there are more than `most`, those that
-/// are needed in other instances.
-fn shown(reason: &Reason, most: usize) -> (Vec<(usize, &ShownSet)>, usize) {
-    let is_all = reason.sets.len() <= most;
-    let sets = reason.sets.iter().enumerate().filter(|(_, set)| is_all || set.elsewhere.is_none());
-    let sets: Vec<_> = sets.collect();
-    let more = reason.sets.len() - sets.len();
-    (sets, more)
+/// The sets that begin within about `most` lines, and how many are left out. A single one is not left out.
+fn shown(reason: &Reason, most: usize) -> (&[ShownSet], usize) {
+    let mut lines = 0;
+    let fits = |set: &&ShownSet| {
+        let begins = lines;
+        // What it says, why, and in which instance take a line each.
+        lines += 3 + set.nodes.len() + set.places.len() + set.steps.len();
+        lines += set.alike.len().min(MAX_ALIKE) + set.spelled_out().len().min(MAX_SETS);
+        begins < most
+    };
+    let count = reason.sets.iter().take_while(fits).count();
+    match reason.sets.len() - count {
+        0 | 1 => (&reason.sets, 0),
+        more => (&reason.sets[..count], more),
+    }
 }
 
 /// Whether places of a set have weights.

@@ -45,7 +45,11 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
     if !is_alone {
         let counted: usize = broken.iter().flatten().map(|(broken, _)| broken).sum();
         let twice = if counted > count { " (some contradict several, and count with each)" } else { "" };
-        sentences.push(format!("{} contradicts one of the sets{twice}:", subject(count, count, what)));
+        let has_others = !reason.exclusive.is_empty() || !reason.enabled.is_empty();
+        sentences.push(match has_others && count > 1 {
+            true => format!("of the {count} {what}, these contradict one of the sets{twice}:"),
+            false => format!("{} contradicts one of the sets{twice}:", subject(count, count, what)),
+        });
     }
     for (position, (set, broken)) in reason.sets.iter().zip(broken).enumerate() {
         let Some((broken, values)) = broken else { continue };
@@ -148,7 +152,8 @@ fn states(set: &ShownSet, values: &BTreeSet<i64>, these: &str, is_singular: bool
         (Some(0), Some(0)) if !is_sum => "none".to_owned(),
         (Some(least), Some(most)) if values.len() > MAX_VALUES => {
             // What never changes may be exceeded in both directions.
-            let gap = (*least..=*most).find(|value| !values.contains(value)).filter(|_| set.is_exact);
+            let is_exact = set.is_exact || matches!(kind, Some(InvariantKind::Exactly(_)));
+            let gap = (*least..=*most).find(|value| !values.contains(value)).filter(|_| is_exact);
             let gap = gap.map_or_else(String::new, |value| format!(" other than {value}"));
             format!("{least} to {most}{gap}")
         }

@@ -138,9 +138,11 @@ impl<'a> Nodes<'a> {
         all
     }
 
+    /// The name of a node. Names of component types are passed over: nobody could read "the A of A".
     pub(super) fn letter(&self, role: usize) -> String {
         let position = self.order.iter().position(|one| *one == role);
-        position.map_or_else(String::new, letter)
+        let mut free = (0..).map(letter).filter(|name| self.system.types.iter().all(|one| one.name != *name));
+        position.and_then(|position| free.nth(position)).unwrap_or_default()
     }
 
     /// The letters of what a node with `role` is or leads to: `B`, `B or C`.

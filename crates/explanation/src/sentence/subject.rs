@@ -24,7 +24,7 @@ pub(super) fn subject(nodes: &Nodes<'_>) -> String {
         let its = if parts.len() <= 1 { "its" } else { "that one's" };
         let own = part(nodes, role, &types, last.map(|last| (last, its)));
         // Where a tree has one such set at most, all nodes of a letter belong to it.
-        let own = match own.strip_prefix("any one ").filter(|_| is_one_set) {
+        let own = match own.strip_prefix("any one ").filter(|rest| is_one_set && !rest.starts_with("of ")) {
             Some(rest) => format!("every {rest} ({})", nodes.letter(role)),
             None => own,
         };
@@ -204,8 +204,11 @@ fn part(nodes: &Nodes<'_>, role: usize, types: &[&str], last: Option<(usize, &st
         }
         // Only what is reached from a node before it is said to lie below one.
         _ if last.is_some() && forward.iter().all(is_below_named) => format!("any one {some} further down"),
+        (Some(Reached::BelowRoot(positions, count)), _) if forward.len() == 1 => {
+            format!("{} ({some})", child("the root's".to_owned(), positions, *count))
+        }
         _ if forward.iter().all(|one| matches!(one, Reached::BelowRoot(..))) => {
-            format!("any one {some} below the root")
+            format!("any one {some} directly below the root")
         }
         _ => format!("any one {some} of the tree"),
     };
