@@ -259,8 +259,8 @@ impl Commands<'_> {
         }]
     }
 
-    /// The commands that take up the candidate. Its instance is to be explored where it is open whether it is
-    /// reached; where the candidate is dead, there is no step to take.
+    /// The commands that take up the candidate: all, where it is written to a file. Without one they are long, so
+    /// its instance is explored only where it is open whether it is reached, and no step is taken where it is dead.
     fn take_up(&self, candidate: &Candidate, is_open: bool, is_dead: bool) -> Vec<Advice> {
         let file = self.file();
         let which = match self.call.candidate {
@@ -277,12 +277,18 @@ impl Commands<'_> {
         let picture = file_for(self.call.file, &self.question.error, "candidate.svg");
         let draw = format!("paramcheck draw {file} {which}{error} --output {picture}");
         let mut all = vec![Advice::new("draw", "draw the candidate").by(draw)];
-        if is_open {
+        let is_written = self.call.candidate.is_some();
+        if is_written || is_open {
             let explore = format!("paramcheck explore {file} {which}");
             all.push(Advice::new("explore", "explore its instance: is it reached?").by(explore));
-        } else if !is_dead {
+        }
+        if is_written || !is_open && !is_dead {
             let step = format!("paramcheck step {file} {which}");
             all.push(Advice::new("step", "go on from it, step by step").by(step));
+        }
+        if is_written {
+            let replay = format!("paramcheck replay {file} {which}");
+            all.push(Advice::new("replay", "check that it fits the model").by(replay));
         }
         all
     }

@@ -25,10 +25,13 @@ pub fn instance(system: &System, tree: &RewritingTree, net: &Net) -> Instance {
         parent,
         children: node.children.clone(),
     });
+    // Listed once: a rule may create thousands of components, and no limit is looked at here.
+    let atoms: Vec<Vec<_>> =
+        tree.nodes.iter().map(|node| system.rules[node.rule].instance_atoms().collect()).collect();
     let components = net.components().iter().map(|component| {
         let component_type = &system.types[component.component_type];
         let rule = tree.nodes.get(component.node).map(|node| &system.rules[node.rule]);
-        let atom = rule.and_then(|rule| Some((rule, rule.instance_atoms().nth(component.atom)?)));
+        let atom = rule.and_then(|rule| Some((rule, atoms[component.node].get(component.atom)?)));
         Component {
             name: component.name.clone(),
             component_type: component_type.name.clone(),

@@ -13,7 +13,7 @@ const MAX_MODEL: usize = 16;
 /// A longer command is not printed: a file is handier then.
 const MAX_COMMAND: usize = 400;
 /// The commands that take up a candidate, by code.
-const TAKE_UP: [&str; 3] = ["draw", "step", "explore"];
+const TAKE_UP: [&str; 4] = ["draw", "step", "explore", "replay"];
 
 pub(super) fn unknown(question: &Question, lines: &mut Lines<'_>) {
     let is_tried = !question.tried.is_empty();

@@ -37,12 +37,14 @@ fn what_is_said_about_an_open_question() {
     let lines = about_pipe(&["--candidate", &path]).replace(&path, "PATH");
     let commands: Vec<&str> = lines.lines().filter(|line| line.contains("paramcheck ")).collect();
     assert_eq!(
-        commands.last(),
-        Some(
-            &"      draw:      paramcheck draw tests/cases/open/pipe.rs --candidate PATH --output pipe-late.candidate.svg"
-        )
+        commands[1..],
+        [
+            "      draw:      paramcheck draw tests/cases/open/pipe.rs --candidate PATH --output pipe-late.candidate.svg",
+            "      explore:   paramcheck explore tests/cases/open/pipe.rs --candidate PATH",
+            "      step:      paramcheck step tests/cases/open/pipe.rs --candidate PATH",
+            "      replay:    paramcheck replay tests/cases/open/pipe.rs --candidate PATH",
+        ]
     );
-    assert_eq!(commands.len(), 2, "{commands:?}");
     fs::remove_dir_all(folder).unwrap();
 }
 

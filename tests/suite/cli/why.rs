@@ -118,14 +118,39 @@ fn a_set_of_which_exactly_one_is_marked_is_shown_instead_of_a_trap() {
     assert!(chosen.contains("at least one of these places") && !chosen.contains("another proof"), "{chosen}");
 }
 
-/// Sets that only other instances need are spelled out in one that needs them.
+/// Sets that only other instances need are spelled out in one that needs them. So long a proof is whole with
+/// `--verbose` only.
 #[test]
 fn sets_that_other_instances_need_are_spelled_out_there() {
     let tree = "Main.1(T.1(T.4, T.4))";
     let call = ["why", "tests/cases/found/feedback-tree.rws", "--error", "early", "--tree", tree];
-    let output = run(&call).output_of(0);
+    let output = run(&[&call[..], &["--verbose"]].concat()).output_of(0);
     assert!(output.contains("it is there for other instances, such as Main.1(T.2(T.4)):"), "{output}");
-    assert_snapshot!("why-feedback", output);
+    let cut = run(&call).output_of(0);
+    let sets = |text: &str| text.lines().filter(|line| line.starts_with("      set ")).count();
+    assert!(cut.contains(&format!("left out:  {} more sets", sets(&output) - sets(&cut))), "{cut}");
+    assert!(!output.contains("left out:"), "{output}");
+    assert_snapshot!("why-feedback", cut);
+}
+
+/// A tree of arbiters that lend one grant to their children. Their type is called as a node would be.
+const ARBITERS: &str = "component A { states idle, asked, has, lent, done; init idle;
+idle -creq-> asked; asked -get-> has; has -give-> lent; lent -back-> done; done -rel-> idle; }
+component U { states think, want, crit; init think;
+think -> want; want -get-> crit; crit -rel-> think; }
+component R { states has, lent; init has; has -give-> lent; lent -back-> has; }
+link e(p,c) = <give(p) get(c) + back(p) rel(c)>;
+S() <- new r, x . <e(r,x)> (R(r), T(x));
+T(x) <- new a, b . <creq(x) + e(x,a) + e(x,b)> (A(x), T(a), T(b)) | U(x);
+error two = #crit >= 2;";
+
+#[test]
+fn one_set_over_a_whole_tree_replaces_those_along_its_paths() {
+    let output = run_with(&["why", "-", "--error", "two"], ARBITERS).output_of(0);
+    for absent in ["set 2:", "likewise", "the A of A", "every A below the root"] {
+        assert!(!output.contains(absent), "{absent}: {output}");
+    }
+    assert_snapshot!("why-arbiters", output);
 }
 
 #[test]

@@ -15,6 +15,17 @@ const MEDIAN_LINES: usize = 6;
 pub(super) fn assert_plain(system: &System, explained: &Explained, what: &str, lines: &mut Vec<usize>) {
     let never = explained.explanation.never_fires.iter().map(|one| &one.reason);
     let reasons = [&explained.explanation.reason].into_iter().chain(never);
+    for reason in reasons.clone() {
+        // What leaves markings to other reasons does not say that sets exclude each.
+        let says = |begin: &str, end: &str| {
+            reason.contradiction.iter().any(|one| one.starts_with(begin) && one.contains(end))
+        };
+        assert!(
+            !(says("each of", "contradicts") && says("", "others ")),
+            "{what}: {:?}",
+            reason.contradiction
+        );
+    }
     for set in reasons.flat_map(|reason| &reason.sets) {
         assert_told_in_order(set, what);
         assert_each_matters(set, what);
