@@ -20,6 +20,7 @@ mod layout;
 mod palette;
 pub mod process;
 mod proof;
+pub mod rcheck;
 mod rewriting;
 mod runs;
 mod sequence;

@@ -7,7 +7,7 @@
 //! So each field of a document is either checked or, where it does not concern a run (unknown keys), of no
 //! consequence.
 //!
-//! [`labs`] does the same for runs of agents.
+//! [`labs`] does the same for runs of agents of LAbS, [`rcheck`] for those of R-CHECK.
 //!
 //! Invariant: nothing of the search is used, nor anything that makes reports of verdicts true: the imports
 //! are the model, the instance and the document's types.
@@ -15,6 +15,7 @@
 mod candidate;
 mod instance;
 pub mod labs;
+pub mod rcheck;
 mod step;
 
 use thiserror::Error;

@@ -3,13 +3,14 @@
 //! A [`Walk`] stands somewhere in a [`World`] and knows the steps that led there and, after a step back, those
 //! that led on. It takes a line ([`command`] lists them), and gives back the lines to show. It reads and
 //! writes nothing itself: what it wants written is an [`Effect`] for its caller. [`markings`] is the world of
-//! an instance, [`agents`] that of a system of agents.
+//! an instance, [`agents`] that of a system of agents; [`rcheck`] builds the interpreter of R-CHECK on a walk.
 //!
 //! Invariant: where it stands is where the first [`Walk::now`] steps lead to from where it began.
 
 pub mod agents;
 pub mod command;
 pub mod markings;
+pub mod rcheck;
 
 use std::fmt::Debug;
 use std::time::Instant;
@@ -79,6 +80,10 @@ pub trait World {
     fn is_terminated(&self) -> bool {
         false
     }
+    /// Lines below that of the step which led here, or below the start; may be empty.
+    fn arrival(&self, _step: Option<&Self::Step>) -> String {
+        String::new()
+    }
     /// The most steps of a way.
     fn most_steps(&self) -> usize {
         usize::MAX
@@ -96,6 +101,11 @@ pub enum Effect<D> {
         path: String,
         /// The trace up to here.
         document: Box<D>,
+    },
+    /// Read the run in the file of this name, and hand it to [`rcheck::Interpreter::load`].
+    Load {
+        /// The name.
+        path: String,
     },
     /// End.
     Quit,
@@ -309,9 +319,17 @@ impl<W: World> Walk<W> {
 
     /// A random walk of this many steps, or until nothing is enabled or something holds that should not.
     fn walk(&mut self, count: usize) -> String {
+        let mut held = self.world.holding();
+        self.walk_until(count, |world| {
+            let before = std::mem::replace(&mut held, world.holding());
+            held.iter().any(|name| !before.contains(name))
+        })
+    }
+
+    /// A random walk of this many steps, or until nothing is enabled or it `ends` behind a step.
+    fn walk_until(&mut self, count: usize, mut ends: impl FnMut(&W) -> bool) -> String {
         let mut text = String::new();
         let first = self.now;
-        let mut held = self.world.holding();
         let mut why = "";
         for _ in 0..count {
             let enabled = self.world.enabled();
@@ -330,13 +348,11 @@ impl<W: World> Walk<W> {
             }
             self.take(step);
             text += &self.lines_of(first, first + count);
-            let holding = self.world.holding();
-            if holding.iter().any(|name| !held.contains(name)) {
+            if ends(&self.world) {
                 let is_early = self.now - first < count;
                 why = if is_early { self.world.ends_walk() } else { "" };
                 break;
             }
-            held = holding;
         }
         // What was left out at the end is printed where it ended early.
         if self.now - first > MAX_STEPS_PRINTED && self.now != first + count {
@@ -359,10 +375,11 @@ impl<W: World> Walk<W> {
 
     /// The position in the run, and the step that led there.
     fn position(&self) -> String {
-        match self.last() {
+        let line = match self.last() {
             None => "at the start\n".to_owned(),
             Some(step) => format!("step {}  {}\n", self.now, self.world.line(step)),
-        }
+        };
+        line + &self.world.arrival(self.last())
     }
 
     /// What holds here and should not, and what is enabled.

@@ -1,11 +1,12 @@
 //! `paramcheck draw`: pictures of a model, an instance, a proof or a trace.
 //!
 //! What is drawn is decided from the call alone; [`process`] has the pictures of processes and choreographies,
-//! [`labs`] those of agents, [`proof`] those of a proof.
+//! [`labs`] and [`rcheck`] those of agents, [`proof`] those of a proof.
 
 mod labs;
 mod process;
 mod proof;
+mod rcheck;
 
 use clap::error::ErrorKind;
 
@@ -38,7 +39,11 @@ pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Ex
     if let Some((name, _)) = arguments.parameters.first().filter(|_| !is_of_agents) {
         return usage(&format!("{name}=… is about agents, in files that end in .labs"));
     }
-    let what = match is_process || is_of_agents {
+    let is_rcheck = super::rcheck::is_rcheck(&arguments.file);
+    if arguments.as_rcheck && !is_rcheck {
+        return usage("--as-rcheck is about R-CHECK, in files that end in .rcp");
+    }
+    let what = match is_process || is_of_agents || is_rcheck {
         true if arguments.instance.trace.is_some() => DrawSubject::Trace,
         true => DrawSubject::Components,
         false => subject(arguments)?,
@@ -55,6 +60,8 @@ pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Ex
     let mut session: Session<'_, (), Drawn> = Session::about(&arguments.file, style, console);
     let picture = if is_of_agents {
         labs::picture(arguments, what, &mut session)?
+    } else if is_rcheck {
+        rcheck::picture(arguments, what, &mut session)?
     } else if is_process {
         process::picture(arguments, session.console)?.map(|(name, text)| {
             session.describe(name, None);

@@ -9,7 +9,9 @@ use paramcheck::report::written::Formatted;
 use paramcheck_model::syntax::print;
 use paramcheck_process::format::format;
 use paramcheck_rcheck::format::format_to_today;
-use paramcheck_rcheck::parser::Options;
+use paramcheck_rcheck::parser::{Options, parse};
+use paramcheck_rcheck::published::refused;
+use paramcheck_rcheck::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::SourceFile;
 
@@ -113,7 +115,7 @@ fn canonical(
     let language = arguments.language.or_else(|| process::language_of(path));
     let formatted = match language {
         _ if labs::is_labs(path) => paramcheck_labs::format::format(&source.text),
-        _ if is_rcheck(path) => reconfigurable(arguments, &source.text),
+        _ if is_rcheck(path) => reconfigurable(arguments, source, console),
         Some(language) => format(&source.text, language),
         None => print::format(&source.text),
     };
@@ -133,11 +135,21 @@ fn canonical(
     None
 }
 
-/// The canonical form of a system of reconfigurable agents, perhaps in the other syntax.
-fn reconfigurable(arguments: &FmtArguments, text: &str) -> Result<String, Vec<Diagnostic>> {
+/// The canonical form of a system of reconfigurable agents, perhaps in the other syntax. Where it is in today's,
+/// what the published tool would refuse is warned of; not with `--check`, which asks about the form alone.
+fn reconfigurable(
+    arguments: &FmtArguments,
+    source: &SourceFile,
+    console: &mut Console,
+) -> Result<String, Vec<Diagnostic>> {
     let options = Options { as_rcheck: arguments.as_rcheck };
-    match arguments.to {
-        Some(_) => format_to_today(text, options),
-        None => paramcheck_rcheck::format::format(text, options),
+    let text = match arguments.to {
+        Some(_) => format_to_today(&source.text, options)?,
+        None => paramcheck_rcheck::format::format(&source.text, options)?,
+    };
+    let tree = parse(&source.text, options).file;
+    if !arguments.check && (arguments.to.is_some() || tree.syntax == Syntax::Today) {
+        console.diagnostics(&refused(&tree), source);
     }
+    Ok(text)
 }

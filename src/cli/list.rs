@@ -10,13 +10,14 @@ use paramcheck_model::system::System;
 use paramcheck_process::Language;
 use paramcheck_process::lower::Lowered;
 use paramcheck_process::show;
+use paramcheck_rcheck::parser::Options;
 use paramcheck_text::columns;
 
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
 use super::watch::Interrupt;
-use super::{Failure, files, labs, model, process};
+use super::{Failure, files, labs, model, process, rcheck};
 
 /// A session of this command.
 type ListSession<'a> = Session<'a, (), ListedQuestion>;
@@ -70,6 +71,15 @@ fn of_file(
     language: Option<Language>,
     session: &mut ListSession<'_>,
 ) -> Option<Vec<ListedQuestion>> {
+    if rcheck::is_rcheck(path) {
+        let (_, system) = rcheck::read(path, Options::default(), None, session)?;
+        let specs = system.specs.iter();
+        return Some(
+            specs
+                .map(|spec| ListedQuestion { error: None, check: Some(spec.name()), formula: spec.line() })
+                .collect(),
+        );
+    }
     if language.is_some() || process::language_of(path).is_some() {
         let (source, Lowered { system, diagnostics, .. }) =
             session.accept(process::load(path, language, None))?;

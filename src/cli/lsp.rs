@@ -4,6 +4,7 @@
 //! from the server with the budget of a moment; the answer goes back as the words that checking prints.
 
 mod labs;
+mod rcheck;
 
 use std::io::{self, BufReader};
 
@@ -48,6 +49,9 @@ impl Decider for Direct {
         match *subject {
             Subject::Rewriting { system, errors } => rewriting(system, errors.get(question)?, budget),
             Subject::Process { name, system } => process(name, system, question, budget),
+            Subject::Rcheck { name, text, system } => {
+                rcheck::answer(&SourceFile::new(name, text), system, question, budget)
+            }
             Subject::Agents { name, text, system } => {
                 labs::answer(&SourceFile::new(name, text), system, question, budget)
             }

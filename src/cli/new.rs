@@ -14,28 +14,29 @@ use super::args::{NewArguments, Shape};
 use super::console::Console;
 use super::exit::Exit;
 use super::watch::Interrupt;
-use super::{Failure, files, labs, process};
+use super::{Failure, files, labs, process, rcheck};
 
 /// Runs the command.
 pub(super) fn run(arguments: &NewArguments, console: &mut Console) -> Result<Exit, Failure> {
     Interrupt::install();
     let path = &arguments.name;
     let language = arguments.language.or_else(|| process::language_of(path));
-    let is_labs = labs::is_labs(path);
-    if is_labs && language.is_some() {
-        let message = "--language: the file ends in .labs, so a system of agents is written";
+    let agents = match path {
+        _ if labs::is_labs(path) => Some(("labs", include_str!("../../templates/agents.labs"))),
+        _ if rcheck::is_rcheck(path) => Some(("rcp", include_str!("../../templates/agents.rcp"))),
+        _ => None,
+    };
+    if let (Some((ending, _)), Some(_)) = (agents, language) {
+        let message = format!("--language: the file ends in .{ending}, so a system of agents is written");
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
     }
-    let template = match is_labs {
-        true => include_str!("../../templates/agents.labs"),
-        false => template(arguments.shape, language),
-    };
+    let template = agents.map_or_else(|| template(arguments.shape, language), |(_, text)| text);
     if files::is_stdin(path) {
         console.print(&filled(template, "A model", "FILE"))?;
         return Ok(Exit::AllProved);
     }
     refuse_no_name(path)?;
-    let path = if is_labs { path.clone() } else { with_ending(path, language)? };
+    let path = if agents.is_some() { path.clone() } else { with_ending(path, language)? };
     let file = files::name(&path);
     let stem = path.file_stem().map(|stem| files::name(Path::new(stem))).unwrap_or_default();
     if let Err(error) = create(&path, &filled(template, &stem, &file)) {
@@ -48,7 +49,7 @@ pub(super) fn run(arguments: &NewArguments, console: &mut Console) -> Result<Exi
         console.diagnostic(&diagnostic, None);
         return Ok(Exit::InputError);
     }
-    let command = if is_labs || language.is_some() { "paramcheck verify" } else { "paramcheck" };
+    let command = if agents.is_some() || language.is_some() { "paramcheck verify" } else { "paramcheck" };
     // An option is no file.
     let word = if file.starts_with('-') { format!("./{file}") } else { file.clone() };
     console.print(&format!("{file}: written; `{command} {}` checks it\n", quoted(&word)))?;

@@ -9,14 +9,16 @@ use paramcheck_rcheck::lower::Lowered;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::labs::meaning::NO_INITIAL_STATE;
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
-use paramcheck_text::diagnostic::codes::rcheck::meaning::UNBOUNDED_INT;
+use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::rcheck::{NoStart, Unfit};
 
 use super::session::Session;
-use super::{files, process};
+use super::verify::usage;
+use super::{Failure, files, process};
+
+pub(super) mod runs;
 
 /// Whether a file's name is one of a system in R-CHECK.
 pub(super) fn is_rcheck(path: &Path) -> bool {
@@ -49,15 +51,34 @@ pub(super) fn read<D: Serialize, R: Serialize>(
 
 /// The diagnostic that a system does not begin.
 pub(super) fn no_start(reason: NoStart) -> Diagnostic {
-    let (code, message) = match reason {
-        NoStart::NoInitialState => {
-            (&NO_INITIAL_STATE, "there is no initial state: no values satisfy all conditions")
-        }
-        NoStart::Unfit(Unfit::TooManyInitial) => (&UNBOUNDED_INT, "there are too many initial states"),
-        NoStart::Unfit(Unfit::NoValue(..)) => {
-            (&NO_INITIAL_STATE, "there is no initial state: a condition has no value")
-        }
+    let message = match reason {
+        NoStart::NoInitialState => "there is no initial state: no values satisfy all conditions",
+        NoStart::Unfit(Unfit::TooManyInitial) => "there are too many initial states",
+        NoStart::Unfit(Unfit::NoValue(..)) => "there is no initial state: a condition has no value",
     };
     let help = "look at `init` of the agents, and at the conditions of the instances";
-    files::plain(code, message.to_owned()).help(help)
+    files::plain(&NO_START, message.to_owned()).help(help)
+}
+
+/// The name of a question, for which the number of a property may be given.
+fn check_name(given: &str) -> String {
+    let number = given.trim_start_matches("SPEC").trim().parse::<usize>();
+    number.map_or_else(|_| given.to_owned(), |number| format!("SPEC {number}"))
+}
+
+/// Keeps the properties that `--check` names; all, if it is not given.
+pub(super) fn select(system: &mut System, checks: &[String]) -> Result<(), Failure> {
+    let names: Vec<String> = checks.iter().map(|given| check_name(given)).collect();
+    let is_known = |name: &str| {
+        matches!(name, "deadlock" | "fault") || system.specs.iter().any(|spec| spec.name() == name)
+    };
+    if let Some(name) = names.iter().find(|name| !is_known(name)) {
+        let count = system.specs.len();
+        return Err(usage(&format!(
+            "--check: there is no `{name}`; of a file that ends in .rcp give `deadlock`, `fault` or the number of a \
+             SPEC (it has {count})"
+        )));
+    }
+    system.specs.retain(|spec| names.is_empty() || names.contains(&spec.name()));
+    Ok(())
 }

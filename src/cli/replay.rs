@@ -1,7 +1,8 @@
 //! `paramcheck replay`: whether a trace is one of a model, printed step by step, and whether a candidate fits it;
-//! [`labs`] has runs of agents.
+//! [`labs`] and [`rcheck`] have runs of agents.
 
 mod labs;
+mod rcheck;
 
 use std::path::Path;
 
@@ -35,6 +36,9 @@ pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<
     Interrupt::install();
     if super::labs::is_labs(&arguments.model) {
         return labs::run(arguments, console);
+    }
+    if super::rcheck::is_rcheck(&arguments.model) {
+        return rcheck::run(arguments, console);
     }
     let (trace, _) = arguments.trace(false)?;
     let style = SessionStyle { command: "replay", is_json: arguments.json, is_quiet: false };

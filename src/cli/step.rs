@@ -1,9 +1,11 @@
-//! `paramcheck step`: a simulator driven by lines on standard input; [`labs`] has that of agents.
+//! `paramcheck step`: a simulator driven by lines on standard input; [`labs`] has that of LAbS,
+//! [`rcheck`] that of R-CHECK.
 //!
 //! On a terminal there is a prompt. In a pipe the lines read are printed behind one too, so that what is
 //! printed can be read without them. With `--json` there is no prompt, and nothing is printed before the end.
 
 mod labs;
+mod rcheck;
 
 use std::io::{self, BufRead, IsTerminal, Read};
 use std::path::Path;
@@ -11,7 +13,7 @@ use std::time::Instant;
 
 use clap::error::ErrorKind;
 
-use paramcheck::report::simulated::{CommandReport, WalkEnd};
+use paramcheck::report::simulated::CommandReport;
 use paramcheck::simulate::{Effect, Reaction, Simulator, Walk, World};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::limits::Budget;
@@ -22,6 +24,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::labs::{given, is_labs};
 use super::process::Instead;
+use super::rcheck::is_rcheck;
 use super::session::{Session, Style};
 use super::verify::usage;
 use super::watch::Interrupt;
@@ -46,11 +49,17 @@ pub(super) fn run(arguments: &StepArguments, console: &mut Console) -> Result<Ex
         let message = "--json: pipe the commands in, as in `printf 'random 20\\n' | paramcheck step FILE …`";
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
     }
+    if (arguments.as_rcheck || arguments.check.is_some()) && !is_rcheck(&arguments.file) {
+        return Err(usage("--as-rcheck and --check are about R-CHECK, in files that end in .rcp"));
+    }
     if is_labs(&arguments.file) {
         return labs::run(arguments, deadline, console);
     }
     if let Some(option) = given(&arguments.parameters, None, &arguments.rules).or(arguments.turns()) {
         return Err(usage(&format!("{option} is about agents, in files that end in .labs")));
+    }
+    if is_rcheck(&arguments.file) {
+        return rcheck::run(arguments, deadline, console);
     }
     let style = Style { command: "step", is_json: arguments.json, is_quiet: false };
     let mut session = Session::about(&arguments.file, style, console);
@@ -82,15 +91,40 @@ pub(super) fn run(arguments: &StepArguments, console: &mut Console) -> Result<Ex
     session.finish()
 }
 
-/// A session of a walk.
-type WalkSession<'a, W> =
-    Session<'a, WalkEnd<<W as World>::Document, <W as World>::Shown>, CommandReport<<W as World>::Shown>>;
+/// What obeys lines: a [`Walk`], or what is built on one.
+trait Driven {
+    /// What `save` writes.
+    type Document: Serialize;
+    /// What `--json` has about a command.
+    type Report: Serialize;
+
+    fn is_over(&self) -> bool;
+    fn react(&mut self, line: &str) -> Reaction<Self::Document>;
+    fn report(&self, input: String, text: String) -> Self::Report;
+}
+
+impl<W: World> Driven for Walk<W> {
+    type Document = W::Document;
+    type Report = CommandReport<W::Shown>;
+
+    fn is_over(&self) -> bool {
+        Walk::is_over(self)
+    }
+
+    fn react(&mut self, line: &str) -> Reaction<W::Document> {
+        Walk::react(self, line)
+    }
+
+    fn report(&self, input: String, text: String) -> Self::Report {
+        Walk::report(self, input, text)
+    }
+}
 
 /// Obeys all commands on standard input.
-fn obey<W: World>(
+fn obey<D: Driven>(
     arguments: &StepArguments,
-    simulator: &mut Walk<W>,
-    session: &mut WalkSession<'_, W>,
+    simulator: &mut D,
+    session: &mut Session<'_, impl Serialize, D::Report>,
 ) -> Result<(), Failure> {
     let is_terminal = io::stdin().is_terminal();
     let mut input = io::stdin().lock();
@@ -125,7 +159,7 @@ fn obey<W: World>(
         if arguments.json && !shown.is_empty() {
             session.document.add(simulator.report(shown, text));
         }
-        if effect == Effect::Quit {
+        if matches!(effect, Effect::Quit) {
             return Ok(());
         }
     }

@@ -18,7 +18,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
 use super::watch::{Interrupt, Watch, refuse_memory_limit};
-use super::{Failure, files, labs, process};
+use super::{Failure, files, labs, process, rcheck};
 
 mod answers;
 mod compare;
@@ -296,5 +296,8 @@ fn models(folder: &Path) -> Vec<String> {
 
 /// Whether a file is a model, by its name.
 fn is_model(path: &Path) -> bool {
-    process::language_of(path).is_some() || process::is_rewriting_system(path) || labs::is_labs(path)
+    process::language_of(path).is_some()
+        || process::is_rewriting_system(path)
+        || labs::is_labs(path)
+        || rcheck::is_rcheck(path)
 }

@@ -70,13 +70,18 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
     if arguments.as_rcheck && !is_rcheck {
         return Err(usage("--as-rcheck is about R-CHECK, in files that end in .rcp"));
     }
+    if arguments.trace.is_some() && !is_rcheck {
+        return Err(usage(
+            "--trace is about R-CHECK (.rcp); of other models, what --json prints has the runs",
+        ));
+    }
     if is_labs {
         return labs::run(arguments, console);
     }
     if let Some(option) = given(&arguments.parameters, arguments.steps, &arguments.rules) {
         return Err(usage(&format!("{option} is about agents, in files that end in .labs")));
     }
-    if is_rcheck {
+    if is_rcheck && !arguments.list {
         return rcheck::run(arguments, console);
     }
     if arguments.list {

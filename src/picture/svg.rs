@@ -169,7 +169,7 @@ impl Canvas {
     }
 
     /// Draws the head of an arrow.
-    fn arrow(&mut self, tip: Point, direction: Point, colour: &str) {
+    pub(super) fn arrow(&mut self, tip: Point, direction: Point, colour: &str) {
         let back = tip - direction * 8.0;
         let aside = direction.turned() * 3.2;
         let points = [tip, back + aside, tip - direction * 6.2, back - aside];

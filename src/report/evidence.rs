@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use crate::report::candidate::CandidateDocument;
 use crate::report::labs::document::LabsTrace;
+use crate::report::rcheck::document::RcheckTrace;
 use crate::report::trace::TraceDocument;
 
 /// Whether a certificate proves what it claims.
@@ -58,4 +59,19 @@ pub struct LabsReplayReport {
     pub refusal: Option<String>,
     /// The run as it was read.
     pub trace: LabsTrace,
+}
+
+/// Whether a run is one of a system in R-CHECK.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RcheckReplayReport {
+    /// What it is to violate: `SPEC 3`, `deadlock`, `fault`; `None` for a walk.
+    pub check: Option<String>,
+    /// `replays` or `fails`.
+    pub verdict: &'static str,
+    /// How many of its steps replay.
+    pub steps: usize,
+    /// What is wrong with it; `None` where it replays.
+    pub refusal: Option<String>,
+    /// The run as it was read.
+    pub trace: RcheckTrace,
 }

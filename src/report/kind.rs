@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::report::labs::document::RUN_DOCUMENT;
 use crate::report::reading::refusal;
 use crate::report::reproducer::quoted;
-use crate::report::{candidate, labs, trace};
+use crate::report::{candidate, labs, rcheck, trace};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::source::SourceFile;
 
@@ -22,6 +22,8 @@ pub enum Kind {
     Trace,
     /// A run of agents.
     RunOfAgents,
+    /// A run of a system in R-CHECK.
+    RunInRcheck,
     /// A candidate document.
     Candidate,
     /// A certificate.
@@ -50,6 +52,7 @@ impl Kind {
         match (form.format.as_deref(), form.command) {
             (Some(trace::FORMAT), _) => Some(Kind::Trace),
             (Some(labs::document::FORMAT), _) => Some(Kind::RunOfAgents),
+            (Some(rcheck::document::FORMAT), _) => Some(Kind::RunInRcheck),
             (Some(candidate::FORMAT), _) => Some(Kind::Candidate),
             (Some(paramcheck_certificate::check::FORMAT), _) => Some(Kind::Certificate),
             (None, Some(command)) if form.schema_version.is_some() => Some(Kind::Run(command)),
@@ -61,6 +64,7 @@ impl Kind {
         match self {
             Kind::Trace => "a trace".to_owned(),
             Kind::RunOfAgents => format!("a {RUN_DOCUMENT}"),
+            Kind::RunInRcheck => format!("a {}", rcheck::document::NOUN),
             Kind::Candidate => "a candidate".to_owned(),
             Kind::Certificate => "a certificate".to_owned(),
             Kind::Run(command) if command == "check" => "the output of `paramcheck --json`".to_owned(),
@@ -77,6 +81,7 @@ impl Kind {
         let help = match self {
             Kind::Trace => format!("a trace is replayed by `paramcheck replay MODEL {name}`"),
             Kind::RunOfAgents => format!("a run is replayed by `paramcheck replay FILE.labs {name}`"),
+            Kind::RunInRcheck => format!("a run is replayed by `paramcheck replay FILE.rcp {name}`"),
             Kind::Candidate => {
                 format!("a candidate is checked by `paramcheck replay MODEL --candidate {name}`")
             }

@@ -4,17 +4,24 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::report::{Answer, Reason, Remark};
 use paramcheck_rcheck::model::{InstanceId, System, Type};
-use paramcheck_rcheck::semantics::step::{Executed, Message, State};
+use paramcheck_rcheck::semantics::step::{Executed, Fault, Message, State};
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::rcheck::{self as verdict, Counted, Decision, End, Fairness, Proof, Run, Violation};
 
+pub mod document;
+pub mod offers;
 mod text;
+
+pub(crate) use text::{assignments, value_lines};
+
+/// Per instance and variable a value, as it is written.
+pub type Values = BTreeMap<String, BTreeMap<String, String>>;
 
 /// What was searched.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -76,20 +83,30 @@ pub struct RcheckResult {
 }
 
 /// A run.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RcheckRun {
     /// Per instance its values at first.
-    pub initial: BTreeMap<String, BTreeMap<String, String>>,
+    pub initial: Values,
     /// The steps.
     pub steps: Vec<RcheckStep>,
     /// How many steps come before those that repeat for ever; `None` for a run that ends.
     pub loop_start: Option<usize>,
     /// How a run ends: `stuck` or `open`; `None` for one that does not.
-    pub end: Option<&'static str>,
+    pub end: Option<RunEnd>,
+}
+
+/// How a run without a loop ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum RunEnd {
+    /// No step is possible.
+    Stuck,
+    /// It may go on in any way.
+    Open,
 }
 
 /// A step.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RcheckStep {
     /// Who sends, or supplies.
     pub sender: Participant,
@@ -102,11 +119,11 @@ pub struct RcheckStep {
     /// What the getter sends; empty unless point to point.
     pub reply: BTreeMap<String, String>,
     /// Per instance the values that are others afterwards.
-    pub changes: BTreeMap<String, BTreeMap<String, String>>,
+    pub changes: Values,
 }
 
 /// An instance in a step.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Participant {
     /// Its name.
     pub agent: String,
@@ -117,7 +134,7 @@ pub struct Participant {
 }
 
 /// An error of the model.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RcheckFault {
     /// What is wrong.
     pub text: String,
@@ -128,16 +145,12 @@ pub struct RcheckFault {
 }
 
 /// The name under which a location is shown.
-const LOCATION: &str = "automaton-state";
+pub(crate) const LOCATION: &str = "automaton-state";
 
 impl RcheckReport {
     /// What was decided about a system, under a fairness.
     pub fn new(system: &System, fairness: Fairness, as_rcheck: bool, decision: &Decision) -> Self {
-        let schedule = match fairness {
-            Fairness::None => "any",
-            Fairness::Weak => "fair",
-            Fairness::Strong => "fair-strong",
-        };
+        let schedule = schedule_word(fairness);
         let agents = system.instances.iter().map(|instance| instance.name.clone()).collect();
         RcheckReport { schedule, as_rcheck, agents, states: decision.states }
     }
@@ -166,8 +179,8 @@ impl RcheckResult {
     /// All answers of a decision, in order; of each what is wrong with the search, if that is so.
     pub fn all(system: &System, source: &SourceFile, decision: &Decision) -> Vec<(Self, Option<String>)> {
         let mut results = Vec::new();
-        for (at, (spec, answer)) in (1..).zip(system.specs.iter().zip(&decision.answers)) {
-            results.push((format!("SPEC {at}"), Some(at), spec.text.clone(), answer));
+        for (spec, answer) in system.specs.iter().zip(&decision.answers) {
+            results.push((spec.name(), Some(spec.number), spec.text.clone(), answer));
         }
         let others = [
             ("deadlock", "some step is always possible", &decision.deadlock),
@@ -211,11 +224,7 @@ impl RcheckResult {
             Status::Violated(Violation { run, fault }) => {
                 result.verdict = Answer::Violated;
                 result.run = Some(RcheckRun::new(system, run));
-                result.fault = fault.as_ref().map(|fault| RcheckFault {
-                    text: fault.message.clone(),
-                    agent: name(system, fault.instance),
-                    line: source.line_column(fault.span.start).0,
-                });
+                result.fault = fault.as_ref().map(|fault| RcheckFault::new(system, source, fault));
             }
             Status::Unknown(why) => {
                 result.reason = Some(Reason { code: why.code(), text: why.to_string(), at: None });
@@ -244,57 +253,70 @@ fn values(system: &System, state: &State, id: InstanceId) -> BTreeMap<String, St
     values
 }
 
+/// The values of all instances in a state.
+pub(crate) fn state_values(system: &System, state: &State) -> Values {
+    system.instances.indices().map(|id| (name(system, id), values(system, state, id))).collect()
+}
+
+/// What a message has, by name and as it is written.
+fn sent(system: &System, data: &[Option<i64>]) -> BTreeMap<String, String> {
+    let all = system.messages.iter().zip(data);
+    all.filter_map(|(one, value)| Some((one.name.clone(), system.show(one.ty, (*value)?)))).collect()
+}
+
+/// What documents call a fairness.
+pub(crate) fn schedule_word(fairness: Fairness) -> &'static str {
+    match fairness {
+        Fairness::None => "any",
+        Fairness::Weak => "fair",
+        Fairness::Strong => "fair-strong",
+    }
+}
+
 impl RcheckRun {
-    fn new(system: &System, run: &Run) -> Self {
-        let states: Vec<&State> = run.steps.iter().map(|step| &step.state).chain([&run.last]).collect();
-        let all = |state: &State| {
-            let one = |id: InstanceId| (name(system, id), values(system, state, id));
-            system.instances.indices().map(one).collect::<BTreeMap<_, _>>()
-        };
-        let steps = run.steps.iter().zip(states.windows(2)).map(|(step, around)| {
-            let mut changes = BTreeMap::new();
-            for id in system.instances.indices() {
-                let before = around.first().map(|state| values(system, state, id)).unwrap_or_default();
-                let mut after = around.last().map(|state| values(system, state, id)).unwrap_or_default();
-                after.retain(|name, value| before.get(name) != Some(value));
-                if !after.is_empty() {
-                    changes.insert(name(system, id), after);
-                }
-            }
-            RcheckStep::new(system, &step.message, changes)
-        });
+    /// A run, written out.
+    pub fn new(system: &System, run: &Run) -> Self {
+        let steps = run.steps.iter().zip(run.states().skip(1));
+        let steps = steps.map(|(step, target)| RcheckStep::new(system, &step.state, &step.message, target));
         let (loop_start, end) = match run.end {
             End::Loop(begin) => (Some(begin), None),
-            End::Stops => (None, Some("stuck")),
-            End::Open => (None, Some("open")),
+            End::Stops => (None, Some(RunEnd::Stuck)),
+            End::Open => (None, Some(RunEnd::Open)),
         };
-        let initial = states.first().map(|state| all(state)).unwrap_or_default();
+        let initial = run.states().next().map(|state| state_values(system, state)).unwrap_or_default();
         RcheckRun { initial, steps: steps.collect(), loop_start, end }
     }
 }
 
 impl RcheckStep {
-    fn new(
-        system: &System,
-        message: &Message,
-        changes: BTreeMap<String, BTreeMap<String, String>>,
-    ) -> RcheckStep {
-        let participant = |(id, command): Executed| Participant {
-            agent: name(system, id),
-            label: system.agent_of(id).commands.get(command).and_then(|one| one.label.clone()),
-            command,
-        };
-        let data = |data: &[Option<i64>]| {
-            let sent = system.messages.iter().zip(data);
-            sent.filter_map(|(one, value)| Some((one.name.clone(), system.show(one.ty, (*value)?)))).collect()
-        };
+    /// The step by a message from one state to another.
+    pub(crate) fn new(system: &System, from: &State, message: &Message, to: &State) -> RcheckStep {
+        let changes = std::iter::once(&message.producer).chain(&message.receivers).filter_map(|&(id, _)| {
+            let (before, mut after) = (values(system, from, id), values(system, to, id));
+            after.retain(|name, value| before.get(name) != Some(value));
+            (!after.is_empty()).then(|| (name(system, id), after))
+        });
         RcheckStep {
-            sender: participant(message.producer),
-            receivers: message.receivers.iter().copied().map(participant).collect(),
+            sender: Participant::new(system, message.producer),
+            receivers: message.receivers.iter().map(|one| Participant::new(system, *one)).collect(),
             channel: message.channel.map(|channel| system.show(Type::Channel, channel)),
-            data: data(&message.data),
-            reply: data(&message.reply),
-            changes,
+            data: sent(system, &message.data),
+            reply: sent(system, &message.reply),
+            changes: changes.collect(),
         }
+    }
+}
+
+impl Participant {
+    pub(crate) fn new(system: &System, (id, command): Executed) -> Self {
+        let label = system.agent_of(id).commands.get(command).and_then(|one| one.label.clone());
+        Participant { agent: name(system, id), label, command }
+    }
+}
+
+impl RcheckFault {
+    pub(crate) fn new(system: &System, source: &SourceFile, fault: &Fault) -> Self {
+        let line = source.line_column(fault.span.start).0;
+        RcheckFault { text: fault.message.clone(), agent: name(system, fault.instance), line }
     }
 }

@@ -4,6 +4,7 @@
 
 use serde::Deserialize;
 
+use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
 use paramcheck_text::source::{SourceFile, Span};
 
@@ -39,6 +40,25 @@ pub fn read<'a, T: Deserialize<'a>>(
 pub(crate) fn refusal(code: Code, text: &SourceFile, what: &str, help: &str) -> Diagnostic {
     let message = format!("`{}` {what}", text.name);
     Diagnostic { code, message, labels: Vec::new(), help: Some(help.to_owned()) }
+}
+
+/// The only one of the `runs` of a document; of several, that whose `name` is `check`.
+pub(crate) fn chosen<T>(
+    text: &SourceFile,
+    mut runs: Vec<T>,
+    check: Option<&str>,
+    name: fn(&T) -> Option<&str>,
+) -> Result<T, Diagnostic> {
+    let names = itertools::join(runs.iter().filter_map(name).map(|name| format!("`{name}`")), ", ");
+    if check.is_some() && runs.len() > 1 {
+        runs.retain(|run| name(run) == check);
+    }
+    let (what, help) = match runs.pop() {
+        Some(run) if runs.is_empty() => return Ok(run),
+        Some(_) => (format!("has several runs, of {names}"), "choose one with `--check NAME`".to_owned()),
+        None => (format!("has no run of `{}`", check.unwrap_or_default()), format!("it has runs of {names}")),
+    };
+    Err(refusal(&BAD_TRACE, text, &what, &help))
 }
 
 /// The byte before `column` (both numbers from 1, columns in bytes): the JSON reader has read so far.

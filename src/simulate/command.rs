@@ -88,9 +88,18 @@ const NAMES: [&str; 14] = [
 /// # Errors
 /// What is wrong with it, in words.
 pub fn parse(line: &str) -> Result<Command, String> {
+    parse_beside(line, &[])
+}
+
+/// The first word of a line, and the rest.
+pub(super) fn split(line: &str) -> (&str, &str) {
     let line = line.trim();
-    let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-    let rest = rest.trim();
+    line.split_once(char::is_whitespace).map_or((line, ""), |(word, rest)| (word, rest.trim()))
+}
+
+/// As [`parse`], where the caller has `others` too: a misspelt word may be one of them.
+pub(super) fn parse_beside(line: &str, others: &[&'static str]) -> Result<Command, String> {
+    let (word, rest) = split(line);
     if word.is_empty() {
         return Ok(Command::Nothing);
     }
@@ -106,7 +115,7 @@ pub fn parse(line: &str) -> Result<Command, String> {
             Ok(step) => Ok(Command::Goto(step)),
             Err(_) => Err("give the number of a step, as in `goto 3`; 0 is the start".to_owned()),
         },
-        "s" | "save" => Ok(Command::Save(path(rest)?)),
+        "s" | "save" => Ok(Command::Save(path("save", rest)?)),
         "l" | "list" => alone(Command::List, word, rest),
         "m" | "marking" | "store" => alone(Command::Marking, word, rest),
         "e" | "errors" | "properties" => alone(Command::Errors, word, rest),
@@ -114,7 +123,8 @@ pub fn parse(line: &str) -> Result<Command, String> {
         "h" | "help" | "?" => alone(Command::Help, word, rest),
         "q" | "quit" | "exit" => alone(Command::Quit, word, rest),
         _ => {
-            let hint = nearest(word, NAMES).map_or(String::new(), |near| format!("did you mean `{near}`? "));
+            let hint = nearest(word, others.iter().copied().chain(NAMES))
+                .map_or(String::new(), |near| format!("did you mean `{near}`? "));
             Err(format!("there is no command `{}`; {hint}`help` lists all", shortened(word)))
         }
     }
@@ -130,7 +140,7 @@ fn steps(text: &str) -> Result<usize, String> {
 }
 
 /// The file that `text` names: all of it, spaces too, or what stands in quotes.
-fn path(text: &str) -> Result<String, String> {
+pub(super) fn path(command: &str, text: &str) -> Result<String, String> {
     let quote = text.chars().next().filter(|first| matches!(first, '"' | '\''));
     let name = match quote {
         None => text,
@@ -144,7 +154,7 @@ fn path(text: &str) -> Result<String, String> {
         }
     };
     match name {
-        "" => Err("give the name of a file, as in `save trace.json`".to_owned()),
+        "" => Err(format!("give the name of a file, as in `{command} trace.json`")),
         _ => Ok(name.to_owned()),
     }
 }

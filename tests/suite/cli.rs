@@ -21,6 +21,7 @@ mod figures;
 mod guides;
 mod inputs;
 mod instances;
+mod interpreter;
 mod json;
 mod labs;
 mod limits;

@@ -41,7 +41,7 @@ fn folders() -> Vec<PathBuf> {
     for entry in fs::read_dir(examples()).unwrap() {
         let path = entry.unwrap().path();
         // Processes, choreographies and agents are looked at elsewhere.
-        let is_of_others = ["ccs", "chor", "labs"].iter().any(|name| path.ends_with(name));
+        let is_of_others = ["ccs", "chor", "labs", "rcheck"].iter().any(|name| path.ends_with(name));
         if path.is_dir() && !is_of_others {
             folders.push(path);
         }

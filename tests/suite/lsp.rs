@@ -8,6 +8,7 @@ mod client;
 mod edits;
 mod features;
 mod protocol;
+mod rcheck;
 mod verdicts;
 
 use std::fs;

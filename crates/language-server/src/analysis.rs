@@ -9,12 +9,13 @@ use paramcheck_model::lower;
 use paramcheck_model::syntax::{self, ast};
 use paramcheck_model::system::System;
 use paramcheck_process::{ast as process_ast, model as process_model, parser as process_parser};
+use paramcheck_rcheck::{ast as rcheck_ast, model as rcheck_model, parser as rcheck_parser};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Comment;
 use paramcheck_text::source::Span;
 
 use crate::document::Language;
-use crate::index::{Index, index_process, index_rewriting};
+use crate::index::{Index, index_process, index_rcheck, index_rewriting};
 use crate::words::{Word, words};
 
 mod labs;
@@ -37,6 +38,7 @@ pub(crate) enum Meaning {
     Rewriting { tree: ast::Model, system: Option<Box<System>> },
     Process { tree: process_ast::Model, system: Option<Box<process_model::System>> },
     Agents { tree: labs_ast::File, text: String, system: Option<Box<labs_model::System>> },
+    Rcheck { tree: rcheck_ast::File, text: String, system: Option<Box<rcheck_model::System>> },
 }
 
 /// A question of a document.
@@ -54,6 +56,15 @@ impl Analysis {
         let (words, comments) = words(text, language);
         if language == Language::Labs {
             return labs::analysis(text, words, comments);
+        }
+        if language == Language::Rcheck {
+            let options = rcheck_parser::Options::default();
+            let (tree, loaded) =
+                (rcheck_parser::parse(text, options).file, paramcheck_rcheck::load(text, options));
+            let index = index_rcheck(&tree);
+            let meaning =
+                Meaning::Rcheck { tree, text: text.to_owned(), system: loaded.system.map(Box::new) };
+            return Analysis { words, comments, index, diagnostics: loaded.diagnostics, meaning };
         }
         let Some(process) = language.process() else {
             let parsed = syntax::parse(text);
@@ -79,7 +90,7 @@ impl Analysis {
     pub(crate) fn rewriting(&self) -> Option<(&ast::Model, &System)> {
         match &self.meaning {
             Meaning::Rewriting { tree, system } => Some((tree, system.as_deref()?)),
-            Meaning::Process { .. } | Meaning::Agents { .. } => None,
+            Meaning::Process { .. } | Meaning::Agents { .. } | Meaning::Rcheck { .. } => None,
         }
     }
 
@@ -95,6 +106,9 @@ impl Analysis {
                 .map(|check| Question { name: check.name.clone(), span: check.span })
                 .collect(),
             Meaning::Agents { tree, system: Some(_), .. } => labs::questions(tree),
+            Meaning::Rcheck { system: Some(system), .. } => {
+                system.specs.iter().map(|spec| Question { name: spec.name(), span: spec.span }).collect()
+            }
             _ => Vec::new(),
         }
     }

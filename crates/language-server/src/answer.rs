@@ -7,6 +7,7 @@ use paramcheck_labs::model::System as LabsSystem;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_process::model::System as ProcessSystem;
+use paramcheck_rcheck::model::System as RcheckSystem;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
@@ -42,6 +43,15 @@ pub enum Subject<'a> {
         text: &'a str,
         /// The system, with its properties.
         system: &'a LabsSystem,
+    },
+    /// A system in R-CHECK and its properties.
+    Rcheck {
+        /// The document's name.
+        name: &'a str,
+        /// Its text.
+        text: &'a str,
+        /// The system, with its properties.
+        system: &'a RcheckSystem,
     },
 }
 

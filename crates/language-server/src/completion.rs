@@ -14,6 +14,7 @@ use crate::words::{Word, WordKind};
 
 mod labs;
 mod process;
+mod rcheck;
 mod rewriting;
 
 /// What can stand at a position.
@@ -44,6 +45,7 @@ pub(crate) fn complete(document: &mut Document, position: Position) -> Vec<Compl
         Language::Rewriting => rewriting::complete(place),
         Language::Ccs | Language::Chor => process::complete(place, document.language),
         Language::Labs => labs::complete(place),
+        Language::Rcheck => rcheck::complete(place),
     };
     let mut known = rustc_hash::FxHashSet::default();
     items.retain(|item| known.insert(item.label.clone()));
@@ -103,11 +105,14 @@ impl<'a> Place<'a> {
 fn shown(kind: Kind) -> CompletionItemKind {
     match kind {
         Kind::ComponentType | Kind::Agents => CompletionItemKind::CLASS,
-        Kind::State => CompletionItemKind::ENUM_MEMBER,
-        Kind::Port | Kind::Action => CompletionItemKind::FIELD,
-        Kind::Predicate | Kind::Definition => CompletionItemKind::FUNCTION,
+        Kind::Type => CompletionItemKind::ENUM,
+        Kind::State | Kind::Value => CompletionItemKind::ENUM_MEMBER,
+        Kind::Port | Kind::Action | Kind::MessageVariable | Kind::PropertyVariable => {
+            CompletionItemKind::FIELD
+        }
+        Kind::Predicate | Kind::Definition | Kind::Guard | Kind::Label => CompletionItemKind::FUNCTION,
         Kind::Variable | Kind::Peer | Kind::Local => CompletionItemKind::VARIABLE,
-        Kind::Parameter => CompletionItemKind::CONSTANT,
+        Kind::Parameter | Kind::Instance => CompletionItemKind::CONSTANT,
         Kind::Link | Kind::Stigmergy => CompletionItemKind::INTERFACE,
         Kind::Error | Kind::Check | Kind::Assumption | Kind::Property => CompletionItemKind::EVENT,
     }

@@ -24,6 +24,8 @@ pub(crate) enum Language {
     Chor,
     /// Agents of LAbS, `.labs`
     Labs,
+    /// R-CHECK, `.rcp`
+    Rcheck,
 }
 
 impl Language {
@@ -35,11 +37,13 @@ impl Language {
             "ccs" | "paramcheck-ccs" => return Some(Language::Ccs),
             "chor" | "paramcheck-chor" => return Some(Language::Chor),
             "labs" | "paramcheck-labs" => return Some(Language::Labs),
+            "rcheck" | "paramcheck-rcheck" => return Some(Language::Rcheck),
             _ => {}
         }
         let name = uri.split(['?', '#']).next().unwrap_or(uri);
         match name.rsplit_once('.').map(|(_, extension)| extension) {
             Some(extension) if ENDINGS.contains(&extension) => Some(Language::Rewriting),
+            Some("rcp") => Some(Language::Rcheck),
             Some("labs") => Some(Language::Labs),
             Some(extension) => Self::of_process(ProcessLanguage::of_extension(extension)?),
             None => None,
@@ -56,7 +60,7 @@ impl Language {
     /// The language of processes that it is.
     pub(crate) fn process(self) -> Option<ProcessLanguage> {
         match self {
-            Language::Rewriting | Language::Labs => None,
+            Language::Rewriting | Language::Labs | Language::Rcheck => None,
             Language::Ccs => Some(ProcessLanguage::Ccs),
             Language::Chor => Some(ProcessLanguage::Chor),
         }

@@ -4,6 +4,7 @@
 use lsp_types::{Position, Range, TextEdit};
 use paramcheck_model::syntax;
 use paramcheck_process::Language as ProcessLanguage;
+use paramcheck_rcheck::parser::Options;
 
 use crate::document::{Document, Language};
 
@@ -15,6 +16,7 @@ pub(crate) fn format(document: &Document) -> Vec<TextEdit> {
         Language::Ccs => paramcheck_process::format::format(text, ProcessLanguage::Ccs),
         Language::Chor => paramcheck_process::format::format(text, ProcessLanguage::Chor),
         Language::Labs => paramcheck_labs::format::format(text),
+        Language::Rcheck => paramcheck_rcheck::format::format(text, Options::default()),
     };
     match formatted {
         Ok(new_text) if *new_text != *document.text => {

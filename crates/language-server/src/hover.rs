@@ -14,6 +14,7 @@ use crate::words::{Word, WordKind};
 
 mod labs;
 mod process;
+mod rcheck;
 mod rewriting;
 mod vocabulary;
 
@@ -43,6 +44,9 @@ pub(crate) fn hover(
                 process::describe(symbol, (tree, system.as_deref()), document)
             }
             Meaning::Agents { tree, text, .. } => labs::describe(symbol, tree, text),
+            Meaning::Rcheck { tree, text, system } => {
+                rcheck::describe(symbol, (tree, system.as_deref()), &analysis.index, text)
+            }
         };
         texts.push(text);
         texts.extend(answer(symbol, answers));
@@ -95,10 +99,16 @@ fn word(
     let touching = |span: Span| span.start <= offset && offset <= span.end;
     // The words that begin sections of agents are names elsewhere.
     let is_word = |word: &&Word| {
-        word.kind == WordKind::Keyword || document.language == Language::Labs && word.kind == WordKind::Name
+        word.kind == WordKind::Keyword
+            || matches!(document.language, Language::Labs | Language::Rcheck) && word.kind == WordKind::Name
     };
     let word = analysis.words.iter().filter(is_word).find(|word| touching(word.span))?;
-    let written = word.text(&document.text);
+    let mut written = word.text(&document.text);
+    if document.language == Language::Rcheck {
+        // `receive-guard` is three tokens.
+        let whole = around(&document.text, word.span.start);
+        written = document.text.get(whole.start..whole.end)?;
+    }
     let mut text = vocabulary::keyword(written, document.language)?.to_owned();
     // Over `system` and an unnamed check stands what has no name in the text.
     let has_answer = matches!(written, "system" | "deadlock" | "critical" | "forbid");
@@ -113,6 +123,13 @@ fn word(
         if let Some(shown) = answers.iter().find(|shown| shown.name == name) {
             text = format!("{text}\n\n{}", text_of(shown));
         }
+    }
+    // A property of R-CHECK has no name: its answer goes with the word before it.
+    if written == "SPEC"
+        && let Some(at) = analysis.questions().iter().position(|one| one.span.start >= word.span.end)
+        && let Some(shown) = answers.get(at)
+    {
+        text = format!("{text}\n\n{}", text_of(shown));
     }
     Some((word.span, text))
 }

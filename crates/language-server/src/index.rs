@@ -11,10 +11,12 @@ use paramcheck_text::source::Span;
 
 mod labs;
 mod process;
+mod rcheck;
 mod rewriting;
 
 pub(crate) use labs::index as index_labs;
 pub(crate) use process::index as index_process;
+pub(crate) use rcheck::index as index_rcheck;
 pub(crate) use rewriting::index as index_rewriting;
 
 /// What a name stands for.
@@ -38,6 +40,14 @@ pub(crate) enum Kind {
     Local,
     Assumption,
     Property,
+    /// Of R-CHECK.
+    Type,
+    Value,
+    MessageVariable,
+    PropertyVariable,
+    Guard,
+    Instance,
+    Label,
 }
 
 impl Kind {
@@ -61,6 +71,13 @@ impl Kind {
             Kind::Local => "local",
             Kind::Assumption => "assumption",
             Kind::Property => "property",
+            Kind::Type => "type",
+            Kind::Value => "value",
+            Kind::MessageVariable => "message variable",
+            Kind::PropertyVariable => "property variable",
+            Kind::Guard => "guard",
+            Kind::Instance => "instance",
+            Kind::Label => "label",
         }
     }
 }

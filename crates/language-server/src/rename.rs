@@ -35,6 +35,9 @@ pub(crate) fn rename(
     if found.len() > 1 {
         let symbols = found.iter().filter_map(|one| analysis.index.symbols.get(one.symbol));
         let types = itertools::join(symbols.map(|symbol| format!("`{}`", symbol.container)), " and ");
+        if document.language == Language::Rcheck {
+            return Err(format!("this name belongs to {types} at once: it can't be renamed in one of them"));
+        }
         return Err(format!("this is a state of {types}: rename it in one of them, and name the type here"));
     }
     is_name(new_name, document.language)?;

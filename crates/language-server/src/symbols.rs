@@ -12,6 +12,7 @@ use crate::analysis::Meaning;
 use crate::document::Document;
 
 mod labs;
+mod rcheck;
 
 /// The outline.
 pub(crate) fn symbols(document: &mut Document) -> Vec<DocumentSymbol> {
@@ -24,6 +25,7 @@ pub(crate) fn symbols(document: &mut Document) -> Vec<DocumentSymbol> {
         Meaning::Process { tree, .. } => {
             tree.items.iter().filter_map(|item| process(item, document)).collect()
         }
+        Meaning::Rcheck { tree, .. } => rcheck::outline(tree, document),
         Meaning::Agents { tree, .. } => {
             tree.sections.iter().flat_map(|one| labs::section(one, document)).collect()
         }

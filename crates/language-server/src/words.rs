@@ -7,6 +7,7 @@ use crate::document::Language;
 use paramcheck_labs::vocabulary::Labs;
 use paramcheck_model::syntax::vocabulary::Rewriting;
 use paramcheck_process::Language as ProcessLanguage;
+use paramcheck_rcheck::vocabulary::Rcheck;
 use paramcheck_text::reading::{Comment, Lexed, TokenKind, Vocabulary, lex};
 use paramcheck_text::source::Span;
 
@@ -41,6 +42,7 @@ pub(crate) fn words(text: &str, language: Language) -> (Vec<Word>, Vec<Comment>)
         Language::Ccs => of(lex(ProcessLanguage::Ccs, text)),
         Language::Chor => of(lex(ProcessLanguage::Chor, text)),
         Language::Labs => of(lex(Labs, text)),
+        Language::Rcheck => of(lex(Rcheck::default(), text)),
     }
 }
 

@@ -4,6 +4,8 @@
 //! Operators of one strength, one after the other, are one [`ExprKind::Chain`]: a long conjunction is wide,
 //! not deep.
 
+mod parts;
+
 use crate::vocabulary::Syntax;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

@@ -4,7 +4,8 @@
 //! [`parser::parse`] reads a text in either of the two syntaxes, [`lower::lower`] gives the tree its meaning,
 //! [`load`] does both; [`print`](mod@print) and [`format`](mod@format) go the other way, and from the
 //! article's syntax to today's. [`semantics`] has the rules as they are in the sources: slow, and what
-//! everything else is held against.
+//! everything else is held against. [`constraint`] reads what is typed in the interpreter; [`published`] finds
+//! what the published tool would refuse.
 //!
 //! Transition triples, packed states and programs for other verifiers are not here (crate `emulation`).
 //! Sources: the article *Language Support for Verifying Reconfigurable Interacting Systems*, and the grammar
@@ -29,12 +30,14 @@
 use paramcheck_text::diagnostic::Diagnostic;
 
 pub mod ast;
+pub mod constraint;
 pub mod convert;
 pub mod format;
 pub mod lower;
 pub mod model;
 pub mod parser;
 pub mod print;
+pub mod published;
 pub mod semantics;
 pub mod vocabulary;
 

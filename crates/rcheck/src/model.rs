@@ -111,6 +111,16 @@ pub struct Agent {
     pub commands: Vec<Command>,
 }
 
+impl Agent {
+    /// What a command is called: its label, or else its number from 1, as in `#3`.
+    pub fn command_name(&self, command: usize) -> String {
+        self.commands
+            .get(command)
+            .and_then(|one| one.label.clone())
+            .unwrap_or_else(|| format!("#{}", command + 1))
+    }
+}
+
 /// An edge of a structure automaton.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Command {
@@ -159,6 +169,11 @@ pub enum Action {
 }
 
 impl Action {
+    /// Whether it is a `GET`.
+    pub fn gets(&self) -> bool {
+        matches!(self, Action::GetFrom(_) | Action::GetBy(_))
+    }
+
     /// Whether it sends or supplies. Its label is true before the step then, otherwise after it.
     pub fn produces(&self) -> bool {
         matches!(self, Action::Send { .. } | Action::Supply { .. })
@@ -247,6 +262,8 @@ pub enum Arithmetic {
 /// A property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spec {
+    /// Which of the properties of its file it is, from 1.
+    pub number: usize,
     /// As it is written, without `SPEC` and `;`.
     pub text: String,
     /// Its place.
@@ -255,6 +272,18 @@ pub struct Spec {
     pub formula: Formula,
     /// Its observations.
     pub observations: Vec<Observation>,
+}
+
+impl Spec {
+    /// What it is called in answers: `SPEC 3`.
+    pub fn name(&self) -> String {
+        format!("SPEC {}", self.number)
+    }
+
+    /// Its text in one line.
+    pub fn line(&self) -> String {
+        self.text.split_whitespace().collect::<Vec<_>>().join(" ")
+    }
 }
 
 /// A formula of LTOL, with quantifiers expanded.

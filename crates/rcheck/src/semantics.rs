@@ -4,7 +4,8 @@
 //! in a state, who must receive, who stays and who blocks, and the steps that come of it. [`explore`]
 //! collects all states of a small system, [`observe`] holds messages against observations, [`check`] decides
 //! properties by the textbook: an automaton for the negation, its product with all runs, components that
-//! accept. [`lasso`] evaluates a formula on one infinite run, and shares nothing with `check`.
+//! accept. [`lasso`] evaluates a formula on one infinite run, and shares nothing with `check`; [`prefix`]
+//! evaluates it on the beginning of one.
 
 pub mod check;
 pub mod evaluate;
@@ -12,6 +13,7 @@ pub mod explore;
 pub mod initial;
 pub mod lasso;
 pub mod observe;
+pub mod prefix;
 pub mod step;
 
 mod ltl;

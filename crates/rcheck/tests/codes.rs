@@ -22,8 +22,8 @@ fn example(explanation: &str, head: &str) -> String {
 
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    // These would need examples of many lines; there are tests of their own.
-    let others = [syntax::TOO_MANY.id, meaning::TOO_LARGE.id];
+    // These would need examples of many lines, or are given by commands; there are tests of their own.
+    let others = [syntax::TOO_MANY.id, meaning::TOO_LARGE.id, meaning::NO_START.id, meaning::TOOL_REFUSES.id];
     let all = syntax::ALL.iter().chain(meaning::ALL).filter(|code| !others.contains(&code.id));
     let mut wrong = Vec::new();
     let mut checked = 0;
@@ -36,7 +36,7 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
         checked += 1;
     }
     assert_eq!(wrong, []);
-    assert_eq!(checked, syntax::ALL.len() + meaning::ALL.len() - 2);
+    assert_eq!(checked, syntax::ALL.len() + meaning::ALL.len() - others.len());
 }
 
 #[test]

@@ -19,6 +19,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::Status;
 
 mod evidence;
+mod judge;
 mod vacuity;
 
 pub use evidence::{Run, RunStep};
@@ -28,6 +29,8 @@ pub use vacuity::Vacuous;
 
 /// The most states of a system whose proofs are checked again.
 pub const MAX_RECHECKED_STATES: usize = 500;
+/// The most work of checking one proof again, in the units of [`reference::check_within`].
+const MAX_RECHECKING_WORK: usize = 2_000_000;
 
 /// How properties are decided.
 #[derive(Clone, Debug)]
@@ -87,7 +90,7 @@ pub struct Answer {
 pub enum Proof {
     /// The rules as they are written agree.
     Rechecked,
-    /// The search met no violation; the states are too many to be searched again.
+    /// The search met no violation; to search again would be too much work.
     Searched,
 }
 
@@ -302,7 +305,12 @@ impl<'a> Decider<'a> {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
         });
         let Some(space) = space else { return Ok(Status::Proved(Proof::Searched)) };
-        match reference::check(system, space, spec, fairness) {
+        let (mut spent, mut pace) = (0, budget.pace());
+        let mut affords = |work: usize| {
+            spent += work;
+            spent <= MAX_RECHECKING_WORK && pace().is_ok()
+        };
+        match reference::check_within(system, space, spec, fairness, &mut affords) {
             reference::Answer::Holds => Ok(Status::Proved(Proof::Rechecked)),
             reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Searched)),
             other => Err(format!("by the rules as they are written it does not hold: {other:?}")),

@@ -8,10 +8,11 @@ use std::path::Path;
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options as Reading;
+use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Answer, Decision, NoAnswer, NoStart, Options, Proof, decide};
+use paramcheck_verdict::rcheck::{Answer, Decision, NoAnswer, NoStart, Options, Proof, Run, decide};
 use serde_json::Value;
 
 #[path = "../../rcheck/tests/support/random.rs"]
@@ -85,8 +86,13 @@ fn evidence_about_random_systems_stands_up() {
         for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let options = Options { max_states: 3_000, ..options(fairness) };
             let Ok(decision) = decide(&system, &options) else { continue };
-            for answer in &decision.answers {
+            for (answer, spec) in decision.answers.iter().zip(&system.specs) {
                 assert_eq!(answer.bug, None, "seed {seed}:\n{text}");
+                if let Status::Violated(found) = &answer.status {
+                    assert_eq!(found.run.truth(&system, spec), Ok(Truth::False), "seed {seed}:\n{text}");
+                    assert_eq!(found.run.starved(&system, fairness), None, "seed {seed}:\n{text}");
+                    assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
+                }
                 violated += usize::from(word(answer) == "violated");
                 proved += usize::from(word(answer) == "holds");
                 let is_fault = decision.fault.as_ref().is_some_and(|fault| word(fault) == "violated");
@@ -95,6 +101,37 @@ fn evidence_about_random_systems_stands_up() {
         }
     }
     assert!(violated > 50 && proved > 50, "{violated} {proved}");
+}
+
+/// Whether all that a beginning of a run settles is so on the whole run.
+fn prefixes_agree(system: &System, run: &Run) -> bool {
+    run.states().enumerate().all(|(length, last)| {
+        let prefix = Run { steps: run.steps[..length].to_vec(), last: last.clone(), end: End::Open };
+        system.specs.iter().all(|spec| match (prefix.truth(system, spec), run.truth(system, spec)) {
+            (Ok(early), Ok(whole)) => early == Truth::Open || early == whole,
+            (_, whole) => whole.is_err(),
+        })
+    })
+}
+
+#[test]
+fn a_large_property_of_few_states_is_not_checked_again() {
+    let instances: Vec<String> = (0..8).map(|number| format!("A(a{number}, true)")).collect();
+    let agent = "agent A local: x : bool init: !x repeat: {true} *! (false)()[x := !x]";
+    let text = format!("{agent} system = {} SPEC exists k : A . G F k-x", instances.join(" || "));
+    let decision = decided(&system(&text, false).unwrap(), Fairness::None);
+    assert!(matches!(decision.answers[0].status, Status::Proved(Proof::Searched)));
+}
+
+#[test]
+fn an_implication_between_conditions_may_be_vacuous() {
+    let specs = "SPEC G (one-n = 1 -> one-n = 0); SPEC G forall k : A . k-n = 1 -> false; SPEC G (one-n > 0 -> one-n = 2)";
+    let decision =
+        decided(&one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", specs), Fairness::None);
+    assert_eq!(
+        decision.answers.iter().map(|one| one.vacuous.is_some()).collect::<Vec<_>>(),
+        [true, true, false]
+    );
 }
 
 fn one(local: &str, init: &str, command: &str, specs: &str) -> System {

@@ -26,7 +26,7 @@ interface Trace {
 }
 
 const SCHEME = "paramcheck-answer";
-const LANGUAGES = ["rws", "ccs", "chor", "labs"];
+const LANGUAGES = ["rws", "ccs", "chor", "labs", "rcheck"];
 
 let client: LanguageClient | undefined;
 

@@ -19,6 +19,7 @@ Examples:
   paramcheck draw 2pc.ccs                                      the agents of a process as automata
   paramcheck draw leader.labs n=3                              what agents do, kind by kind
   paramcheck draw leader.labs --trace run.json                 a run of agents, with its messages
+  paramcheck draw lock.rcp                                     structure automata; with --trace a run
   paramcheck draw ring.rs --candidate candidate.json           what no invariant excludes
   paramcheck draw ring.rs --what proof --error exclusion       a set that its proof rests on
   paramcheck draw ring.rs --size 6 --what tree --as dot | dot -Tpdf >tree.pdf";
@@ -74,6 +75,10 @@ What to draw:
     /// spelled out for set 2; `all` the first of each, in colours
     #[arg(long, value_name = "K", value_parser = parse_set)]
     pub set: Option<WantedSet>,
+
+    /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
+    #[arg(long)]
+    pub as_rcheck: bool,
 
     /// Draw everything: also the middle of long runs of components that are alike, and of long traces
     #[arg(long)]

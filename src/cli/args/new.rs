@@ -25,6 +25,7 @@ Examples:
   paramcheck new lock --shape star            writes lock.rws
   paramcheck new handshake --language ccs     writes handshake.ccs
   paramcheck new ants.labs                    writes a system of agents
+  paramcheck new team.rcp                     writes one in R-CHECK
   paramcheck new - --shape tree               prints it";
 
 /// `new`

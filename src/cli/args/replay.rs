@@ -32,7 +32,7 @@ pub(crate) struct ReplayArguments {
     pub model: PathBuf,
 
     /// The trace, as written by --trace, or a document of --json (of checking, explore or verify); `-` is
-    /// standard input. Of agents (.labs) a run, as written by `verify --json` or saved by `step`; values of
+    /// standard input. Of agents (.labs, .rcp) a run, as written by `verify --json` or saved by `step`; values of
     /// parameters, which the run has too, may stand before it
     #[arg(value_name = "TRACE", value_hint = ValueHint::FilePath, required_unless_present = "candidate")]
     pub inputs: Vec<PathBuf>,

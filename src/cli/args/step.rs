@@ -17,13 +17,14 @@ Examples:
   paramcheck step ring.rs --trace ring.json
   paramcheck step ring.rs --candidate candidate.json
   paramcheck step leader.labs n=3                        agents of LAbS
+  paramcheck step lock.rcp --trace run.json              R-CHECK, along a run of `verify --trace`
   printf 'random 20\\nsave walk.json\\n' | paramcheck step ring.rs --size 4 --seed 7";
 
 /// `step`
 #[derive(Debug, Args)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct StepArguments {
-    /// The model, a rewriting system or agents (.labs)
+    /// The model, a rewriting system or agents (.labs, .rcp)
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub file: PathBuf,
 
@@ -47,6 +48,14 @@ pub(crate) struct StepArguments {
     /// Of agents: the rules
     #[command(flatten)]
     pub rules: RulesArguments,
+
+    /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
+    #[arg(long)]
+    pub as_rcheck: bool,
+
+    /// Of R-CHECK: of several runs in the file of --trace, the one that violates this
+    #[arg(long, value_name = "NAME", requires = "trace")]
+    pub check: Option<String>,
 
     /// Makes the random walk: the same number, the same walk
     #[arg(long, value_name = "N", default_value_t = 0)]

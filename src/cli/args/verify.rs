@@ -62,7 +62,8 @@ pub(crate) struct VerifyArguments {
     #[arg(long, conflicts_with_all = ["size", "tree"])]
     pub list: bool,
 
-    /// Ask about this check only (repeatable); of agents also 'NAME = always …', which the file need not have
+    /// Ask about this check only (repeatable); of agents also 'NAME = always …', which the file need not have;
+    /// of R-CHECK the number of a SPEC
     #[arg(long = "check", alias = "property", value_name = "NAME")]
     pub checks: Vec<String>,
 
@@ -96,6 +97,10 @@ pub(crate) struct VerifyArguments {
     /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
     #[arg(long)]
     pub as_rcheck: bool,
+
+    /// Of R-CHECK: write the run of the first violation to this file, for `replay`, `step` and `draw`
+    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, conflicts_with = "list")]
+    pub trace: Option<PathBuf>,
 
     /// Print one JSON document
     #[arg(long)]

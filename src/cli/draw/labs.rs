@@ -26,7 +26,7 @@ pub(super) fn picture(
     what: DrawSubject,
     session: &mut DrawSession<'_>,
 ) -> Result<Option<String>, Failure> {
-    refuse(arguments, what)?;
+    refuse(arguments, what, "labs")?;
     let given = parameters(&arguments.parameters)?;
     let Some(path) = &arguments.instance.trace else {
         let Some(loaded) = load(&arguments.file, &given, None, session) else { return Ok(None) };
@@ -65,23 +65,25 @@ pub(super) fn picture(
     Ok(drawn(picture.map_err(|reason| undrawable(reason.to_string(), help)), session))
 }
 
-/// Refuses what there is not of agents.
-fn refuse(arguments: &DrawArguments, what: DrawSubject) -> Result<(), Failure> {
+/// Refuses what there is not of agents, whose file has this `ending`.
+pub(super) fn refuse(arguments: &DrawArguments, what: DrawSubject, ending: &str) -> Result<(), Failure> {
     let wanted = arguments.what.unwrap_or(what);
     if wanted != what {
-        return usage(
+        return usage(&format!(
             "--what: of agents their components are drawn, or with --trace PATH a trace, which is a run that \
-             `paramcheck verify FILE.labs --json` wrote to PATH",
-        );
+             `paramcheck verify FILE.{ending} --json` wrote to PATH"
+        ));
     }
     let instance = &arguments.instance;
     if instance.size.is_some() || instance.tree.is_some() || instance.candidate.is_some() {
-        return usage(
-            "--size, --tree and --candidate are about rewriting systems, and the file ends in .labs",
-        );
+        return usage(&format!(
+            "--size, --tree and --candidate are about rewriting systems, and the file ends in .{ending}"
+        ));
     }
     if arguments.marking.is_some() || arguments.step.is_some() || arguments.set.is_some() {
-        return usage("--marking, --step and --set are about rewriting systems, and the file ends in .labs");
+        return usage(&format!(
+            "--marking, --step and --set are about rewriting systems, and the file ends in .{ending}"
+        ));
     }
     if arguments.error.is_some() && instance.trace.is_none() {
         return usage("--check chooses among runs: give them with --trace PATH");
@@ -119,11 +121,12 @@ fn name(system: &System) -> String {
     itertools::join(kinds, ", ")
 }
 
-fn undrawable(reason: String, help: String) -> Diagnostic {
+/// The diagnostic that there is no picture.
+pub(super) fn undrawable(reason: String, help: String) -> Diagnostic {
     files::plain(&codes::UNDRAWABLE, reason).help(help)
 }
 
 /// The picture; why there is none is reported.
-fn drawn(picture: Result<String, Diagnostic>, session: &mut DrawSession<'_>) -> Option<String> {
+pub(super) fn drawn(picture: Result<String, Diagnostic>, session: &mut DrawSession<'_>) -> Option<String> {
     picture.map_err(|diagnostic| session.diagnostic(&diagnostic, None)).ok()
 }

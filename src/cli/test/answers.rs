@@ -1,5 +1,7 @@
 //! The answers about one model, by the library: as in checking, and for a process as in `verify`.
 
+mod rcheck;
+
 use std::path::Path;
 use std::time::Duration;
 
@@ -69,6 +71,9 @@ pub(super) fn of_file(
         let loaded = labs::load(path, &own.parameters, None, session)?;
         return decider.of_agents(&loaded, expected, session);
     }
+    if crate::cli::rcheck::is_rcheck(path) {
+        return decider.of_rcheck(path, expected, session);
+    }
     if process::language_of(path).is_some() {
         let (source, Lowered { system, diagnostics, .. }) =
             session.accept(process::load(path, None, None))?;
@@ -79,6 +84,12 @@ pub(super) fn of_file(
     let source = session.accept(model::read_text(path, None))?;
     let system = session.system(&source)?;
     decider.of_system(&source, &system, session)
+}
+
+/// Whether a question is asked under a schedule: in any order all are, else those that are expected.
+fn is_wanted(expected: Option<&FileExpectations>, schedule: Schedule, name: &str) -> bool {
+    let mut questions = expected.into_iter().flat_map(|file| &file.questions);
+    schedule == Schedule::Any || questions.any(|one| one.schedule == Some(schedule) && one.name == name)
 }
 
 impl Decider<'_> {
@@ -157,11 +168,7 @@ impl Decider<'_> {
     ) -> Option<Vec<Answered>> {
         let mut answers = Vec::new();
         for schedule in [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin] {
-            let is_wanted = |name: &str| {
-                let mut questions = expected.into_iter().flat_map(|file| &file.questions);
-                schedule == Schedule::Any
-                    || questions.any(|one| one.schedule == Some(schedule) && one.name == name)
-            };
+            let is_wanted = |name: &str| is_wanted(expected, schedule, name);
             let checks: Vec<_> =
                 system.checks.iter().filter(|check| is_wanted(&check.name)).cloned().collect();
             if checks.is_empty() {
@@ -223,11 +230,7 @@ impl Decider<'_> {
         let Loaded { source, system } = loaded;
         let mut answers = Vec::new();
         for (_, schedule) in SCHEDULES {
-            let is_wanted = |name: &str| {
-                let mut questions = expected.into_iter().flat_map(|file| &file.questions);
-                schedule == Schedule::Any
-                    || questions.any(|one| one.schedule == Some(schedule) && one.name == name)
-            };
+            let is_wanted = |name: &str| is_wanted(expected, schedule, name);
             let of_call = system.properties.iter().filter(|property| is_wanted(&property.name));
             let properties: Vec<Property> = of_call.cloned().collect();
             if schedule != Schedule::Any && properties.is_empty() && !is_wanted(FAULT) {

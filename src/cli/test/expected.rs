@@ -19,7 +19,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::InvariantChoice;
 
 use crate::cli::args::parse_invariants;
-use crate::cli::{labs, process};
+use crate::cli::{labs, process, rcheck};
 
 /// The key of settings.
 const SETTINGS: &str = "*";
@@ -164,7 +164,9 @@ impl Reader {
     fn file(&mut self, name: &str, table: &dyn TableLike) -> FileExpectations {
         let mut file =
             FileExpectations { name: name.to_owned(), settings: Settings::default(), questions: Vec::new() };
-        let is_process = labs::is_labs(Path::new(name)) || process::language_of(Path::new(name)).is_some();
+        let is_process = labs::is_labs(Path::new(name))
+            || rcheck::is_rcheck(Path::new(name))
+            || process::language_of(Path::new(name)).is_some();
         for (key, item) in table.iter() {
             let place = span(table, key, item);
             if key == SETTINGS {

@@ -11,6 +11,7 @@ use crate::cli::session::{Session, Style as SessionStyle};
 use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
 use crate::cli::{Failure, files, rcheck};
 use paramcheck::report::Answer;
+use paramcheck::report::rcheck::document::RcheckTrace;
 use paramcheck::report::rcheck::{RcheckReport, RcheckResult};
 use paramcheck::report::text::{Detail, Style};
 use paramcheck_rcheck::parser::Options as Reading;
@@ -28,10 +29,12 @@ fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
     if arguments.language.is_some() || arguments.runs.schedule.is_some() {
         return Some("--language and --schedule are not about R-CHECK, and the file ends in .rcp");
     }
-    if !arguments.checks.is_empty() || arguments.list {
-        return Some(
-            "--check and --list go by names, and the properties of a file that ends in .rcp have none",
-        );
+    if arguments
+        .trace
+        .as_ref()
+        .is_some_and(|path| files::is_stdin(path) || files::is_same(path, &arguments.file))
+    {
+        return Some("--trace: name a file other than the model; --json prints runs to standard output");
     }
     if !matches!(arguments.backend, crate::cli::args::verify::Wanted::Native) {
         return Some("--backend: this program alone answers about files that end in .rcp");
@@ -62,7 +65,8 @@ fn answer(
     let deadline = arguments.limits.deadline(begin);
     let as_rcheck = arguments.as_rcheck;
     let found = rcheck::read(&arguments.file, Reading { as_rcheck }, deadline, session);
-    let Some((source, system)) = found else { return Ok(()) };
+    let Some((source, mut system)) = found else { return Ok(()) };
+    rcheck::select(&mut system, &arguments.checks)?;
     interrupt.start();
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
     let fairness = match arguments.runs.fair {
@@ -73,7 +77,7 @@ fn answer(
     let decision = watch.run(&source.name, |budget| {
         let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
         let max_states = arguments.max_states;
-        let deadlock = !arguments.errors.is_empty();
+        let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
         decide(&system, &Options { fairness, max_states, memory, deadlock, budget })
     });
     if watch.interrupt.is_pressed() {
@@ -116,6 +120,13 @@ fn answer(
         text.push_str(&report.result(result, &style));
     }
     session.lines(&text)?;
+    if let Some(path) = &arguments.trace
+        && let Some(run) = results.iter().find_map(|result| RcheckTrace::of(&report, result))
+        && let Some(line) = session.accept(rcheck::runs::write(path, &run, &source.name))
+        && !arguments.quiet
+    {
+        session.lines(&line)?;
+    }
     results.into_iter().for_each(|result| session.document.add(result));
     session.found(report);
     Ok(())

@@ -71,6 +71,8 @@ pub(crate) enum Form {
     Alone,
     /// Arrows lead from the first one to the others.
     Message,
+    /// The same in dashes.
+    Broadcast,
 }
 
 /// Who takes part in a step.
@@ -101,14 +103,19 @@ pub(crate) struct Chart {
 
 /// Draws the last part of an arrow from the first of these lines of life to `to`: from the one before on its way,
 /// if that has an arrow too.
-fn draw_arrow(canvas: &mut Canvas, lives: &[f64], to: f64, y: f64) {
+fn draw_arrow(canvas: &mut Canvas, lives: &[f64], to: f64, y: f64, form: Form) {
     let Some(&sender) = lives.first() else { return };
     let way = if sender < to { 1.0 } else { -1.0 };
     let is_between = |x: &f64| (x - sender) * way >= 0.0 && (to - x) * way > 0.5;
     let before = lives.iter().copied().filter(is_between);
     let from = before.fold(sender, |known, x| if (x - known) * way > 0.0 { x } else { known });
     let curve = Curve::new(point(from + LIFE * way, y), point(to - LIFE * way, y), 0.0);
-    canvas.curve(curve, 1.4, INK, true);
+    if form == Form::Broadcast {
+        canvas.dashed(curve, 1.4, INK);
+        canvas.arrow(curve.to, curve.direction(1.0), INK);
+    } else {
+        canvas.curve(curve, 1.4, INK, true);
+    }
 }
 
 /// Where a line of life is.
@@ -200,7 +207,9 @@ impl Chart {
         canvas.text(&(number + 1).to_string(), point(left, y + 4.0), Anchor::End, NUMBER);
         let width = font::width("000", NUMBER.size);
         if !step.label.is_empty() {
-            canvas.name(&step.label, point(left - width, y + 4.0), Anchor::End, RULE);
+            // A name may lose its middle; what a message has may not.
+            let write = if step.form == Form::Together { Canvas::name } else { Canvas::text };
+            write(canvas, &step.label, point(left - width, y + 4.0), Anchor::End, RULE);
         }
         let all = || step.moves.iter().filter_map(|one| Some((one, places.get(one.life)?)));
         let from = all().map(|one| one.1.x).fold(f64::INFINITY, f64::min);
@@ -214,8 +223,8 @@ impl Chart {
                 Form::Alone if number == 0 => {
                     canvas.rectangle(Area::new(point(place.x, y), BOX), 1.5, "#ffffff", 1.4);
                 }
-                Form::Alone | Form::Message if number > 0 => {
-                    draw_arrow(canvas, &all().map(|one| one.1.x).collect::<Vec<_>>(), place.x, y);
+                Form::Alone | Form::Message | Form::Broadcast if number > 0 => {
+                    draw_arrow(canvas, &all().map(|one| one.1.x).collect::<Vec<_>>(), place.x, y, step.form);
                 }
                 _ => canvas.disc(point(place.x, y), 4.4, INK),
             }

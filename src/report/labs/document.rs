@@ -162,7 +162,7 @@ struct ResultOfCall {
 /// # Errors
 /// What is wrong with the document, with its place, or why there is not just one run to choose.
 pub fn read(text: &SourceFile, check: Option<&str>) -> Result<LabsTrace, Diagnostic> {
-    let mut runs = match Kind::of(text) {
+    let runs = match Kind::of(text) {
         Some(Kind::RunOfAgents) | None => {
             let trace: LabsTrace = reading::read(text, &BAD_TRACE, RUN_DOCUMENT, "docs/json.md")?;
             if trace.format != FORMAT || trace.version != VERSION {
@@ -176,28 +176,11 @@ pub fn read(text: &SourceFile, check: Option<&str>) -> Result<LabsTrace, Diagnos
         }
         Some(other) => return Err(other.instead_of(RUN_DOCUMENT, &BAD_TRACE, text)),
     };
-    let names = itertools::join(runs.iter().flat_map(|run| &run.check).map(|name| format!("`{name}`")), ", ");
-    let are_there = !runs.is_empty();
-    if let Some(check) = check.filter(|_| runs.len() > 1) {
-        runs.retain(|run| run.check.as_deref() == Some(check));
+    if runs.is_empty() {
+        let help = "only such properties have one; `paramcheck verify FILE.labs --json` writes it";
+        return Err(refusal(&BAD_TRACE, text, "has no run of agents: no property in it is violated", help));
     }
-    match (runs.pop(), runs.len()) {
-        (Some(run), 0) => Ok(run),
-        (Some(_), _) => {
-            let what = format!("has several runs, of {names}");
-            Err(refusal(&BAD_TRACE, text, &what, "choose one with `--check NAME`"))
-        }
-        (None, _) if are_there => {
-            let what = format!("has no run of `{}`", check.unwrap_or_default());
-            Err(refusal(&BAD_TRACE, text, &what, &format!("it has runs of {names}")))
-        }
-        (None, _) => Err(refusal(
-            &BAD_TRACE,
-            text,
-            "has no run of agents: no property in it is violated",
-            "only such properties have one; `paramcheck verify FILE.labs --json` writes it",
-        )),
-    }
+    reading::chosen(text, runs, check, |run| run.check.as_deref())
 }
 
 fn of_call(call: CallDocument) -> Vec<LabsTrace> {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{Participant, RcheckCounts, RcheckReport, RcheckResult, RcheckRun, RcheckStep};
+use super::{
+    Participant, RcheckCounts, RcheckFault, RcheckReport, RcheckResult, RcheckRun, RcheckStep, RunEnd, Values,
+};
 use crate::report::text::formula::in_a_line;
 use crate::report::text::{self, Detail, Style, plural};
 
@@ -34,13 +36,15 @@ impl RcheckReport {
             lines.push_str(&format!("      next:   {}\n", next(reason.code)));
         }
         if let Some(run) = &result.run {
-            lines.push_str(&run.lines());
+            lines.push_str(&run.first_steps(run.steps.len(), false));
+            lines.push_str(match run.end {
+                Some(RunEnd::Stuck) => "      then no step is possible\n",
+                Some(RunEnd::Open) if result.fault.is_none() => "      however it goes on\n",
+                _ => "",
+            });
         }
         if let Some(fault) = &result.fault {
-            lines.push_str(&format!(
-                "      then: {}, by {} in line {}\n",
-                fault.text, fault.agent, fault.line
-            ));
+            lines.push_str(&format!("      then: {}\n", fault.words()));
         }
         lines
     }
@@ -84,31 +88,38 @@ fn next(code: &str) -> &'static str {
     }
 }
 
-fn assignments(values: &BTreeMap<String, String>) -> String {
+/// `x = 1, y = 2`
+pub(crate) fn assignments(values: &BTreeMap<String, String>) -> String {
     itertools::join(values.iter().map(|(name, value)| format!("{name} = {value}")), ", ")
 }
 
+/// A line for each instance.
+pub(crate) fn value_lines(values: &Values, indent: usize) -> String {
+    values.iter().map(|(agent, values)| format!("{:indent$}{agent}: {}\n", "", assignments(values))).collect()
+}
+
+impl RcheckFault {
+    /// What is wrong, and where.
+    pub(crate) fn words(&self) -> String {
+        format!("{}, by {} in line {}", self.text, self.agent, self.line)
+    }
+}
+
 impl RcheckRun {
-    /// The steps, each with what it changes.
-    fn lines(&self) -> String {
-        let mut lines = String::new();
-        for (agent, values) in &self.initial {
-            lines.push_str(&format!("      {agent}: {}\n", assignments(values)));
-        }
+    /// The initial state and so many steps, each with what it changes, or with the `full` state behind it.
+    pub fn first_steps(&self, count: usize, full: bool) -> String {
+        let mut state = self.initial.clone();
+        let mut lines = value_lines(&state, 6);
         let width = self.steps.len().to_string().len();
-        for (at, step) in self.steps.iter().enumerate() {
+        for (at, step) in self.steps.iter().enumerate().take(count) {
             if self.loop_start == Some(at) {
                 lines.push_str("      for ever:\n");
             }
             lines.push_str(&format!("      {:>width$}  {}\n", at + 1, step.line()));
-            for (agent, values) in &step.changes {
-                lines.push_str(&format!("      {:width$}    {agent}: {}\n", "", assignments(values)));
+            for (agent, changes) in step.changes.clone() {
+                state.entry(agent).or_default().extend(changes);
             }
-        }
-        match self.end {
-            Some("stuck") => lines.push_str("      then no step is possible\n"),
-            Some(_) => lines.push_str("      however it goes on\n"),
-            None => {}
+            lines.push_str(&value_lines(if full { &state } else { &step.changes }, width + 10));
         }
         lines
     }
@@ -117,21 +128,26 @@ impl RcheckRun {
 impl RcheckStep {
     /// `sender: label channel(data) -> receivers`
     pub fn line(&self) -> String {
-        let label = self.sender.label.as_ref().map(|label| format!("{label} ")).unwrap_or_default();
-        let channel = self.channel.as_deref().unwrap_or("SUPPLY");
-        let reply = match self.channel {
-            Some(_) => String::new(),
-            None => format!(" with ({})", assignments(&self.reply)),
-        };
-        let receiver = |one: &Participant| match &one.label {
-            Some(label) => format!("{} {label}", one.agent),
-            None => one.agent.clone(),
+        // Steps may differ in nothing but a command without a label.
+        let command = |one: &Participant| {
+            one.label.clone().unwrap_or_else(|| format!("#{}", one.command.saturating_add(1)))
         };
         let receivers = match self.receivers.is_empty() {
             true => "nobody".to_owned(),
-            false => itertools::join(self.receivers.iter().map(receiver), ", "),
+            false => itertools::join(
+                self.receivers.iter().map(|one| format!("{} {}", one.agent, command(one))),
+                ", ",
+            ),
         };
+        format!("{}: {} {} -> {receivers}", self.sender.agent, command(&self.sender), self.message())
+    }
+
+    /// `channel(data)`; point to point, the data of both.
+    pub(crate) fn message(&self) -> String {
         let data = assignments(&self.data);
-        format!("{}: {label}{channel}({data}){reply} -> {receivers}", self.sender.agent)
+        match &self.channel {
+            Some(channel) => format!("{channel}({data})"),
+            None => format!("SUPPLY({data}) for GET({})", assignments(&self.reply)),
+        }
     }
 }

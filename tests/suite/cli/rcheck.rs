@@ -9,7 +9,7 @@ const SEED: &str = "tests/cases/rcheck/models/allocation-seed.rcp";
 #[test]
 fn files_are_formatted_and_converted() {
     let folder = folder("rcheck-fmt");
-    let today = run(&["fmt", "--to", "today", SEED]).output_of(0);
+    let today = run(&["fmt", "--to", "today", SEED]).output_beside_warnings(0);
     assert!(today.contains("enum channel {c, empty, g1, g2, vmm1, vmm2, vmm3, t}\n"), "{today}");
     assert!(
         today.contains("SPEC G (manager-automaton-state = 1 -> F manager-automaton-state = 0);\n"),
@@ -17,7 +17,7 @@ fn files_are_formatted_and_converted() {
     );
     let path = file(&folder, "today.rcp", &today);
     assert_eq!(run(&["fmt", "--check", &path]).output_of(0), "");
-    assert_eq!(run(&["fmt", "--to", "today", &path]).output_of(0), today);
+    assert_eq!(run(&["fmt", "--to", "today", &path]).output_beside_warnings(0), today);
     let path = file(&folder, "mixed.rcp", "SPEC a | b & c");
     assert_eq!(run(&["fmt", &path]).output_of(0), "SPEC a | b & c;\n");
     assert_eq!(run(&["fmt", "--as-rcheck", &path]).output_of(0), "SPEC (a | b) & c;\n");

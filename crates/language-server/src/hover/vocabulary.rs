@@ -103,12 +103,48 @@ const AGENTS: [(&str, &str); 36] = [
     ("Behavior", "**Behavior**: the process that agents of the kind run."),
 ];
 
+/// Per word of R-CHECK what it means.
+const RCHECK: [(&str, &str); 31] = [
+    ("enum", "**enum** NAME `{a, b}`: a type and its values; `enum channel` lists the channels."),
+    ("message-structure", "**message-structure**`: x : T, …`: what messages may have."),
+    ("property-variables", "**property-variables**`: p : T, …`: by which senders choose whom they address."),
+    ("guard", "**guard** NAME`(x : T) := e;`: an abbreviation of a condition."),
+    ("agent", "**agent** NAME: a kind of agents, with locals and what it repeats."),
+    ("local", "**local**`: x : T, …`: the variables that this agent alone sees."),
+    ("init", "**init**`: e`: what holds of the locals in the beginning."),
+    ("relabel", "**relabel**`: p <- e`: the value of a property variable, over the locals."),
+    ("receive-guard", "**receive-guard**`: e`: the channels `chan` to which it is connected, beside `*`."),
+    ("repeat", "**repeat**`: P`: what it does, again and again."),
+    ("rep", "**rep** `P`: a loop without an end of its own; leave it by `+`."),
+    ("system", "**system** `= Kind(name, e) || …`: the instances."),
+    ("SPEC", "**SPEC** `φ`: a property of every run, in LTOL."),
+    ("GET", "**GET**`@(e)(data)[…]`: gets from the instance `e`, or from any that satisfies `e`."),
+    ("SUPPLY", "**SUPPLY**`@(any)(data)[…]`: serves a `GET`; with `myself` only those who name it."),
+    ("chan", "**chan**: the channel of the message."),
+    ("myself", "**myself**: this instance."),
+    ("location", "**location**: the type whose values are the instances."),
+    ("sender", "**sender**: who sent the message on a channel."),
+    ("supplier", "**supplier**: who supplied, point to point."),
+    ("getter", "**getter**: who got, point to point."),
+    ("p2p", "**p2p**: the step is point to point."),
+    ("forall", "**forall** `k : Kind . φ`: φ of each instance. `forall(e)`: the send guard implies e."),
+    ("exists", "**exists** `k : Kind . φ`: φ of some instance. `exists(e)`: the send guard allows e."),
+    ("PROGRESS", "**PROGRESS**: some step is possible."),
+    ("X", "**X** `φ`: φ at the next point."),
+    ("F", "**F** `φ`: φ now or later."),
+    ("G", "**G** `φ`: φ now and ever after."),
+    ("U", "**U**: `φ U ψ` is ψ now or later, and φ until then."),
+    ("R", "**R**: `φ R ψ` is ψ until both hold together, or for ever."),
+    ("W", "**W**: `φ W ψ` is `φ U ψ`, or φ for ever."),
+];
+
 /// What a reserved word means.
 pub(super) fn keyword(word: &str, language: Language) -> Option<&'static str> {
     let table: &[(&str, &str)] = match language {
         Language::Rewriting => &REWRITING,
         Language::Ccs | Language::Chor => &PROCESSES,
         Language::Labs => &AGENTS,
+        Language::Rcheck => &RCHECK,
     };
     table.iter().find(|(name, _)| *name == word).map(|(_, what)| *what)
 }

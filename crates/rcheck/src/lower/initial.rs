@@ -84,7 +84,7 @@ fn satisfiable(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
         if let Initial::Values(found) = initial_values(system, id, 1, MAX_TRIED)
             && found.is_empty()
         {
-            let message = format!("`{}` has no initial state, so every property holds", tree.name.text);
+            let message = format!("`{}` has no initial state, so the system has no run", tree.name.text);
             let label = "nothing satisfies this and the `init` of its agent";
             context.report(Diagnostic::new(&codes::NO_INITIAL_STATE, message, tree.span, label));
         }

@@ -35,8 +35,8 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
             SpecMaker { names, system, bound: Vec::new(), observations: Vec::new(), fields: BTreeMap::new() };
         let formula = maker.formula(context, expr);
         let text = context.text.get(expr.span.start..expr.span.end).unwrap_or("").to_owned();
-        let observations = maker.observations;
-        specs.extend(formula.map(|formula| Spec { text, span: expr.span, formula, observations }));
+        let (number, observations) = (specs.len() + 1, maker.observations);
+        specs.extend(formula.map(|formula| Spec { number, text, span: expr.span, formula, observations }));
     }
     system.specs = specs;
 }
@@ -292,7 +292,17 @@ impl StateScope<'_, '_> {
         let found = who(self.names, self.system, &self.maker.bound, &of.text);
         if found.is_none() {
             let message = format!("there is no instance `{}`", of.text);
-            context.report(Diagnostic::new(&codes::UNKNOWN_NAME, message, of.span, "unknown"));
+            let known: Vec<&str> = self.names.instances.iter().map(|one| one.name.text.as_str()).collect();
+            let is_kind = self.system.agents.iter().any(|agent| agent.name == of.text);
+            let help = match nearest(&of.text, known.iter().copied()) {
+                _ if is_kind => format!(
+                    "it is a kind of agents: name an instance, or write `forall k : {} . k-…`",
+                    of.text
+                ),
+                Some(near) => format!("did you mean `{near}`?"),
+                None => format!("the system has {}", listed(&known)),
+            };
+            context.report(Diagnostic::new(&codes::UNKNOWN_NAME, message, of.span, "unknown").help(help));
         }
         found
     }

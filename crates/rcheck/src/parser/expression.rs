@@ -462,7 +462,11 @@ fn named<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
         return call(input, scope);
     }
     let qualifies = match scope.place {
-        Place::Spec => scope.names.has(input.word()),
+        // No name alone is a number there: without blanks, `z-p` is meant as qualified even if `z` is unknown.
+        Place::Spec => {
+            let field = input.advance().advance().peek();
+            scope.names.has(input.word()) || field.kind == TokenKind::Name && field.span.start == span.end + 1
+        }
         Place::Observation | Place::ArticleObservation => {
             input.word() == "supplier" || scope.names.has(input.word())
         }

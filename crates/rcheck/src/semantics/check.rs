@@ -59,9 +59,21 @@ pub struct Position {
 
 /// Decides a property of an explored system.
 pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> Answer {
+    check_within(system, space, spec, fairness, &mut |_| true)
+}
+
+/// The same, but unknown as soon as `affords` refuses so many more units of work: formulas taken apart, and edges
+/// of the product tried. Few states do not bound these: the automaton is exponential in the property.
+pub fn check_within(
+    system: &System,
+    space: &Space,
+    spec: &Spec,
+    fairness: Fairness,
+    affords: &mut dyn FnMut(usize) -> bool,
+) -> Answer {
     let mut formulas = Formulas::new();
     let negation = formulas.normal(&spec.formula, false);
-    let Some(automaton) = ltl::automaton(&formulas, negation) else {
+    let Some(automaton) = ltl::automaton(&formulas, negation, affords) else {
         return Answer::Unknown("the automaton of the property is too large");
     };
     let runs = Runs::new(system, space, spec);
@@ -72,7 +84,7 @@ pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) ->
         edges: Vec::new(),
         parents: Vec::new(),
     };
-    match product.build(&formulas.facts) {
+    match product.build(&formulas.facts, affords) {
         Ok(true) => {}
         Ok(false) => return Answer::Unknown("the product of system and property is too large"),
         Err(why) => return Answer::Unknown(why.message()),
@@ -141,14 +153,7 @@ impl<'a> Runs<'a> {
     pub(super) fn holds(&self, term: &Term<StateAtom>, position: &Position) -> Result<bool, NoValue> {
         let state = self.space.states.get(position.state).ok_or(NoValue::Missing)?;
         let value = evaluate(term, &mut |atom| match atom {
-            StateAtom::Local(id, local) => {
-                let locals = state.locals.get(id.index());
-                locals.and_then(|all| all.get(local)).copied().ok_or(NoValue::Missing)
-            }
-            StateAtom::Location(id) => {
-                let location = state.locations.get(id.index()).and_then(|at| i64::try_from(*at).ok());
-                location.ok_or(NoValue::Missing)
-            }
+            StateAtom::Local(..) | StateAtom::Location(_) => state.value(atom).ok_or(NoValue::Missing),
             StateAtom::Progress => Ok(i64::from(position.step.is_some())),
             StateAtom::Label(id, command) => {
                 let executed = (id, command);
@@ -193,7 +198,7 @@ struct Product<'a> {
 
 impl Product<'_> {
     /// Whether it is complete.
-    fn build(&mut self, facts: &[Fact<'_>]) -> Result<bool, NoValue> {
+    fn build(&mut self, facts: &[Fact<'_>], affords: &mut dyn FnMut(usize) -> bool) -> Result<bool, NoValue> {
         let mut numbers: HashMap<(Position, usize), usize> = HashMap::new();
         let mut truths: HashMap<Position, Vec<bool>> = HashMap::new();
         let mut at = 0;
@@ -220,6 +225,9 @@ impl Product<'_> {
             let Some((position, node)) = self.nodes.get(at) else { return Ok(true) };
             let successors = self.runs.successors(position);
             let nodes = self.automaton.nodes.get(*node).map_or(Vec::new(), |node| node.successors.clone());
+            if !affords(successors.len() * nodes.len()) {
+                return Ok(false);
+            }
             targets = self.agreeing(facts, &mut truths, successors, &nodes)?;
             parent = Some(at);
             at += 1;

@@ -222,8 +222,13 @@ struct Sketch {
     next: BTreeSet<Id>,
 }
 
-/// The automaton of a formula: it accepts what satisfies it. Nothing if it has too many nodes.
-pub(super) fn automaton(formulas: &Formulas<'_>, formula: Id) -> Option<Automaton> {
+/// The automaton of a formula: it accepts what satisfies it. Nothing if it has too many nodes, or
+/// `affords` refuses the next piece of work.
+pub(super) fn automaton(
+    formulas: &Formulas<'_>,
+    formula: Id,
+    affords: &mut dyn FnMut(usize) -> bool,
+) -> Option<Automaton> {
     let mut done: Vec<Sketch> = Vec::new();
     let mut known: HashMap<(BTreeSet<Id>, BTreeSet<Id>), usize> = HashMap::new();
     let mut open = vec![Sketch {
@@ -256,7 +261,7 @@ pub(super) fn automaton(formulas: &Formulas<'_>, formula: Id) -> Option<Automato
             continue;
         };
         expansions += 1;
-        if open.len() > MAX_NODES || expansions > MAX_EXPANSIONS {
+        if open.len() > MAX_NODES || expansions > MAX_EXPANSIONS || !affords(1) {
             return None;
         }
         expand(formulas, id, sketch, &mut open);

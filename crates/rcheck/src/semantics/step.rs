@@ -8,8 +8,12 @@
 use paramcheck_text::source::Span;
 
 use super::evaluate::{NoValue, evaluate};
-use crate::model::{Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, System, Type};
+use crate::model::{Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, StateAtom, System, Type};
 use paramcheck_text::index::Idx;
+
+mod exchange;
+
+pub use exchange::{Exchange, NotServed, exchanges};
 
 /// A state of all instances.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -18,6 +22,17 @@ pub struct State {
     pub locations: Vec<usize>,
     /// Per instance the values of its locals.
     pub locals: Vec<Vec<i64>>,
+}
+
+impl State {
+    /// The value of a local or location; other atoms are not about a state alone.
+    pub fn value(&self, atom: StateAtom) -> Option<i64> {
+        match atom {
+            StateAtom::Local(id, local) => self.locals.get(id.index())?.get(local).copied(),
+            StateAtom::Location(id) => i64::try_from(*self.locations.get(id.index())?).ok(),
+            StateAtom::Label(..) | StateAtom::Progress => None,
+        }
+    }
 }
 
 /// A command of an instance, by its position.
@@ -77,6 +92,15 @@ pub enum Halt {
     Fault(Fault),
     /// There are more than [`MAX_STEPS`].
     TooMany,
+}
+
+impl std::fmt::Display for Halt {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Halt::Fault(fault) => write!(out, "the model has an error here: {}", fault.message),
+            Halt::TooMany => write!(out, "a message can be received in more than {MAX_STEPS} ways"),
+        }
+    }
 }
 
 impl From<Fault> for Halt {
@@ -383,62 +407,6 @@ impl<'a> Now<'a> {
         }
         Ok(())
     }
-
-    /// The steps in which a supplier supplies.
-    fn supplies(self, supplier: InstanceId, steps: &mut Vec<Step>) -> Result<(), Fault> {
-        for (position, command) in self.commands(supplier) {
-            let Action::Supply { is_myself } = &command.action else { continue };
-            for getter in self.system.instances.indices().filter(|getter| *getter != supplier) {
-                for (other, getting) in self.commands(getter) {
-                    let pair = [(supplier, position, command), (getter, other, getting)];
-                    if let Some(step) = self.exchange(pair, *is_myself)? {
-                        steps.push(step);
-                    }
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The step in which a supplier and a getter exchange their data, if they can.
-    fn exchange(
-        self,
-        [(supplier, position, command), (getter, other, getting)]: [(InstanceId, usize, &Command); 2],
-        is_myself: bool,
-    ) -> Result<Option<Step>, Fault> {
-        let meets = match &getting.action {
-            Action::GetFrom(whom) => {
-                let whom = self.view(getter, &[]).value(whom);
-                whom.map_err(|why| self.fault(getter, getting, why))? == i64::from(supplier.number())
-            }
-            Action::GetBy(condition) if !is_myself => {
-                let addressed = Some((supplier, self.locals(supplier)));
-                let view = View { addressed, ..self.view(getter, &[]) };
-                view.value(condition).map_err(|why| self.fault(getter, getting, why))? != 0
-            }
-            _ => return Ok(None),
-        };
-        if !meets {
-            return Ok(None);
-        }
-        let data = self.data(supplier, command)?;
-        let reply = self.data(getter, getting)?;
-        if lacks(command, &reply).is_some() || lacks(getting, &data).is_some() {
-            return Ok(None);
-        }
-        let holds = |id, data, command: &Command| {
-            let value = self.view(id, data).value(&command.guard);
-            value.map(|value| value != 0).map_err(|why| self.fault(id, command, why))
-        };
-        if !holds(supplier, reply.as_slice(), command)? || !holds(getter, data.as_slice(), getting)? {
-            return Ok(None);
-        }
-        let mut target = self.state.clone();
-        self.execute(&mut target, (supplier, position), &reply)?;
-        self.execute(&mut target, (getter, other), &data)?;
-        let (producer, receivers) = ((supplier, position), vec![(getter, other)]);
-        Ok(Some(Step { message: Message { producer, receivers, channel: None, data, reply }, target }))
-    }
 }
 
 /// A message variable that a command needs and a message lacks.
@@ -482,7 +450,7 @@ pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
         for offer in now.offers_of(id)? {
             now.steps_of(&offer, &mut steps)?;
         }
-        now.supplies(id, &mut steps)?;
+        steps.extend(exchanges(system, state, id)?.into_iter().filter_map(|pair| pair.step.ok()));
     }
     Ok(steps)
 }

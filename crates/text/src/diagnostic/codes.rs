@@ -351,9 +351,11 @@ pub mod rcheck {
             NO_SYSTEM = Error "E1018" "no system of instances, or two";
             INT_PROPERTY = Error "E1019" "property variable with infinitely many values";
             TOO_LARGE = Error "E1020" "reconfigurable system that is too large";
+            NO_START = Error "E1021" "a reconfigurable system can't begin";
             READ_OTHERWISE = Warning "W1001" "the published tool reads this otherwise";
             UNREACHABLE = Warning "W1002" "a command that is never reached";
             NO_INITIAL_STATE = Warning "W1003" "no initial state";
+            TOOL_REFUSES = Warning "W1004" "the published tool would refuse this";
         }
     }
 }

@@ -84,7 +84,15 @@ impl Parts {
             Formula::State(Term::Implies(left, _)) if is_always => {
                 self.left_sides.push(Formula::State(Term::Not(left.clone())));
             }
+            Formula::State(Term::All(parts)) => {
+                parts.iter().for_each(|part| self.add(&Formula::State(part.clone()), is_always));
+            }
             // An implication was written, or what is the same.
+            Formula::State(Term::Any(parts)) if is_always => {
+                if let [negated @ Term::Not(_), _] = parts.as_slice() {
+                    self.left_sides.push(Formula::State(negated.clone()));
+                }
+            }
             Formula::Any(parts) => {
                 if let Some(negated @ (Formula::Not(_) | Formula::State(Term::Not(_)))) = parts.first()
                     && is_always

@@ -1,0 +1,80 @@
+//! Constraints on a step, as they are typed in the interpreter: a condition on the state behind it, or an
+//! observation of its message.
+//!
+//! A constraint is read as one more property of its file. So it has the names, guards and syntax of that file.
+
+use paramcheck_text::diagnostic::Diagnostic;
+
+use crate::model::{Formula, Observation, StateAtom, System, Term};
+use crate::parser::Options;
+use crate::semantics::evaluate::{NoValue, evaluate};
+use crate::semantics::observe::Sight;
+use crate::semantics::step::{Message, State, steps};
+use crate::vocabulary::Syntax;
+
+/// What is demanded of a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Constraint {
+    /// Of the state behind it. Any label is true if the step executes its command.
+    State(Term<StateAtom>),
+    /// Of its message.
+    Message(Observation),
+}
+
+impl Constraint {
+    /// Reads `typed`, about the `system` that `file` means under these `options`.
+    ///
+    /// # Errors
+    /// What is wrong with it, in words.
+    pub fn read(system: &System, file: &str, options: Options, typed: &str) -> Result<Constraint, String> {
+        let within = |before: &str, after: &str| {
+            let head = format!("{file}\nSPEC {before}(");
+            let loaded = crate::load(&format!("{head}{typed}\n){after}"), options);
+            if let Some(error) = loaded.diagnostics.into_iter().find(Diagnostic::is_error) {
+                let at = error.labels.first().map_or(0, |label| label.span.start.saturating_sub(head.len()));
+                let help = error.help.map(|help| format!("; {help}")).unwrap_or_default();
+                return Err((at, error.message + &help));
+            }
+            Ok(loaded.system.and_then(|longer| longer.specs.into_iter().nth(system.specs.len())))
+        };
+        let of_state = match within("", "").map(|spec| spec.map(|spec| spec.formula)) {
+            Ok(Some(Formula::State(term))) => return Ok(Constraint::State(term)),
+            Ok(_) => {
+                return Err(
+                    "give a condition on a state or a message, without temporal operators or `<< >>`"
+                        .to_owned(),
+                );
+            }
+            Err(wrong) => wrong,
+        };
+        let observed = match system.syntax {
+            Syntax::Today => within("<<", ">> true"),
+            Syntax::Article => within("<", "> TRUE"),
+        };
+        match observed {
+            Ok(spec) => {
+                spec.and_then(|mut spec| spec.observations.pop()).map(Constraint::Message).ok_or(of_state.1)
+            }
+            // The reading that gets further is the one that was meant.
+            Err(of_message) => Err(if of_message.0 > of_state.0 { of_message.1 } else { of_state.1 }),
+        }
+    }
+
+    /// Whether it holds of `state` and of the step to it: the state before and the message, none at the start.
+    /// What has no value does not hold.
+    pub fn holds(&self, system: &System, step: Option<(&State, &Message)>, state: &State) -> bool {
+        let mut value = |atom| match atom {
+            StateAtom::Label(id, command) => {
+                Ok(i64::from(step.is_some_and(|(_, sent)| sent.executes((id, command)))))
+            }
+            StateAtom::Progress => Ok(i64::from(steps(system, state).is_ok_and(|all| !all.is_empty()))),
+            StateAtom::Local(..) | StateAtom::Location(_) => state.value(atom).ok_or(NoValue::Missing),
+        };
+        match self {
+            Constraint::State(term) => evaluate(term, &mut value).is_ok_and(|value| value != 0),
+            Constraint::Message(wanted) => step.is_some_and(|(state, message)| {
+                Sight { system, state, message }.satisfies(wanted) == Ok(true)
+            }),
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! What the published tool would refuse: its grammar of properties is narrower than ours.
+//!
+//! In: a syntax tree; names need not mean anything. Out: one warning for each property that goes beyond that
+//! grammar, with all its places. What the tool accepts but reads otherwise is found by `lower`.
+
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::rcheck::meaning::TOOL_REFUSES;
+use paramcheck_text::source::Span;
+
+use crate::ast::{Expr, ExprKind, File, ItemKind, Level, Operator};
+
+/// Places, each with what the tool has not.
+type Found = Vec<(Span, &'static str)>;
+
+/// The warnings about a file, as it would be written in today's syntax.
+pub fn refused(file: &File) -> Vec<Diagnostic> {
+    let specs = file.items.iter().filter_map(|item| match &item.kind {
+        ItemKind::Spec(expr) => Some(expr),
+        _ => None,
+    });
+    let warnings = specs.zip(1..).filter_map(|(mut expr, number)| {
+        while let ExprKind::Quantified { body, .. } = &expr.kind {
+            expr = body;
+        }
+        let mut found = Found::new();
+        formula(expr, &mut found);
+        let (&(span, what), others) = found.split_first()?;
+        let message = format!("the published tool would refuse SPEC {number}");
+        let warning = Diagnostic::new(&TOOL_REFUSES, message, span, what);
+        Some(others.iter().fold(warning, |warning, (span, what)| warning.label(*span, *what)))
+    });
+    warnings.collect()
+}
+
+/// The recursion is bounded by the height of trees.
+fn formula(expr: &Expr, found: &mut Found) {
+    match &expr.kind {
+        ExprKind::Quantified { variable, .. } => {
+            found.push((variable.span, "it has quantifiers only in front"))
+        }
+        ExprKind::Name(name) if name == "PROGRESS" => found.push((expr.span, "it has no `PROGRESS`")),
+        ExprKind::Chain(_, rest) if rest.iter().any(|(operator, _)| *operator == Operator::Iff) => {
+            found.push((expr.span, "it has no `<->` in properties"));
+        }
+        ExprKind::Observed { observation: observed, body, .. } => {
+            observation(observed, found);
+            return formula(body, found);
+        }
+        _ => {}
+    }
+    expr.children(&mut |child| formula(child, found));
+}
+
+fn observation(expr: &Expr, found: &mut Found) {
+    let is_known = |expr: &Expr| match &expr.kind {
+        ExprKind::Name(name) => name == "p2p",
+        other => matches!(other, ExprKind::Truth(_) | ExprKind::Word(_) | ExprKind::Addressed { .. }),
+    };
+    let what = match &expr.kind {
+        ExprKind::Chain(_, rest) if rest.iter().all(|(operator, _)| operator.level() < Level::Comparison) => {
+            return expr.children(&mut |child| observation(child, found));
+        }
+        ExprKind::Chain(first, _) if is_known(first) => return,
+        _ if is_known(expr) => return,
+        ExprKind::Parenthesised(_) => "it has no parentheses in observations",
+        ExprKind::Not(_) => "it has no `!` in observations",
+        _ => "it can't observe this",
+    };
+    found.push((expr.span, what));
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::parser::{Options, parse};
+
+    #[test]
+    fn what_is_beyond_the_published_grammar_is_marked() {
+        for (spec, marked) in [
+            ("forall k : A . exists j : A . G [[sender = k & chan != * | p2p]] !(k-x)", &[][..]),
+            ("<<forall(!(@p = 1))>> true", &[]),
+            ("G forall k : A . k-x <-> PROGRESS", &["k", "k-x <-> PROGRESS", "PROGRESS"]),
+            (
+                "<<M = 1 & !p2p & (true) & supplier = a>> [[M]] true",
+                &["M = 1", "!p2p", "(true)", "supplier = a", "M"],
+            ),
+        ] {
+            let text = format!("SPEC {spec}");
+            let parsed = parse(&text, Options::default());
+            assert_eq!(parsed.diagnostics, []);
+            let labels = super::refused(&parsed.file).into_iter().flat_map(|one| one.labels);
+            assert_eq!(
+                labels.map(|label| &text[label.span.start..label.span.end]).collect::<Vec<_>>(),
+                marked
+            );
+        }
+    }
+}
