@@ -33,7 +33,9 @@ pub fn automata(system: &System, text: &str) -> Result<String, TooLarge> {
 
 /// The same for Graphviz, however much it is.
 pub fn dot(system: &System, text: &str) -> String {
-    all_automata(TITLE, &system.agents.iter().map(|agent| automaton(agent, text)).collect::<Vec<_>>())
+    // A legend would be written at the edges, in place of the labels.
+    let bare = |agent| Automaton { legend: Vec::new(), ..automaton(agent, text) };
+    all_automata(TITLE, &system.agents.iter().map(bare).collect::<Vec<_>>())
 }
 
 fn edge(agent: &Agent, command: usize) -> String {

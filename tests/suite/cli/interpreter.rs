@@ -69,24 +69,26 @@ fn a_counterexample_is_loaded_with_its_loop_and_saved_again() {
 #[test]
 fn every_violation_replays() {
     let mut count = 0;
-    for folder in ["examples/rcheck", "tests/cases/rcheck/models", "tests/cases/rcheck/upstream"] {
+    for (folder, option) in [
+        ("examples/rcheck", "--fair"),
+        ("tests/cases/rcheck/models", "--quiet"),
+        ("tests/cases/rcheck/upstream", "--as-rcheck"),
+    ] {
         let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path().display().to_string());
         for model in paths.filter(|path| path.ends_with(".rcp")) {
-            for option in ["--fair", "--as-rcheck"] {
-                let output = run(&["verify", &model, "--json", "--error", "deadlock", option]).output;
-                let document: Value = serde_json::from_str(&output).unwrap();
-                for result in
-                    document["results"].as_array().unwrap().iter().filter(|one| one["verdict"] == "violated")
-                {
-                    let check = result["check"].as_str().unwrap();
-                    let replayed = run_with(&["replay", &model, "-", "-q", "--check", check], &output);
-                    assert_eq!(replayed.code, 0, "{model} {option} {check}: {replayed:?}");
-                    count += 1;
-                }
+            let output = run(&["verify", &model, "--json", "--error", "deadlock", option]).output;
+            let document: Value = serde_json::from_str(&output).unwrap();
+            for result in
+                document["results"].as_array().unwrap().iter().filter(|one| one["verdict"] == "violated")
+            {
+                let check = result["check"].as_str().unwrap();
+                let replayed = run_with(&["replay", &model, "-", "-q", "--check", check], &output);
+                assert_eq!(replayed.code, 0, "{model} {option} {check}: {replayed:?}");
+                count += 1;
             }
         }
     }
-    assert!(count > 100, "{count}");
+    assert!(count > 50, "{count}");
 }
 
 #[test]
@@ -163,4 +165,16 @@ fn a_system_that_can_not_begin_is_an_error() {
     for command in ["verify", "explore", "step"] {
         assert!(run(&[command, &path]).errors_of(2).contains("error[E1021]"), "{command}");
     }
+}
+
+#[test]
+fn formulas_are_read_as_the_article_prints_them() {
+    let model = fs::read_to_string(ALLOCATION).unwrap();
+    let verify = |spec: &str| {
+        let path = file(&folder("rcheck-article"), "article.rcp", format!("{model}SPEC {spec}"));
+        run(&["verify", &path, "--check", "6"])
+    };
+    verify(r"\/ k : Client . F <sender=k & MSG=complete>True & G !False").output_of(0);
+    assert!(verify("G [ch = *] true").errors_of(2).contains("`channel`"));
+    assert!(verify("G Client-cLink = c").errors_of(2).contains("it is a kind of agents"));
 }

@@ -295,10 +295,7 @@ impl StateScope<'_, '_> {
             let known: Vec<&str> = self.names.instances.iter().map(|one| one.name.text.as_str()).collect();
             let is_kind = self.system.agents.iter().any(|agent| agent.name == of.text);
             let help = match nearest(&of.text, known.iter().copied()) {
-                _ if is_kind => format!(
-                    "it is a kind of agents: name an instance, or write `forall k : {} . k-…`",
-                    of.text
-                ),
+                _ if is_kind => "it is a kind of agents: name an instance, or quantify over them".to_owned(),
                 Some(near) => format!("did you mean `{near}`?"),
                 None => format!("the system has {}", listed(&known)),
             };
@@ -427,6 +424,10 @@ pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, sp
     known.sort_unstable();
     match (owner, nearest(name, known)) {
         (Some(owner), _) => diagnostic.help(format!("say of which instance: `{}-{name}`", owner.name.text)),
+        // As in the article's formulas.
+        (None, _) if name == "ch" => {
+            diagnostic.help("the channel is `chan`; in the article's syntax, `channel`")
+        }
         (None, Some(near)) => diagnostic.help(format!("did you mean `{near}`?")),
         (None, None) => diagnostic,
     }

@@ -458,6 +458,10 @@ fn named<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
         }
         return Ok((input.advance(), Tall::atom(span, ExprKind::Word(Word::Chan))));
     }
+    // The article's screenshots have this spelling too. In today's syntax it is a name.
+    if input.is_article() && matches!(input.word(), "True" | "False") {
+        return Ok((input.advance(), Tall::atom(span, ExprKind::Truth(input.at_word("True")))));
+    }
     if input.is_ahead(1, Symbol::LeftParen) && is_call(input) {
         return call(input, scope);
     }
