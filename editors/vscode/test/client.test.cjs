@@ -110,7 +110,7 @@ test("it starts the server that the settings name, for its three languages", asy
   assert.equal(server.command, "/opt/paramcheck");
   assert.deepEqual(server.args, ["lsp", "--time-limit", "7"]);
   const languages = new Set(options.documentSelector.map((one) => one.language));
-  assert.deepEqual([...languages], ["rws", "ccs", "chor"]);
+  assert.deepEqual([...languages], ["rws", "ccs", "chor", "labs", "rcheck"]);
   assert.equal(asked("start").length, 1);
   assert.equal(context.subscriptions.length, 5);
 });
