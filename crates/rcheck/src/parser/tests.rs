@@ -82,8 +82,10 @@ fn a_hyphen_behind_an_instance_names_a_variable() {
     };
     assert!(with("one-x - one-y < 2").ends_with("SPEC one-x - one-y < 2;\n"));
     // This one is an argument.
-    assert!(with("two-x").ends_with("SPEC two - x;\n"));
-    assert!(with("forall two : A . two-x").ends_with("SPEC forall two : A . two-x;\n"));
+    assert!(with("two - x").ends_with("SPEC two - x;\n"));
+    // Without blanks an instance is meant, and lowering says that there is none.
+    assert!(with("two-x").ends_with("SPEC two-x;\n"));
+    assert!(with("forall two : A . two - x").ends_with("SPEC forall two : A . two-x;\n"));
 }
 
 #[test]
