@@ -12,6 +12,7 @@
     reason = "a benchmark is a program of its own"
 )]
 
+use paramcheck_bench::families::scheduler;
 use paramcheck_bench::measure;
 use std::fs;
 use std::io::Write;
@@ -87,24 +88,6 @@ fn word(result: &Value) -> &str {
     result["verdict"].as_str().unwrap_or("?")
 }
 
-/// Milner's scheduler with that many cells.
-fn scheduler(cells: usize) -> String {
-    let mut text = String::new();
-    let mut system = Vec::new();
-    let mut tokens = Vec::new();
-    for cell in 1..=cells {
-        let next = cell % cells + 1;
-        text += &format!(
-            "W{cell} = t{cell}.S{cell}; S{cell} = a{cell}.(b{cell}.'t{next}.W{cell} + 't{next}.R{cell}); R{cell} = \
-             b{cell}.W{cell};\n"
-        );
-        system.push(format!("{}{cell}", if cell == 1 { "S" } else { "W" }));
-        tokens.push(format!("t{cell}"));
-    }
-    text += &format!("system ({}) \\ {{{}}};\n", system.join(" | "), tokens.join(", "));
-    text + "check alone = always !(can a1 & can a2); check second = eventually did a2; check deadlock;\n"
-}
-
 fn main() {
     let seconds = std::env::args().skip(1).find(|word| word.parse::<u32>().is_ok());
     let seconds = seconds.unwrap_or_else(|| "20".to_owned());
@@ -131,7 +114,9 @@ fn main() {
     }
     for cells in [4, 6, 8, 10, 12] {
         let name = format!("scheduler of {cells}");
-        rows(&name, &scheduler(cells), &["--language", "ccs"], &others, &seconds);
+        let checks =
+            "check alone = always !(can a1 & can a2); check second = eventually did a2; check deadlock;\n";
+        rows(&name, &scheduler(cells, checks), &["--language", "ccs"], &others, &seconds);
     }
     for (name, sizes) in [
         ("examples/philosophers/alt-philo-sym.rs", &["6", "10", "14", "18"][..]),

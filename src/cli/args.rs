@@ -472,7 +472,10 @@ fn parse_mebibytes(text: &str) -> Result<u64, String> {
 
 fn parse_count(text: &str) -> Result<usize, String> {
     // `1_000_000` is how the limit looks in Rust and is easier to read.
-    text.replace('_', "").parse().map_err(|_| "give a whole number, as in 1000000".to_owned())
+    text.replace('_', "").parse().map_err(|error: std::num::ParseIntError| match error.kind() {
+        std::num::IntErrorKind::PosOverflow => format!("that is too large: give at most {}", usize::MAX),
+        _ => "give a whole number, as in 1000000".to_owned(),
+    })
 }
 
 const NAMES: [&str; 13] = [

@@ -238,6 +238,12 @@ impl Watch {
         }
     }
 
+    /// The same, with a limit of memory by what the system has, unless one was given. For searches whose states may
+    /// be of any size: they end in *unknown* then, before the system ends them.
+    pub(super) fn within_memory(self) -> Self {
+        Watch { memory: self.memory.or_else(affordable_memory), ..self }
+    }
+
     /// How much time each of `open` questions may take that are still to be answered; `None` without a limit.
     pub(super) fn share(&self, open: usize) -> Option<Duration> {
         let left = self.deadline?.saturating_duration_since(Instant::now());
@@ -372,13 +378,25 @@ pub(super) fn refuse_memory_limit(limit: Option<u64>) -> Result<(), Failure> {
     Err(Failure::misuse(ErrorKind::InvalidValue, message))
 }
 
+/// How many bytes a search may use: two thirds of what is free, or of what the container has, since evidence comes on
+/// top; a third of a limited address space, much of which is reserved and never used.
+fn affordable_memory() -> Option<u64> {
+    let free = system_number("/proc/meminfo", "MemAvailable:").map(|kib| kib / 3 * 2048);
+    let container = system_number("/sys/fs/cgroup/memory.max", "").map(|bytes| bytes / 3 * 2);
+    let addresses = system_number("/proc/self/limits", "Max address space").map(|bytes| bytes / 3);
+    [free, container, addresses].into_iter().flatten().min()
+}
+
+/// The number behind `key`, in the first line of a file of the system that begins so.
+fn system_number(path: &str, key: &str) -> Option<u64> {
+    let text = std::fs::read_to_string(path).ok()?;
+    text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
+}
+
 /// The bytes of memory that this process has in use, where that is known.
 pub(super) fn resident_memory() -> Option<u64> {
     // `status` counts in kB; `statm` in pages, whose size would have to be found out.
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-    let kilobytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    kilobytes.checked_mul(1024)
+    system_number("/proc/self/status", "VmRSS:")?.checked_mul(1024)
 }
 
 #[cfg(test)]

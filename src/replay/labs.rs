@@ -9,7 +9,7 @@ use thiserror::Error;
 
 use crate::report::labs::document::LabsTrace;
 use crate::report::labs::{Action, CellReport, End, StepReport, cell, variables, what};
-use paramcheck_labs::model::{Property, System};
+use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::evaluate::Value;
 use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::judge::{Judgement, judge};
@@ -232,5 +232,8 @@ pub fn violates(
 /// Whether the formula of a property has no value where a run ends.
 pub fn has_no_value(system: &System, property: &Property, run: &ReplayedRun<'_>) -> bool {
     let last = run.replayed.states.last();
-    last.is_some_and(|state| holds_in(system, &property.formula, &state.store.cells, &run.rules).is_err())
+    last.is_some_and(|state| match &property.modality {
+        Modality::Ltl(temporal) => temporal.letter(system, state, &run.rules).is_err(),
+        _ => holds_in(system, &property.formula, &state.store.cells, &run.rules).is_err(),
+    })
 }

@@ -24,6 +24,8 @@ mod instances;
 mod interpreter;
 mod json;
 mod labs;
+mod labs_large;
+mod labs_ltl;
 mod limits;
 mod list;
 mod long_names;

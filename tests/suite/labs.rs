@@ -38,6 +38,7 @@ fn assert_shown(what: &str, system: &System, rules: &Rules, number: usize, viola
         }
         Modality::Fairly => assert!(!(0..=length).any(holds) && has_closed_set, "{what}"),
         Modality::FairlyInfinite => assert!(!holds(length) && has_closed_set, "{what}"),
+        Modality::Ltl(_) => assert!(!has_closed_set, "{what}"),
         Modality::Scope { .. } => assert!(length > 0, "{what}"),
     }
 }

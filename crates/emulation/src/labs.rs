@@ -40,6 +40,8 @@ pub enum Unfit {
     TooLarge,
     /// The formula of the property is, once its quantifiers are written out.
     Formula,
+    /// The automaton of a temporal formula is.
+    Automaton,
     /// A function of a C program would be called.
     Foreign,
     /// No initial state fulfils the assumptions.
@@ -61,6 +63,7 @@ impl std::fmt::Display for Unfit {
         match self {
             Unfit::TooLarge => f.write_str("the system is too large for packed states"),
             Unfit::Formula => f.write_str("the formula of the property has too many parts"),
+            Unfit::Automaton => f.write_str("the automaton of the formula is too large"),
             Unfit::Foreign => f.write_str("the system calls functions of a C program"),
             Unfit::NoInitialState => f.write_str("no initial state fulfils the assumptions"),
             Unfit::Assumption(fault) => write!(f, "an assumption has no value: {fault}"),

@@ -259,7 +259,7 @@ fn assert_replays(
         Modality::Fairly | Modality::FairlyInfinite => {
             assert!(!holds(&last[0]) && evidence.searched.is_some(), "{what}: the formula holds");
         }
-        Modality::Scope { .. } => {}
+        Modality::Scope { .. } | Modality::Ltl(_) => {}
     }
 }
 

@@ -4,6 +4,7 @@
 //! ([`ProcessKind::Parenthesised`], [`ExprKind::Parenthesised`]), because the language reads some texts in a
 //! way that writers do not expect, and warnings speak of that. Source: the grammar in `docs/labs.md`.
 
+use paramcheck_temporal::formula::Formula;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -312,6 +313,8 @@ pub enum ExprKind {
         /// What is counted.
         condition: Box<Expr>,
     },
+    /// `G (a -> F b)`, behind `ltl` and its quantifiers
+    Temporal(Box<Formula<Expr>>),
     /// `(a)`
     Parenthesised(Box<Expr>),
 }
@@ -449,6 +452,8 @@ pub enum Modality {
     Fairly,
     /// `fairly_inf`
     FairlyInfinite,
+    /// `ltl`: the formula is [`ExprKind::Temporal`], perhaps behind quantifiers
+    Ltl,
     /// `between (p) and (q), …`, `from (p) until (q), …`
     Scope {
         /// Whether it is `from … until`.

@@ -20,6 +20,7 @@ mod names;
 mod process;
 mod property;
 mod recursion;
+mod temporal;
 #[cfg(test)]
 mod tests;
 

@@ -9,6 +9,9 @@
 //! What a system does is not here ([`semantics`](crate::semantics)).
 
 mod foreign;
+mod temporal;
+
+pub use temporal::Temporal;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -528,7 +531,7 @@ pub struct Property {
     pub name: String,
     /// When the formula is to hold.
     pub modality: Modality,
-    /// The formula.
+    /// The formula; true, where the modality has a temporal one.
     pub formula: Expr,
     /// The place of its name.
     pub span: Span,
@@ -560,6 +563,8 @@ pub enum Modality {
     Fairly,
     /// From every reachable state it can be reached.
     FairlyInfinite,
+    /// Every run satisfies this formula of linear temporal logic.
+    Ltl(Temporal),
     /// In scopes.
     Scope {
         /// Whether scopes that never close are judged as well.
@@ -571,6 +576,13 @@ pub enum Modality {
         /// What is to be so in it.
         within: Within,
     },
+}
+
+impl Modality {
+    /// Whether it says nothing of runs that are cut off after some steps.
+    pub fn is_unbounded(&self) -> bool {
+        matches!(self, Modality::Fairly | Modality::FairlyInfinite | Modality::Ltl(_))
+    }
 }
 
 /// What is to be so in a scope.

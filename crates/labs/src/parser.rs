@@ -22,6 +22,7 @@ mod process;
 mod property;
 mod quantifier;
 mod section;
+mod temporal;
 
 #[cfg(test)]
 mod tests;

@@ -18,5 +18,6 @@ pub mod judge;
 pub mod run;
 pub mod step;
 pub mod store;
+mod temporal;
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,7 @@ use crate::formula::Atom;
 pub type Letter = Vec<u64>;
 
 /// How many words the letters over so many atoms have.
-pub(crate) fn words(atoms: usize) -> usize {
+pub fn words(atoms: usize) -> usize {
     atoms.div_ceil(64)
 }
 

@@ -159,8 +159,13 @@ pub enum NoAnswer {
     /// The formula of the property has too many parts: its quantifiers stand for each combination of agents.
     #[error("its formula is too large: the quantifiers stand for too many combinations of agents")]
     Formula,
+    /// The automaton of a temporal formula would be too large.
+    #[error("the automaton of its formula is too large: ask about its parts one by one")]
+    Automaton,
     /// A run violates it, but its steps have too many outcomes to be gone through by the rules.
-    #[error("a run was found that violates it, but its steps have too many outcomes to be checked again")]
+    #[error(
+        "a run was found that violates it, but it is too long, or its steps have too many outcomes, to be checked again"
+    )]
     Unchecked,
     /// Some run leaves the language.
     #[error("a run leaves the language, and nothing is proved then")]
@@ -176,7 +181,7 @@ impl NoAnswer {
             NoAnswer::Stopped(Stop::Memory) => "memory-limit",
             NoAnswer::Stopped(Stop::Interrupted) => "interrupted",
             NoAnswer::Steps(_) => "step-bound",
-            NoAnswer::TooLarge | NoAnswer::Formula => "too-large",
+            NoAnswer::TooLarge | NoAnswer::Formula | NoAnswer::Automaton => "too-large",
             NoAnswer::Unchecked => "unchecked",
             NoAnswer::Fault => "fault",
         }

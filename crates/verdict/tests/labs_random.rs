@@ -1,12 +1,13 @@
 //! Random systems of agents: no answer is at odds with its recheck by the rules.
 #![allow(clippy::expect_used, clippy::panic)]
 
+use paramcheck_labs::format::format;
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{NoStart, Options, Proof, decide};
+use paramcheck_verdict::labs::{NoStart, Options, Proof, Reductions, decide};
 
 #[path = "../../labs/tests/support/random.rs"]
 mod random;
@@ -75,4 +76,70 @@ fn no_answer_is_at_odds_with_its_recheck() {
     if std::env::var_os("PARAMCHECK_SYSTEMS").is_none() {
         assert!(proved > 10 && values > 1 && closed > 5, "{proved} {values} {closed}");
     }
+}
+
+/// A temporal formula over these conditions.
+fn temporal(chance: &mut random::Chance, atoms: &[&str], depth: usize) -> String {
+    if depth == 0 {
+        return format!("({})", atoms[chance.below(atoms.len() as u64) as usize]);
+    }
+    let operators = ["!", "X", "F", "G", "G F", "F G", "U", "R", "W", "&", "|", "->", "<->"];
+    let chosen = chance.below(operators.len() as u64) as usize;
+    let left = if chosen < 6 { String::new() } else { temporal(chance, atoms, depth - 1) };
+    format!("({left} {} {})", operators[chosen], temporal(chance, atoms, depth - 1))
+}
+
+/// A random system whose properties come in pairs that say the same, the second with `ltl`.
+fn with_pairs(seed: u64) -> String {
+    let text = random::system(seed);
+    let (system, checks) = text.split_once("check {").expect("it has properties");
+    let atoms: Vec<&str> =
+        checks.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).take(3).collect();
+    let [p, q, r] = atoms[..] else { panic!("{checks}") };
+    let any = temporal(&mut random::Chance::new(seed), &atoms, 2 + seed as usize % 2);
+    let pairs = [
+        (format!("always {p}"), format!("G {p}")),
+        (format!("eventually {q}"), format!("F {q}")),
+        (format!("from ({p}) until (false), thereIs {r}"), format!("!({p}) W (({p}) & F {r})")),
+        (format!("from ({p}) until ({q}), always {r}"), format!("G (({p}) -> ({r}) W ({q}))")),
+        // With `X` no state is left out.
+        (format!("ltl {any}"), format!("{any} & X true")),
+    ];
+    let lines =
+        pairs.iter().enumerate().map(|(at, (one, other))| format!("A{at} = {one}\nB{at} = ltl {other}\n"));
+    format!("{system}check {{\n{}}}\n", lines.collect::<String>())
+}
+
+#[test]
+fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
+    let mut agreed = [0, 0];
+    let most = if std::env::var_os("PARAMCHECK_SYSTEMS").is_some() { usize::MAX } else { 100 };
+    for seed in seeds().take(most) {
+        let text = with_pairs(seed);
+        let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
+        let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
+        let (system, printed) = (loaded(&text), loaded(&format(&text).expect(&what)));
+        assert!(
+            system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
+            "{what}"
+        );
+        let reductions = Reductions { messages: true, symmetry: seed % 2 == 0 };
+        let options = Options { max_states: 5_000, reductions, ..Options::default() };
+        let Ok(decision) = decide(&system, &system.properties, rules(seed), &options) else { continue };
+        for pair in decision.answers.chunks(2) {
+            let holds = [&pair[0], &pair[1]].map(|answer| {
+                assert_eq!(answer.bug, None, "{what}{}", answer.property);
+                match answer.status {
+                    Status::Proved(_) => Some(true),
+                    Status::Violated(_) => Some(false),
+                    Status::Unknown(_) => None,
+                }
+            });
+            if let [Some(one), Some(other)] = holds {
+                assert_eq!(one, other, "{what}{}", pair[0].property);
+                agreed[usize::from(one)] += 1;
+            }
+        }
+    }
+    assert!(seeds().count() < 30 || agreed.iter().all(|count| *count > 10), "{agreed:?}");
 }

@@ -49,8 +49,7 @@ pub(crate) struct LabsArguments {
         require_equals = true,
         default_missing_value = "round-robin",
         hide_possible_values = true,
-        overrides_with = "no_fair",
-        conflicts_with = "strict_turns"
+        overrides_with = "no_fair"
     )]
     pub fair: Option<FairArgument>,
 
@@ -74,12 +73,12 @@ pub(crate) struct LabsArguments {
     #[arg(long)]
     pub no_properties: bool,
 
-    /// Make this many runs at random, of at most --steps steps each
-    #[arg(long, value_name = "N", value_parser = parse_count, allow_negative_numbers = true, requires = "steps")]
+    /// Make this many runs at random, of at most --steps steps each; 0 is no simulation
+    #[arg(long, value_name = "N", value_parser = parse_count, allow_negative_numbers = true)]
     pub simulate: Option<usize>,
 
     /// Where the choices of --simulate come from (default 0): the same number gives the same runs
-    #[arg(long, value_name = "S", requires = "simulate")]
+    #[arg(long, value_name = "S", value_parser = parse_seed, allow_negative_numbers = true, requires = "simulate")]
     pub rnd_seed: Option<u64>,
 
     /// End after this many seconds; 0 is no limit
@@ -146,6 +145,10 @@ pub(crate) struct LabsArguments {
     pub refused: RefusedArguments,
 }
 
+fn parse_seed(text: &str) -> Result<u64, String> {
+    text.parse().map_err(|_| format!("give a whole number from 0 to {}", u64::MAX))
+}
+
 /// Which states may be left out.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub(crate) enum AgentReduction {
@@ -182,6 +185,15 @@ pub(crate) enum FairArgument {
 }
 
 impl LabsArguments {
+    /// Why the call can't be carried out, if it can't.
+    pub(crate) fn refusal(&self) -> Option<&'static str> {
+        let is_both =
+            self.rules.strict_turns && matches!(self.fair, Some(FairArgument::Weak | FairArgument::Strong));
+        let both =
+            "--fair=weak, --fair=strong: taking turns leaves nobody out; use either these or --strict-turns";
+        is_both.then_some(both).or(self.refused.reason())
+    }
+
     /// The rules of runs.
     pub(crate) fn rules(&self) -> Rules {
         let fair = match self.fair {
@@ -225,21 +237,25 @@ pub(crate) struct RefusedArguments {
 }
 
 impl RefusedArguments {
-    /// Why the call can't be carried out, if it has one of these.
-    pub(crate) fn reason(&self) -> Option<&'static str> {
+    /// What to say of those that were given and change no answer.
+    pub(crate) fn ignored(&self) -> impl Iterator<Item = &'static str> {
         let all = [
             (
-                self.bv + self.no_bv > 0,
-                "--bv, --no-bv: this program chooses the types of programs in C; --int-bits says how wide numbers are",
+                self.bv > 0 || self.no_bv > 0,
+                "--bv and --no-bv have no effect here; --int-bits says how wide numbers are",
             ),
+            (self.keep_files > 0, "--keep-files has no effect here; `emulate --as c` prints a program"),
+            (self.verbose > 0 || self.debug > 0, "--verbose and --debug have no effect here; --json has all"),
+        ];
+        all.into_iter().filter_map(|(is_given, note)| is_given.then_some(note))
+    }
+
+    /// Why the call can't be carried out, if it has one of the others.
+    fn reason(&self) -> Option<&'static str> {
+        let all = [
             (
                 !self.include.is_empty(),
                 "--include: functions of C are not called; write what they compute as expressions of LAbS",
-            ),
-            (self.keep_files > 0, "--keep-files: no files are kept; `emulate --as c` prints a program"),
-            (
-                self.verbose + self.debug > 0,
-                "--verbose, --debug: there is nothing more to print; --json has all",
             ),
             (
                 self.concretization.is_some(),

@@ -1,5 +1,7 @@
 //! What commands about agents of LAbS have in common: values of parameters, and the rules of a run.
 
+use std::num::IntErrorKind;
+
 use clap::{Args, ValueEnum};
 
 use super::schedule::Fairness as Fair;
@@ -95,8 +97,11 @@ pub(crate) fn parse_parameter(text: &str) -> Result<Parameter, String> {
     if !is_name {
         return Err("the name of a parameter begins with a small letter, as in n=3".to_owned());
     }
-    match value.trim().parse() {
+    match value.trim().parse::<i64>() {
         Ok(value) => Ok((name.to_owned(), value)),
+        Err(error) if matches!(error.kind(), IntErrorKind::PosOverflow | IntErrorKind::NegOverflow) => {
+            Err("the value has too many digits".to_owned())
+        }
         Err(_) => Err("the value of a parameter is a whole number, as in n=3".to_owned()),
     }
 }

@@ -75,7 +75,7 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
     interrupt.start();
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let shows_progress = session.console.shows_progress(output.is_none() || arguments.json);
-    let watch = Watch::new(interrupt, begin, &arguments.limits, shows_progress);
+    let watch = Watch::new(interrupt, begin, &arguments.limits, shows_progress).within_memory();
     match watch.run(&loaded.source.name, |budget| written(arguments, &loaded, wanted.as_ref(), &budget)) {
         Ok(text) => session.deliver(output, arguments.format.name(), text, |written| written)?,
         Err(reason) => report(arguments, &loaded, reason, &mut session),
@@ -162,6 +162,7 @@ fn all_states(
         Unfit::Stopped(stop) => NotPrinted::States(Incomplete::Stopped(stop)),
         // Others are about packed states and properties, and calls of C are refused where the file is read.
         Unfit::TooLarge
+        | Unfit::Automaton
         | Unfit::Formula
         | Unfit::Foreign
         | Unfit::Unbounded

@@ -8,7 +8,7 @@ use paramcheck::report::backends::comparison;
 use paramcheck::report::labs::{LabsReport, LabsResult};
 use paramcheck::report::text::{Detail, Style};
 use paramcheck_labs::Parameters;
-use paramcheck_labs::model::{Modality, Property};
+use paramcheck_labs::model::Property;
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::input::BUG;
@@ -93,7 +93,7 @@ pub(super) fn asked(request: &Request<'_>, session: &mut LabsSession<'_>) -> Res
     let questions = bounded(request, questions, session)?;
     let properties: Vec<Property> = questions.iter().map(|one| one.property.clone()).collect();
     interrupt.start();
-    let watch = Watch::new(interrupt, begin, request.limits, session.shows_progress());
+    let watch = Watch::new(interrupt, begin, request.limits, session.shows_progress()).within_memory();
     Ok(Some(Asked { loaded, questions, properties, watch }))
 }
 
@@ -168,8 +168,8 @@ pub(super) fn all_threads() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// The questions, in runs of at most so many steps. What can still be reached is a question about all runs: in a
-/// simulation it is left out, unless the call names it.
+/// The questions, in runs of at most so many steps. Those about runs of any length are left out of a
+/// simulation, unless the call names them.
 fn bounded(
     request: &Request<'_>,
     questions: Vec<Question>,
@@ -178,21 +178,20 @@ fn bounded(
     if request.steps.is_none() {
         return Ok(questions);
     }
-    let is_about_all =
-        |one: &Question| matches!(one.property.modality, Modality::Fairly | Modality::FairlyInfinite);
+    let is_about_all = |one: &Question| one.property.modality.is_unbounded();
     let (about_all, others): (Vec<Question>, Vec<Question>) = questions.into_iter().partition(is_about_all);
     match about_all.first() {
         None => Ok(others),
         Some(_) if request.is_simulation && request.checks.is_empty() => {
             let names = about_all.iter().map(|one| format!("`{}`", one.property.name));
             let names = itertools::join(names, ", ");
-            session.console.note(&format!(
-                "note: left out, as they ask what can be reached after every run, however long: {names}"
-            ));
+            session
+                .console
+                .note(&format!("note: left out, as they ask about every run, however long: {names}"));
             Ok(others)
         }
         Some(one) => Err(usage(&format!(
-            "--steps: `{}` asks what can be reached after every run, however long; leave out --steps, or choose \
+            "--steps: `{}` asks about every run, however long; leave out --steps, or choose \
              other properties with {}",
             one.property.name, request.option
         ))),

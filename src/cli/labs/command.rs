@@ -20,9 +20,11 @@ use crate::cli::{Failure, files};
 
 /// Runs the command.
 pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Exit, Failure> {
-    if let Some(reason) = arguments.refused.reason() {
+    if let Some(reason) = arguments.refusal() {
         return Err(usage(reason));
     }
+    arguments.refused.ignored().for_each(|note| console.note(&format!("note: {note}")));
+    let runs = arguments.simulate.filter(|runs| *runs > 0);
     let time = arguments.timeout.filter(|time| *time > Duration::ZERO);
     let limits = LimitArguments { time_limit: time.or(arguments.limits.time_limit), ..arguments.limits };
     let steps = arguments.steps.filter(|steps| *steps > 0);
@@ -42,14 +44,14 @@ pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Ex
         reductions: arguments.reduction.into(),
         is_quiet: arguments.quiet,
         is_sliver: arguments.trace == TraceForm::Sliver,
-        is_simulation: arguments.simulate.is_some(),
+        is_simulation: runs.is_some(),
         backend: arguments.backend,
     };
     if arguments.show {
         show(&request, &mut session)?;
         return session.finish();
     }
-    let results = match (arguments.simulate, steps) {
+    let results = match (runs, steps) {
         (None, _) => answers::run(&request, &mut session)?,
         (Some(_), _) if !matches!(arguments.backend, Wanted::Native) => {
             return Err(usage("--simulate: runs at random are made by this program; leave out --backend"));

@@ -38,7 +38,7 @@ impl LabsReport {
     pub fn simulation_header(&self, file: &str, simulated: &Simulated, seed: u64, style: &Style) -> String {
         let (runs, steps) = (plural(simulated.count, "run"), plural(simulated.steps, "step"));
         let time = text::time(self.time_ms);
-        format!("{}: {runs} at random of {steps}, seed {seed}  ({time})\n", style.bold(file))
+        format!("{}: {runs} at random, {steps} in all, seed {seed}  ({time})\n", style.bold(file))
     }
 
     /// The rules, in words.

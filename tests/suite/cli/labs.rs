@@ -158,7 +158,7 @@ fn exit_codes_are_those_of_sliver_where_they_are_wanted() {
     assert_eq!(code(&["tests/cases/labs/bad/chained.labs"]), 6);
     assert_eq!(code(&["no-such-file.labs"]), 2);
     assert_eq!(code(&[LEADER, "n=2", "--no-such-option"]), 2);
-    assert_eq!(code(&[LEADER, "n=2", "--keep-files"]), 2);
+    assert_eq!(code(&[LEADER, "n=2", "--include", "f.c"]), 2);
     assert_eq!(code(&[LEADER, "n=6", "--property", "LeaderIs0", "--timeout", "0.000001"]), 124);
 }
 
@@ -311,11 +311,7 @@ fn simulations_leave_out_what_is_about_all_runs() {
     let twophase = "tests/cases/labs/examples/twophase.labs";
     let call = ["labs", twophase, "workers=2", "--simulate", "2", "--steps", "3"];
     let left_out = run(&call);
-    assert!(
-        left_out.errors.contains("note: left out, as they ask what can be reached"),
-        "{}",
-        left_out.errors
-    );
+    assert!(left_out.errors.contains("note: left out, as they ask about every run"), "{}", left_out.errors);
     assert!(left_out.errors.contains("`InfCommits`") && !left_out.output.contains("InfCommits"));
     let named = run(&[&call[..], &["--property", "InfCommits"]].concat()).errors_of(2);
     assert!(named.contains("--steps: `InfCommits` asks what can be reached"), "{named}");
@@ -390,7 +386,7 @@ fn wrong_calls_are_explained() {
         &["explore", LEADER, "n=2", "--size", "3"],
         &["labs", LEADER, "n=2", "--backend", "spin", "--simulate", "3", "--steps", "3"],
         &["labs", LEADER, "n=2", "--backend", "spin", "--no-properties"],
-        &["labs", LEADER, "n=2", "--bv"],
+        &["labs", LEADER, "n=2", "--include", "f.c"],
         &["labs", LEADER, "n=2", "--simulate", "3"],
         &["labs", LEADER, "n=2", "--simulate", "3", "--steps", "0"],
         &["labs", LEADER, "n=2", "--property", "P", "--no-properties"],

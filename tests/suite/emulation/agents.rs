@@ -280,7 +280,7 @@ fn texts_for_cadp_have_the_form_they_claim() {
                     Modality::Always => &[("nu", "Inv")],
                     Modality::Eventually { .. } => &[("mu", "F")],
                     Modality::Fairly | Modality::FairlyInfinite => &[("nu", "Inv"), ("mu", "R")],
-                    Modality::Scope { .. } => panic!("{what}: scopes are refused"),
+                    Modality::Scope { .. } | Modality::Ltl(_) => panic!("{what}: these are refused"),
                 };
                 assert_eq!(shape, expected, "{what}: {text}");
                 formulas += 1;

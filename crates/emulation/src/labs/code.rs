@@ -40,7 +40,7 @@ pub(crate) enum Code {
     Cell(usize),
     Element(Array, Box<[Code]>),
     /// A variable of an agent that is computed; per agent where it is.
-    Of(Box<Code>, Box<[Option<Array>]>, Box<[Code]>),
+    Of(Box<Code>, std::sync::Arc<[Option<Array>]>, Box<[Code]>),
     /// The number, if there are more agents than that.
     Agent(Box<Code>, usize),
     Local(usize),

@@ -3,10 +3,15 @@
 //! Who acts, sends, receives, or is bound by a quantifier is known then, so variables become cells and
 //! quantifiers become lists. What is constant is computed.
 
+use std::sync::Arc;
+
 use paramcheck_labs::ast::Operator;
-use paramcheck_labs::model::{Action, AgentId, Expr, Place, Statement, System, Target, Variable, Who};
+use paramcheck_labs::model::{
+    Action, AgentId, Expr, NameId, Place, Statement, System, Target, Variable, Who,
+};
 use paramcheck_labs::number::Width;
 use paramcheck_text::index::Idx;
+use rustc_hash::FxHashMap;
 
 use super::code::{Array, Choices, Code, Context};
 use super::word::{NO_AGENT, UNDEFINED, fit, is_number};
@@ -68,6 +73,8 @@ pub(crate) struct Compiler<'a> {
     first: Option<AgentId>,
     second: Option<AgentId>,
     bound: Vec<AgentId>,
+    /// Per variable where each agent has it: one list for all who ask.
+    arrays: FxHashMap<NameId, Arc<[Option<Array>]>>,
     /// How many parts were made.
     parts: usize,
     /// Whether a function of the C program is called.
@@ -76,7 +83,16 @@ pub(crate) struct Compiler<'a> {
 
 impl<'a> Compiler<'a> {
     pub(crate) fn new(system: &'a System, width: Width) -> Self {
-        Compiler { system, width, first: None, second: None, bound: Vec::new(), parts: 0, has_foreign: false }
+        Compiler {
+            system,
+            width,
+            first: None,
+            second: None,
+            bound: Vec::new(),
+            arrays: FxHashMap::default(),
+            parts: 0,
+            has_foreign: false,
+        }
     }
 
     /// Whether there is more code than is allowed; what was made then is of no use.
@@ -88,6 +104,14 @@ impl<'a> Compiler<'a> {
     pub(crate) fn formula(&mut self, expr: &Expr) -> Code {
         (self.first, self.second) = (None, None);
         self.expr(expr)
+    }
+
+    /// The same inside of quantifiers that stand for these agents.
+    pub(crate) fn bound_formula(&mut self, expr: &Expr, bound: &[AgentId]) -> Code {
+        self.bound = bound.to_vec();
+        let code = self.formula(expr);
+        self.bound.clear();
+        code
     }
 
     /// An expression of an agent that acts.
@@ -120,10 +144,14 @@ impl<'a> Compiler<'a> {
             Statement::Pick { local, count, kind, condition } => {
                 let mut candidates = Vec::new();
                 for (candidate, of_kind) in self.system.agents.enumerate() {
+                    if self.is_too_large() {
+                        break;
+                    }
                     if candidate == agent || kind.is_some_and(|kind| kind != *of_kind) {
                         continue;
                     }
                     let code = condition.as_ref().map(|one| self.pair(agent, candidate, one));
+                    self.parts += 1;
                     candidates.push((word_of(candidate), code));
                 }
                 StatementCode::Pick { local: *local, count: *count, candidates }
@@ -151,6 +179,18 @@ impl<'a> Compiler<'a> {
     fn array(&self, agent: AgentId, place: &Place) -> Array {
         let first = self.system.first_cells[agent] + place.offset;
         Array { first, extents: place.extents.as_slice().into() }
+    }
+
+    fn arrays(&mut self, name: NameId) -> Arc<[Option<Array>]> {
+        if let Some(known) = self.arrays.get(&name) {
+            return Arc::clone(known);
+        }
+        let places = &self.system.names[name].places;
+        let agents = self.system.agents.enumerate();
+        let all = agents
+            .map(|(agent, kind)| places[*kind].as_ref().map(|place| self.array(agent, place)))
+            .collect();
+        Arc::clone(self.arrays.entry(name).or_insert(all))
     }
 
     fn all(&mut self, exprs: &[Expr]) -> Box<[Code]> {
@@ -187,11 +227,7 @@ impl<'a> Compiler<'a> {
                     let array = self.array(agent, place);
                     element(array, self.all(indices))
                 } else {
-                    let agents = self.system.agents.enumerate();
-                    let arrays = agents
-                        .map(|(agent, kind)| places[*kind].as_ref().map(|place| self.array(agent, place)));
-                    let arrays = arrays.collect();
-                    Code::Of(Box::new(who), arrays, self.all(indices))
+                    Code::Of(Box::new(who), self.arrays(*name), self.all(indices))
                 }
             }
             Expr::Local(at) => Code::Local(*at),

@@ -32,11 +32,15 @@ pub(crate) mod evidence;
 pub(crate) mod initial;
 mod live;
 mod scoped;
+mod temporal;
 
 pub use evidence::{Evidence, Step};
 
 /// The most states among which a shorter run is looked for, once there is one.
 const MAX_SHORTENED: usize = 1 << 20;
+
+/// The stores of so many states are counted between two looks at the budget. After a limit the counts are lower bounds.
+const COUNTED_AT_ONCE: u64 = 1 << 16;
 
 /// What a search may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,7 +187,7 @@ impl<'a> Engine<'a> {
         let layout = &self.machine.layout;
         let stuck = Goal::of_dead(|state: &S| layout.fault(state).is_none());
         let found = explore(&space, &[stuck], &search(options, false), budget);
-        space.check()?;
+        let mut stopped = None;
         let mut counts = Counts {
             initial,
             states: 0,
@@ -203,11 +207,22 @@ impl<'a> Engine<'a> {
                 continue;
             }
             counts.states += 1;
-            stores.add(state);
-            if has_stuck && space.is_stuck(state, &mut scratch) {
+            if stopped.is_none() && counts.states.is_multiple_of(COUNTED_AT_ONCE) {
+                stopped = budget.check().err();
+            }
+            if stopped.is_none() || !stores.is_divided {
+                stores.add(state);
+            }
+            if stopped.is_none() && has_stuck && space.is_stuck(state, &mut scratch) && space.check().is_ok()
+            {
                 stuck.add(state);
             }
         }
+        match space.check() {
+            Err(Unfit::Stopped(stop)) => stopped = Some(stop),
+            other => other?,
+        }
+        counts.incomplete = counts.incomplete.or(stopped.map(Reason::Stopped));
         (counts.stores, counts.stuck_stores) = (stores.count(), stuck.count());
         Ok(counts)
     }
@@ -252,6 +267,9 @@ impl<'a> Engine<'a> {
     pub fn decide(&self, property: &Property, options: &Options, budget: &Budget) -> Result<Outcome, Unfit> {
         let by_symmetry = options.reductions.symmetry && is_symmetric(self.system, property, &self.rules);
         let whole = Options { reductions: Reductions::NONE, ..*options };
+        if matches!(&property.modality, Modality::Ltl(temporal) if temporal.counts_steps()) {
+            return self.decided(property, &whole, budget);
+        }
         let found = match by_symmetry {
             true => self.alike()?.decided(property, options, budget),
             false if !self.leaves_out(options) => return self.decided(property, &whole, budget),
@@ -281,6 +299,9 @@ impl<'a> Engine<'a> {
     }
 
     fn decided(&self, property: &Property, options: &Options, budget: &Budget) -> Result<Outcome, Unfit> {
+        if let Modality::Ltl(temporal) = &property.modality {
+            return self.temporal(temporal, options, budget);
+        }
         if let Some(monitor) = self.monitor(property)? {
             let formulas: Vec<&Code> = monitor.formulas().collect();
             return self.sliced(&formulas, budget, |machine| self.scoped(machine, &monitor, options, budget));
@@ -359,8 +380,10 @@ impl<'a> Engine<'a> {
     ) -> Result<Outcome, Unfit> {
         // A step may take long: what is wrong from the beginning needs none.
         if let Some(state) = space.initial.iter().find(|state| is_bad(state)) {
+            let without_value = without_value(state);
+            space.check()?;
             let evidence = Evidence::of_run(space, &[(None, state.clone())], Ending::Open)?;
-            return Ok(match without_value(state) {
+            return Ok(match without_value {
                 Some(fault) => Outcome::Fault(fault, evidence),
                 None => Outcome::Violated(evidence),
             });
@@ -372,6 +395,7 @@ impl<'a> Engine<'a> {
         if let Some(steps) = found.trace_to_goal(space, 0, options.threads) {
             let evidence = Evidence::of_run(space, &steps, Ending::Open)?;
             let without_value = steps.last().and_then(|(_, state)| without_value(state));
+            space.check()?;
             return Ok(match without_value {
                 Some(fault) => Outcome::Fault(fault, evidence),
                 None => Outcome::Violated(evidence),
@@ -388,6 +412,8 @@ impl<'a> Engine<'a> {
         options: &Options,
         budget: &Budget,
     ) -> Result<Outcome, Unfit> {
+        // A goal that was met has no trace, if the search ended while that was looked for.
+        space.check()?;
         let layout = &space.machine.layout;
         let mut states = 0;
         let mut fault = None;

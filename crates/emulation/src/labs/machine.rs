@@ -10,7 +10,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 use super::Unfit;
 use super::code::Code;
-use super::compile::{ActionCode, Compiler};
+use super::compile::{ActionCode, Compiler, MAX_CODE};
 use super::pack::Layout;
 use super::slice;
 use super::tabulate::Tabulator;
@@ -18,8 +18,12 @@ use super::triples::{Structure, Triple};
 use super::values::Values;
 use super::word::{is_halt, is_true};
 
-/// The most agents that have copies of a tuple, and the most tuples of an agent.
-pub(crate) const MAX_COPIES: usize = 60;
+/// The most members of a set that is kept as bits of a word: the tuples of an agent, and who hears an agent.
+const MAX_BITS: usize = 60;
+/// The most triples of all agents together.
+const MAX_TRIPLES: usize = 1 << 20;
+/// With more fields than these, a step or a formula takes longer than a look at the budget.
+const MAX_QUICK_FIELDS: usize = 256;
 
 /// A prepared system.
 #[derive(Debug)]
@@ -93,6 +97,7 @@ pub(crate) struct Tuple {
     /// Whether the second hears the first, by the positions of their copies, by rows.
     pub(crate) links: Vec<Code>,
     /// Per copy, as bits, the copies whose agents always hear its agent, and those that it depends on.
+    /// Empty, if the tuple [is wide](Tuple::is_wide).
     pub(crate) hearers: Vec<Hearers>,
 }
 
@@ -117,8 +122,14 @@ impl Tuple {
             }
             hearers
         };
-        let hearers = (0..copies.len()).map(of).collect();
+        let hearers = if copies.len() > MAX_BITS { Vec::new() } else { (0..copies.len()).map(of).collect() };
         Tuple { copies, ranks, links, hearers }
+    }
+
+    /// Whether it has more copies than a word has bits for.
+    #[inline]
+    pub(crate) fn is_wide(&self) -> bool {
+        self.copies.len() > MAX_BITS
     }
 
     pub(crate) fn link(&self, sender: usize, receiver: usize) -> &Code {
@@ -151,6 +162,9 @@ impl<'a> Machine<'a> {
         scope: Values,
         kept: Option<&[bool]>,
     ) -> Result<Machine<'a>, Unfit> {
+        if system.agents.iter().map(|kind| triples[*kind].triples.len()).sum::<usize>() > MAX_TRIPLES {
+            return Err(Unfit::TooLarge);
+        }
         let mut fields: Vec<Values> = values.to_vec();
         for (cell, _) in kept.into_iter().flatten().enumerate().filter(|(_, kept)| !**kept) {
             fields[cell] = system.initial[cell].value(0).map_or_else(Values::undefined, Values::one);
@@ -164,7 +178,7 @@ impl<'a> Machine<'a> {
         let mut agents = Vec::new();
         for (_, kind) in system.agents.enumerate() {
             let held: Vec<(TupleId, usize)> = held(system, *kind).map(|tuple| (tuple, 0)).collect();
-            if held.len() > MAX_COPIES {
+            if held.len() > MAX_BITS {
                 return Err(Unfit::TooLarge);
             }
             let pending = Values::between(0, (1 << held.len()) - 1);
@@ -182,7 +196,7 @@ impl<'a> Machine<'a> {
         let mut tuples = Vec::new();
         for (id, tuple) in system.tuples.enumerate() {
             let holders: Vec<AgentId> = system.holders(id).collect();
-            if holders.len() > MAX_COPIES {
+            if compiler.is_too_large() || holders.len().saturating_pow(2) > MAX_CODE {
                 return Err(Unfit::TooLarge);
             }
             let mut copies = Vec::new();
@@ -253,6 +267,12 @@ impl<'a> Machine<'a> {
         let layout = Layout::new(&fields).ok_or(Unfit::TooLarge)?;
         let kept = kept.map(<[bool]>::to_vec);
         Ok(Machine { system, rules, layout, agents, tuples, turn, counters, scope, assumptions, kept })
+    }
+
+    /// Whether limits are to be looked at for each step and each formula, not once in many.
+    #[inline]
+    pub(crate) fn is_large(&self) -> bool {
+        self.scope > MAX_QUICK_FIELDS
     }
 
     pub(crate) fn width(&self) -> Width {

@@ -32,6 +32,9 @@ struct Field {
     words: Box<[i64]>,
 }
 
+/// Room for a field is looked for in so many of the last words: in all, it would take quadratic time.
+const MAX_OPEN: usize = 64;
+
 /// The most codes that are listed.
 const MAX_LISTED: u64 = 1 << 8;
 
@@ -114,7 +117,9 @@ impl Layout {
                 return None;
             }
             let width = if codes <= 1 { 0 } else { (codes - 1).ilog2() + 1 };
-            let word = match taken.iter().position(|taken| taken + width < 64) {
+            let word = match (taken.len().saturating_sub(MAX_OPEN)..taken.len())
+                .find(|at| taken[*at] + width < 64)
+            {
                 Some(word) => word,
                 None => {
                     taken.push(0);

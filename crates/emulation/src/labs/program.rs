@@ -31,7 +31,7 @@ use crate::expression::{Expression, VariableId};
 use crate::question::Question;
 use crate::triple::TripleId;
 
-use super::machine::Machine;
+use super::machine::{Machine, Tuple};
 use super::triples::{self, NotEncoded, encode};
 use super::values::Values;
 use super::{Unfit, analysis};
@@ -90,6 +90,9 @@ pub enum NotProgrammed {
          `between … and`"
     )]
     StaysOpen,
+    /// Programs have no temporal formulas.
+    #[error("`ltl` is not written for other verifiers: this program decides it itself, without --backend")]
+    Temporal,
     /// A limit of the run was reached.
     #[error("{0}")]
     Stopped(Stop),
@@ -99,7 +102,7 @@ impl From<Unfit> for NotProgrammed {
     fn from(reason: Unfit) -> Self {
         match reason {
             Unfit::Foreign => NotProgrammed::Foreign,
-            Unfit::Formula => NotProgrammed::Formula,
+            Unfit::Formula | Unfit::Automaton => NotProgrammed::Formula,
             Unfit::Stopped(stop) => NotProgrammed::Stopped(stop),
             Unfit::Assumption(fault) => NotProgrammed::Assumption(fault),
             Unfit::Unbounded => NotProgrammed::Unbounded,
@@ -171,6 +174,10 @@ pub fn program(
     })?;
     let values = analysis::analyse(system, &kinds, rules.width, budget).map_err(NotProgrammed::Stopped)?;
     let machine = Machine::new(system, rules, &kinds, &values, Values::one(0), None)?;
+    // Each message is written out for all copies, and each new rank for all others.
+    if machine.tuples.iter().any(Tuple::is_wide) {
+        return Err(NotProgrammed::TooLarge);
+    }
     let mut structure = Structure { order: Some(shared::words(system, &rules)), ..Structure::default() };
     let cells = Cells::new(system, &values, &mut structure);
     let shared = Shared::new(&machine, &mut structure);

@@ -5,9 +5,12 @@
 //! so runs can be made by several threads, and made again. In each state every step of an agent that is
 //! possible and every message are equally likely, then each of the step's choices. States are not packed.
 
+use std::sync::OnceLock;
+
 use paramcheck_labs::model::{Modality, Property};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Label;
+use paramcheck_labs::semantics::store::Store;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
@@ -27,6 +30,9 @@ mod walk;
 
 /// How many steps of a run lie between two looks at the budget.
 const PACE: u64 = 1 << 10;
+
+/// The most values that the stores of a recorded run have together.
+const MAX_RECORDED: usize = 1 << 25;
 
 /// What a run comes to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,6 +67,8 @@ pub struct Simulator<'e, 'a> {
     steps: u64,
     seed: u64,
     budget: Budget,
+    /// For runs that are made again after the budget has ended.
+    late: OnceLock<Budget>,
 }
 
 /// What is looked at in the states of a run.
@@ -101,7 +109,15 @@ impl<'a> Engine<'a> {
         let judges = judges.collect::<Result<_, _>>()?;
         let machine = self.machine();
         let beginnings = Beginnings::new(machine, budget)?;
-        Ok(Simulator { machine, judges, beginnings, steps, seed, budget: budget.clone() })
+        Ok(Simulator {
+            machine,
+            judges,
+            beginnings,
+            steps,
+            seed,
+            budget: budget.clone(),
+            late: OnceLock::new(),
+        })
     }
 
     fn judge(&self, property: &Property) -> Result<Judge, Unfit> {
@@ -127,7 +143,7 @@ impl Simulator<'_, '_> {
         let mut standings = vec![Standing::At(OUTSIDE); self.judges.len()];
         let mut without_value = None;
         let (mut length, end) = (0, &mut None);
-        self.walk(number, &mut |event, scratch| match event {
+        self.walk(number, self.steps, &self.budget, &mut |event, scratch| match event {
             Event::State(step, _) => {
                 length = step;
                 for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
@@ -162,9 +178,22 @@ impl Simulator<'_, '_> {
     /// # Errors
     /// As [`Simulator::judge`].
     pub fn record(&self, number: u64) -> Result<(Evidence, End), Unfit> {
+        self.record_first(number, self.steps)
+    }
+
+    /// The same for its first steps alone.
+    ///
+    /// # Errors
+    /// As [`Simulator::judge`]; or its stores are too large to be kept.
+    pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unfit> {
+        let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
+        let budget = match self.budget.check() {
+            Ok(()) => &self.budget,
+            Err(_) => self.late.get_or_init(|| self.budget.for_evidence()),
+        };
         let mut evidence = Evidence::default();
         let mut end = End::Bound;
-        self.walk(number, &mut |event, scratch| match event {
+        self.walk(number, steps.min(most), budget, &mut |event, scratch| match event {
             Event::State(_, label) => {
                 evidence.steps.push(Step { label, store: store_of(self.machine, &scratch.fields) });
             }
@@ -175,7 +204,7 @@ impl Simulator<'_, '_> {
                 end = ending;
             }
         })?;
-        Ok((evidence, end))
+        if end == End::Bound && steps > most { Err(Unfit::TooLarge) } else { Ok((evidence, end)) }
     }
 
     /// What a state says of a property; the fault, if a formula has no value.
@@ -257,15 +286,21 @@ impl Simulator<'_, '_> {
         None
     }
 
-    fn walk(&self, number: u64, each: &mut dyn FnMut(Event, &mut Scratch)) -> Result<(), Unfit> {
+    fn walk(
+        &self,
+        number: u64,
+        steps: u64,
+        budget: &Budget,
+        each: &mut dyn FnMut(Event, &mut Scratch),
+    ) -> Result<(), Unfit> {
         // Seeds that follow one another give runs that have nothing to do with one another.
         let mut chance = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
-        let mut walker = Walker::new(self.machine, &self.budget);
-        self.beginnings.choose(self.machine, &mut walker.scratch, &mut chance, &self.budget)?;
+        let mut walker = Walker::new(self.machine, budget);
+        self.beginnings.choose(self.machine, &mut walker.scratch, &mut chance, budget)?;
         each(Event::State(0, None), &mut walker.scratch);
-        for step in 1..=self.steps {
-            if step % PACE == 0 {
-                self.budget.check().map_err(Unfit::Stopped)?;
+        for step in 1..=steps {
+            if step % PACE == 0 || self.machine.is_large() {
+                budget.check().map_err(Unfit::Stopped)?;
             }
             let end = match walker.step(&mut chance)? {
                 Moved::To(label) => {

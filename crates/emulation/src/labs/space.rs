@@ -21,7 +21,7 @@ use super::pack::Packed;
 use super::reduce::Reduction;
 use super::scope::Monitor;
 use super::step::Scratch;
-use super::word::is_true;
+use super::word::{UNDEFINED, is_true};
 
 /// How many choices of a step lie between two looks at the budget.
 pub(crate) const CHOICES_PER_CHECK: usize = 1 << 10;
@@ -73,6 +73,9 @@ impl<'a, S: State> Space<'a, S> {
         let layout = &self.machine.layout;
         let mut scratch = Scratch::default();
         let settled = self.initial.iter().map(|state| {
+            if self.machine.is_large() {
+                self.budget.check().map_err(Unfit::Stopped)?;
+            }
             layout.unpack(state, &mut scratch.fields);
             scratch.changed.clear();
             reduction.settle(self.machine, &mut scratch);
@@ -100,7 +103,7 @@ impl<'a, S: State> Space<'a, S> {
         each: &mut dyn FnMut(u32, S) -> bool,
     ) -> usize {
         let machine = self.machine;
-        if machine.layout.fault(state).is_some() {
+        if machine.layout.fault(state).is_some() || self.stopped.get().is_some() {
             return 0;
         }
         machine.layout.unpack(state, &mut scratch.fields);
@@ -120,6 +123,11 @@ impl<'a, S: State> Space<'a, S> {
     /// Whether nothing can happen in a state; the first step settles it.
     pub(crate) fn is_stuck(&self, state: &S, scratch: &mut Scratch) -> bool {
         self.each_successor(state, scratch, &mut |_, _| false) == 0
+    }
+
+    /// Whether the search must end; [`Space::check`] fails from then on.
+    fn must_end(&self) -> bool {
+        self.budget.check().map_err(|stop| self.stopped.get_or_init(|| stop)).is_err()
     }
 
     /// That all values had room, and no successors are missing.
@@ -168,8 +176,11 @@ impl<'a, S: State> Space<'a, S> {
         formula.word(&mut Context { cells, locals: &[], choices, width: self.machine.width() })
     }
 
-    /// The word of a formula in a state; nothing is chosen.
+    /// The word of a formula in a state; nothing is chosen. It means nothing if [`Space::check`] fails afterwards.
     pub(crate) fn value(&self, formula: &Code, state: &S) -> i64 {
+        if self.machine.is_large() && self.must_end() {
+            return UNDEFINED;
+        }
         self.word(formula, state, &mut Choices::default())
     }
 }
@@ -231,10 +242,7 @@ impl<S: State> Successors<'_, '_, S> {
                 let triple = &agent.triples[*triple];
                 self.scratch.choices.reset();
                 for choice in 1.. {
-                    if choice % CHOICES_PER_CHECK == 0
-                        && let Err(stop) = self.space.budget.check()
-                    {
-                        self.space.stopped.get_or_init(|| stop);
+                    if (choice % CHOICES_PER_CHECK == 0 || machine.is_large()) && self.space.must_end() {
                         self.goes_on = false;
                     }
                     if !self.goes_on {
@@ -266,6 +274,9 @@ impl<S: State> Successors<'_, '_, S> {
         let agent = &machine.agents[number];
         let (confirm, propagate) = (self.scratch.fields[agent.confirm], self.scratch.fields[agent.propagate]);
         let mut left = confirm | propagate;
+        if left != 0 && machine.is_large() && self.space.must_end() {
+            return;
+        }
         while left != 0 {
             let position = left.trailing_zeros() as usize;
             left &= left - 1;

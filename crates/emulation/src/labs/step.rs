@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
-use super::machine::{Agent, Hearers, Machine, Prepared};
+use super::machine::{Agent, Hearers, Machine, Prepared, Tuple};
 use super::word::{NO_AGENT, fault, is_halt, is_number, is_true};
 
 /// An unpacked state, what it was before the step that is being made, and memory for that step.
@@ -92,6 +92,16 @@ fn bits(mut set: u64) -> impl Iterator<Item = usize> {
         set &= set - 1;
         Some(at)
     })
+}
+
+/// The copy at one position takes the values of that at another, and is no longer to be confirmed.
+#[inline]
+fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: usize, sender: usize) {
+    let receiver = &tuple.copies[receiver];
+    scratch.set(receiver.confirm, scratch.fields[receiver.confirm] & !receiver.bit);
+    for (to, from) in receiver.cells.iter().zip(&tuple.copies[sender].cells) {
+        scratch.set(*to, scratch.fields[*from]);
+    }
 }
 
 /// The fault, or that the step is not possible.
@@ -286,6 +296,9 @@ impl Machine<'_> {
         let agent = &self.agents[sender];
         let (tuple, own) = agent.held[position];
         let tuple = &self.tuples[tuple.index()];
+        if tuple.is_wide() {
+            return self.send_wide(scratch, tuple, own, is_confirm);
+        }
         let copy = &tuple.copies[own];
         let ranks = tuple.ranks..tuple.ranks + tuple.copies.len();
         let rank = scratch.fields[copy.rank];
@@ -322,13 +335,7 @@ impl Machine<'_> {
             return Ok(());
         }
         for at in bits(renewed) {
-            let receiver = &tuple.copies[at];
-            let questions = scratch.fields[receiver.confirm] & !receiver.bit;
-            scratch.set(receiver.confirm, questions);
-            for (to, from) in receiver.cells.iter().zip(&copy.cells) {
-                let word = scratch.fields[*from];
-                scratch.set(*to, word);
-            }
+            take_over(scratch, tuple, at, own);
         }
         let ranked = |at: usize, before: i64| if renewed >> at & 1 == 1 { rank } else { before };
         let mut used = 0u64;
@@ -345,6 +352,45 @@ impl Machine<'_> {
         for at in 0..tuple.copies.len() {
             let before = ranked(at, scratch.fields[tuple.ranks + at]);
             scratch.set(tuple.ranks + at, closed[before as usize & 63]);
+        }
+        Ok(())
+    }
+
+    /// The same with lists in the place of bits, for any number of copies; `own` is the sender's.
+    #[cold]
+    fn send_wide(
+        &self,
+        scratch: &mut Scratch,
+        tuple: &Tuple,
+        own: usize,
+        is_confirm: bool,
+    ) -> Result<(), Fault> {
+        let copy = &tuple.copies[own];
+        let mut ranks = scratch.fields[tuple.ranks..tuple.ranks + tuple.copies.len()].to_vec();
+        let rank = ranks[own];
+        let answers = |known: i64| is_confirm && (known > rank || self.rules.semantics == Semantics::Paper);
+        let mut hearing = Vec::new();
+        for at in (0..ranks.len()).filter(|at| *at != own && (ranks[*at] < rank || answers(ranks[*at]))) {
+            let word = scratch.link(tuple.link(own, at), self.width());
+            fault(word).map_or(Ok(()), Err)?;
+            hearing.extend(is_true(word).then_some(at));
+        }
+        let field = if is_confirm { copy.confirm } else { copy.propagate };
+        scratch.set(field, scratch.fields[field] & !copy.bit);
+        for at in hearing {
+            let receiver = &tuple.copies[at];
+            scratch.set(receiver.propagate, scratch.fields[receiver.propagate] | receiver.bit);
+            if ranks[at] < rank {
+                ranks[at] = rank;
+                take_over(scratch, tuple, at, own);
+            }
+        }
+        let mut used = ranks.clone();
+        used.sort_unstable();
+        used.dedup();
+        for (at, rank) in ranks.iter().enumerate() {
+            let older = used.partition_point(|other| other < rank);
+            scratch.set(tuple.ranks + at, i64::try_from(older).unwrap_or(0));
         }
         Ok(())
     }

@@ -133,6 +133,9 @@ impl<'a> Resolver<'a> {
                 self.bound.pop();
                 Expr::Count { kind, bound, body }
             }
+            ExprKind::Temporal(_) => {
+                self.misplaced(expr.span, "a temporal formula", "it stands behind `ltl`")
+            }
             ExprKind::Parenthesised(inner) => self.expr(inner),
         }
     }
@@ -151,7 +154,8 @@ impl<'a> Resolver<'a> {
         Expr::Quantified { is_universal: first.is_universal, kind, bound, body }
     }
 
-    fn bind(&mut self, variable: &Ident, kind: KindId) -> usize {
+    /// Binds a name to the agents of a kind, inside of those that are bound; its number.
+    pub(super) fn bind(&mut self, variable: &Ident, kind: KindId) -> usize {
         self.bound.push((variable.text.clone(), kind));
         self.bound.len() - 1
     }

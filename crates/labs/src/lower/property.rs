@@ -29,6 +29,9 @@ pub(super) fn property(
         ast::Modality::Eventually { is_finally } => Modality::Eventually { is_finally: *is_finally },
         ast::Modality::Fairly => Modality::Fairly,
         ast::Modality::FairlyInfinite => Modality::FairlyInfinite,
+        ast::Modality::Ltl => {
+            Modality::Ltl(super::temporal::temporal(system, &property.formula, diagnostics)?)
+        }
         ast::Modality::Scope { is_open, opens, closes, within } => Modality::Scope {
             is_open: *is_open,
             opens: formula(system, opens, diagnostics),
@@ -40,7 +43,10 @@ pub(super) fn property(
             },
         },
     };
-    let formula = formula(system, &property.formula, diagnostics);
+    let formula = match modality {
+        Modality::Ltl(_) => Expr::Number(1),
+        _ => formula(system, &property.formula, diagnostics),
+    };
     if system.properties.iter().any(|one| one.name == property.name.text) {
         let message = format!("the property `{}` is in the file", property.name.text);
         diagnostics.push(Diagnostic::new(&codes::DUPLICATE, message, property.name.span, ""));

@@ -42,6 +42,7 @@ fn in_property(property: &Property) -> Option<&str> {
             };
             in_expr(opens).or(in_expr(closes)).or(first)
         }
+        Modality::Ltl(temporal) => in_all(&temporal.conditions),
         Modality::Always | Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => None,
     };
     in_expr(&property.formula).or(more)

@@ -32,12 +32,19 @@ pub(crate) enum Place {
 pub(crate) struct Scope {
     pub(crate) place: Place,
     depth: usize,
+    /// Whether `&` and `|` end it: they belong to a temporal formula around it.
+    is_atom: bool,
 }
 
 impl Scope {
     /// Not within anything yet.
     pub(crate) fn new(place: Place) -> Scope {
-        Scope { place, depth: 0 }
+        Scope { place, depth: 0, is_atom: false }
+    }
+
+    /// That of an atom of a temporal formula.
+    pub(crate) fn of_atom() -> Scope {
+        Scope { is_atom: true, ..Scope::new(Place::Property) }
     }
 
     /// At another place, as deep.
@@ -121,6 +128,12 @@ pub(crate) fn condition(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr>
     Ok((input, tall.expr))
 }
 
+/// A condition without `and` and `or`.
+pub(crate) fn comparison(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
+    let (input, tall) = binary(input, scope, Level::Comparison)?;
+    Ok((input, tall.expr))
+}
+
 /// A number: `expr` of the grammar. A condition without parentheses is not read.
 pub(crate) fn number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
     let (input, tall) = tall_number(input, scope)?;
@@ -148,7 +161,9 @@ fn bare_condition(input: Input<'_>) -> Diagnostic {
 fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Tall> {
     let (mut input, mut left) = operand(input, scope, least)?;
     let mut is_compared = false;
-    while let Some((operator, rest)) = operator(input, least == Level::Logic) {
+    while !(scope.is_atom && matches!(input.word(), "&" | "|" | "&&" | "||"))
+        && let Some((operator, rest)) = operator(input, least == Level::Logic)
+    {
         let level = operator.level();
         if level < least {
             break;
@@ -302,6 +317,7 @@ fn parameter(input: Input<'_>) -> ParseResult<'_, Tall> {
 /// `(a)`
 fn parenthesised(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
     let open = input.peek().span;
+    let scope = Scope { is_atom: false, ..scope };
     let (rest, inner) = binary(input.advance(), scope.deeper(input)?, Level::Logic)?;
     let (rest, ()) = rest.close(open, Symbol::RightParen)?;
     Ok((rest, above(rest.span_from(open), inner, ExprKind::Parenthesised)))
@@ -479,6 +495,9 @@ fn extremes(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_,
 
 /// `x`, `x[i]`, `x of y`
 fn variable(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+    if scope.place == Place::Property && matches!(input.word(), "X" | "F" | "G") {
+        return input.fail(super::temporal::in_condition(input));
+    }
     if !input.at_form(Form::Low) {
         return input.fail(wrong_name(input, Form::Low, "a variable"));
     }

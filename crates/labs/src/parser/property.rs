@@ -11,7 +11,8 @@ use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
 /// The words that begin what a property demands.
-const MODALITIES: [&str; 7] = ["always", "eventually", "finally", "fairly", "fairly_inf", "between", "from"];
+const MODALITIES: [&str; 8] =
+    ["always", "eventually", "finally", "fairly", "fairly_inf", "between", "from", "ltl"];
 
 /// What can be demanded of a scope.
 const IN_A_SCOPE: &str = "behind the scope stands `thereIs φ`, `always φ` or `ψ precedes φ`";
@@ -82,6 +83,10 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
         "finally" => Modality::Eventually { is_finally: true },
         "fairly" => Modality::Fairly,
         "fairly_inf" => Modality::FairlyInfinite,
+        "ltl" => {
+            let (rest, formula) = super::temporal::temporal(rest)?;
+            return Ok((rest, Property { name, modality: Modality::Ltl, formula }));
+        }
         "between" | "from" => {
             let is_open = word == "from";
             let (rest, opens) = enclosed(rest)?;
@@ -110,13 +115,16 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
 
 /// What a property demands begins with none of the words for that.
 fn no_modality(input: Input<'_>, span: Span) -> Diagnostic {
-    let listed = "`always`, `eventually`, `finally`, `fairly`, `fairly_inf`, `between` or `from`";
+    let listed = "`always`, `eventually`, `finally`, `fairly`, `fairly_inf`, `between`, `from` or `ltl`";
     let message = format!("expected {listed}, found {}", input.found());
     let diagnostic = Diagnostic::new(&codes::MALFORMED_PROPERTY, message, span, "when is it to hold?");
     let near = paramcheck_text::nearest::nearest(input.word(), MODALITIES);
     match (input.word(), near) {
         ("never", _) => diagnostic.help("write `always` and the opposite: `always !(x of a = 1)`"),
         ("globally" | "invariant" | "AG", _) => diagnostic.help("write `always`"),
+        ("G" | "F" | "X" | "LTL", _) => {
+            diagnostic.help("a temporal formula stands behind `ltl`: `ltl G F φ`")
+        }
         ("until" | "inevitably" | "AF", _) => diagnostic.help("write `eventually`"),
         (word, Some(near)) if !word.is_empty() => diagnostic.help(format!("did you mean `{near}`?")),
         _ => diagnostic.help("to hold in all states, `always φ`; at some time, `eventually φ`"),

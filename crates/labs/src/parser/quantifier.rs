@@ -10,6 +10,14 @@ use paramcheck_text::reading::Ident;
 
 /// A condition with quantifiers in front: `qpred` of the grammar.
 pub(crate) fn formula(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
+    quantified(input, |input| condition(input, scope))
+}
+
+/// What `body` reads, with the quantifiers in front of it.
+pub(crate) fn quantified<'a>(
+    input: Input<'a>,
+    body: impl FnOnce(Input<'a>) -> ParseResult<'a, Expr>,
+) -> ParseResult<'a, Expr> {
     let start = input.peek().span;
     let mut input = input;
     let mut quantifiers = Vec::new();
@@ -22,7 +30,7 @@ pub(crate) fn formula(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
         quantifiers.push(Quantifier { is_universal, kind, variable });
         input = rest;
     }
-    let (input, body) = condition(input, scope)?;
+    let (input, body) = body(input)?;
     if quantifiers.is_empty() {
         return Ok((input, body));
     }

@@ -3,6 +3,7 @@
 use super::Printer;
 use crate::ast::{Expr, ExprKind, Operator, Quantifier, Reference, Who};
 use crate::parser::expression::Level;
+use paramcheck_temporal::formula::Formula;
 use paramcheck_text::document::Doc;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -141,6 +142,7 @@ impl Printer<'_> {
                 Doc::Line,
                 inner(condition, Level::Logic),
             ],
+            ExprKind::Temporal(formula) => self.temporal(formula, start),
             ExprKind::Parenthesised(inside) => {
                 vec![
                     self.text("(", start),
@@ -150,6 +152,52 @@ impl Printer<'_> {
             }
         };
         self.group(parts, expr.span, false)
+    }
+
+    /// A temporal formula that begins at `start`. Its own printer places operators and parentheses, around a hole for
+    /// each atom.
+    fn temporal(self, formula: &Formula<Expr>, start: usize) -> Vec<Doc> {
+        const HOLE: char = '@';
+        let hole = |atom: &Expr| match &atom.kind {
+            ExprKind::Binary(..) | ExprKind::Quantified(..) => format!("({HOLE})"),
+            _ => HOLE.to_string(),
+        };
+        let Ok(frame) = formula
+            .try_map::<_, std::convert::Infallible>(&mut |atom| Ok(Formula::Atom(hole(atom))), &mut |atom| {
+                Ok(hole(atom))
+            });
+        let mut atoms = formula.atoms().into_iter();
+        let (mut parts, mut at) = (Vec::new(), start);
+        for between in frame.to_string().split(HOLE) {
+            let atom = atoms.next();
+            let end = atom.map_or(usize::MAX, |atom| atom.span.start);
+            let mut gap = None;
+            for word in between.split(' ') {
+                parts.extend(gap);
+                let place = self.past_parentheses(at, end).filter(|_| !word.starts_with(')'));
+                parts.push(Doc::Text(word.to_owned(), place));
+                // But for parentheses, the source has the same letters.
+                for _ in word.chars().filter(|letter| !"()".contains(*letter)) {
+                    at = self.past_parentheses(at, end).map_or(at, |letter| letter + 1);
+                }
+                gap = Some(if matches!(word, "&" | "|" | "->" | "<->") { Doc::Line } else { Doc::Blank });
+            }
+            parts.extend(atom.map(|atom| self.condition(atom, false)));
+            at = atom.map_or(at, |atom| atom.span.end);
+        }
+        parts
+    }
+
+    /// Where the first letter of the source from `at` on is that is no parenthesis, or `end`.
+    fn past_parentheses(self, mut at: usize, end: usize) -> Option<usize> {
+        loop {
+            at = self.source.next(at)?;
+            let letter = self.source.text.get(at..)?.chars().next()?;
+            if at >= end || !"()".contains(letter) {
+                return Some(at);
+            }
+            at += 1;
+        }
     }
 
     /// Operators of one strength, one after the other: the tree leans to the left, and may be high.

@@ -225,6 +225,7 @@ impl Printer<'_> {
             Modality::Eventually { is_finally: true } => vec![word("finally"), Doc::Blank],
             Modality::Fairly => vec![word("fairly"), Doc::Blank],
             Modality::FairlyInfinite => vec![word("fairly_inf"), Doc::Blank],
+            Modality::Ltl => vec![word("ltl"), Doc::Blank],
             Modality::Scope { is_open, opens, closes, within } => {
                 let [first, second] = if *is_open { ["from", "until"] } else { ["between", "and"] };
                 let enclosed = |expr: &Expr| {

@@ -19,6 +19,8 @@ pub enum Answer {
     /// It does not; a state that shows it: the violation, the end of a run, a state of a cycle, or one from
     /// which the formula can't be reached.
     Violated(usize),
+    /// Not known: the automaton of a temporal formula, or its product with the states, is too large.
+    TooLarge,
 }
 
 /// Decides a property.
@@ -39,6 +41,7 @@ pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules
             (0..holds.len()).find(|state| without[*state] && !can[*state])
         }
         Modality::FairlyInfinite => can_reach(space, &holds).iter().position(|can| !can),
+        Modality::Ltl(temporal) => return temporal.decide(system, space, rules),
         Modality::Scope { is_open, opens, closes, within } => {
             let opens = truths(system, space, opens, rules)?;
             let closes = truths(system, space, closes, rules)?;

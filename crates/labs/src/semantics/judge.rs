@@ -77,6 +77,10 @@ pub fn judge(
                 Behind::TooMuch => Judgement::TooMuch,
             }
         }
+        Modality::Ltl(temporal) => match temporal.is_violated(system, &replayed.states, ending, &rules)? {
+            true => Judgement::Violated(None),
+            false => Judgement::Nothing("it satisfies the formula, or may if it goes on"),
+        },
         Modality::Scope { is_open, opens, closes, within } => {
             let first = match within {
                 Within::Precedes(first) => Some(truths(first)?),

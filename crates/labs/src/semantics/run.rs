@@ -65,6 +65,9 @@ pub enum NoRun {
 /// The most outcomes of an agent's choices in a state that a replay looks at.
 pub const MAX_OUTCOMES: usize = 1 << 20;
 
+/// The most values that are made for all outcomes of a replay together: some seconds of work.
+const MAX_MADE: u64 = 1 << 30;
+
 /// A run that the rules have gone through.
 #[derive(Debug)]
 pub struct Replayed<'a> {
@@ -139,6 +142,9 @@ fn closed(
         if !is_such(&state.store) {
             return Behind::Other;
         }
+        if stepper.is_cut() {
+            return Behind::TooMuch;
+        }
         for (_, outcome) in stepper.successors(&state) {
             let Ok(next) = outcome else { continue };
             if known.contains(&next) {
@@ -187,10 +193,13 @@ pub fn replay_all<'a>(
     for (number, (label, store)) in run.steps.iter().enumerate() {
         let mut next: Vec<(State, usize)> = Vec::new();
         for (from, (state, _)) in layers[number].iter().enumerate() {
-            for (made, outcome) in stepper.successors(state) {
+            if is_overworked(&stepper) {
+                return Err(NoRun::TooMuch);
+            }
+            for outcome in
+                stepper.outcomes(state, label, &|one| one.as_ref().is_ok_and(|one| one.store == *store))
+            {
                 if let Ok(state) = outcome
-                    && made == *label
-                    && state.store == *store
                     && !next.iter().any(|(known, _)| *known == state)
                 {
                     next.push((state, from));
@@ -208,9 +217,14 @@ pub fn replay_all<'a>(
     let found = all.find(|states| ends_so(&mut stepper, rules.fairness, (states, &labels), ending));
     match found {
         Some(states) => Ok(Replayed { states, layers, stepper }),
-        None if stepper.is_cut() => Err(NoRun::TooMuch),
+        None if stepper.is_cut() || is_overworked(&stepper) => Err(NoRun::TooMuch),
         None => Err(NoRun::Ending),
     }
+}
+
+/// Whether a replay has taken all the work that it may.
+fn is_overworked(stepper: &Stepper<'_>) -> bool {
+    stepper.tried().saturating_mul(stepper.cost() as u64) > MAX_MADE
 }
 
 /// The states on the way to one of the last.
@@ -245,10 +259,7 @@ fn ends_so(
                 && states[*step] == *last
                 && is_fair(stepper, fairness, &states[*step..], &labels[*step..])
         }
-        Ending::Fault(label, fault) => {
-            let mut all = stepper.successors(last).into_iter();
-            all.any(|(made, outcome)| made == *label && outcome == Err(*fault))
-        }
+        Ending::Fault(label, fault) => !stepper.outcomes(last, label, &|one| *one == Err(*fault)).is_empty(),
     }
 }
 
@@ -260,10 +271,10 @@ fn is_fair(stepper: &mut Stepper<'_>, fairness: Fairness, states: &[State], labe
     let mut able: Vec<FxHashSet<AgentId>> = Vec::new();
     for state in &states[..labels.len()] {
         able.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
-    }
-    // Who can do what was not looked at is not known to rest.
-    if stepper.is_cut() {
-        return false;
+        // Who can do what was not looked at is not known to rest.
+        if stepper.is_cut() || is_overworked(stepper) {
+            return false;
+        }
     }
     let agents: FxHashSet<AgentId> = able.iter().flatten().copied().collect();
     agents.into_iter().all(|agent| {

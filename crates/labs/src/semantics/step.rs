@@ -11,6 +11,8 @@ use super::store::Store;
 use crate::model::{Action, AgentId, Expr, NameId, Statement, System, Target, TupleId};
 use crate::number::{Fault, Width};
 
+mod message;
+
 /// Which rules for messages a run follows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Semantics {
@@ -93,7 +95,15 @@ impl Label {
 /// What a step leads to.
 pub type Outcome = Result<State, Fault>;
 
-/// Makes the steps of a system.
+/// The most values that the successors of one state have together: 256 MiB.
+const MAX_KEPT: usize = 1 << 24;
+/// The most values that are made for them, those of outcomes that are dropped included.
+const MAX_MADE: usize = 1 << 28;
+
+/// Which outcome of a step is looked for.
+type Wanted<'w> = &'w dyn Fn(&Outcome) -> bool;
+
+/// Makes the steps of a system. Memory and work for one state are bounded; see [`Stepper::is_cut`].
 #[derive(Debug)]
 pub struct Stepper<'a> {
     system: &'a System,
@@ -103,6 +113,9 @@ pub struct Stepper<'a> {
     max_outcomes: usize,
     is_cut: bool,
     tried: u64,
+    /// How many more outcomes may be tried in this state, and how many more kept.
+    tries_left: usize,
+    room_left: usize,
 }
 
 impl<'a> Stepper<'a> {
@@ -113,7 +126,16 @@ impl<'a> Stepper<'a> {
 
     /// The same, but no more outcomes than these are tried of what an agent can do in a state.
     pub fn limited(system: &'a System, rules: Rules, max_outcomes: usize) -> Self {
-        Stepper { system, rules, control: Control::new(system), max_outcomes, is_cut: false, tried: 0 }
+        Stepper {
+            system,
+            rules,
+            control: Control::new(system),
+            max_outcomes,
+            is_cut: false,
+            tried: 0,
+            tries_left: 0,
+            room_left: 0,
+        }
     }
 
     /// The system.
@@ -147,82 +169,132 @@ impl<'a> Stepper<'a> {
         State { store: Store::new(self.system, cells), terms }
     }
 
+    /// How many values a state has.
+    fn size(&self) -> usize {
+        (Store::size(self.system) + self.system.agents.len()).max(1)
+    }
+
+    /// How many values are made for an outcome, about: each message that is sent within it copies the state.
+    pub(super) fn cost(&self) -> usize {
+        let sends = self.rules.is_sync && !self.system.tuples.is_empty();
+        self.size().saturating_mul(if sends { self.system.agents.len().max(1) } else { 1 })
+    }
+
+    /// Grants the work and the memory for one state.
+    fn begin(&mut self) {
+        (self.tries_left, self.room_left) = (MAX_MADE / self.cost(), MAX_KEPT / self.size());
+    }
+
+    /// Whether they are used up; asked where more is wanted, which is left out then.
+    fn is_spent(&mut self) -> bool {
+        let is_spent = self.tries_left == 0 || self.room_left == 0;
+        self.is_cut |= is_spent;
+        is_spent
+    }
+
     /// All steps of a state.
     pub fn successors(&mut self, state: &State) -> Vec<(Label, Outcome)> {
-        let mut all = self.acts(state);
-        for agent in self.system.agents.indices() {
-            for tuple in self.system.tuples.indices() {
-                if state.store.confirms(self.system, agent, tuple) {
-                    all.push((Label::Confirm(agent, tuple), self.message(state, agent, tuple, true)));
-                }
-                if state.store.propagates(self.system, agent, tuple) {
-                    all.push((Label::Propagate(agent, tuple), self.message(state, agent, tuple, false)));
-                }
+        self.begin();
+        let mut all = Vec::new();
+        for agent in self.scheduled(state) {
+            all.extend(self.acts_of(state, agent, None).into_iter().map(|one| (Label::Act(agent), one)));
+        }
+        for label in self.messages(state) {
+            if self.is_spent() {
+                break;
             }
+            self.room_left -= 1;
+            all.extend(self.sent(state, &label).map(|outcome| (label, outcome)));
         }
         all
     }
 
-    fn acts(&mut self, state: &State) -> Vec<(Label, Outcome)> {
-        let agents = self.system.agents.len();
-        match self.rules.schedule {
-            Schedule::Free => {
-                let all = self.system.agents.indices().flat_map(|agent| self.acts_of(state, agent));
-                all.collect()
+    /// Outcomes of one step that are as wanted: the first of each action that has any. No other step is made, so this
+    /// can be had where all successors are too many.
+    pub(super) fn outcomes(&mut self, state: &State, label: &Label, wanted: Wanted<'_>) -> Vec<Outcome> {
+        self.begin();
+        match label {
+            Label::Act(agent) if self.scheduled(state).contains(agent) => {
+                self.acts_of(state, *agent, Some(wanted))
             }
-            Schedule::StrictTurns => self.acts_of(state, AgentId::new(state.store.turn)),
-            Schedule::RoundRobin => {
-                let order = (0..agents).map(|ahead| AgentId::new((state.store.turn + ahead) % agents));
-                for agent in order {
-                    if state.store.is_pending(self.system, agent) {
-                        return Vec::new();
-                    }
-                    let acts = self.acts_of(state, agent);
-                    if !acts.is_empty() {
-                        return acts;
-                    }
-                }
-                Vec::new()
+            _ if self.messages(state).contains(label) => {
+                self.sent(state, label).into_iter().filter(wanted).collect()
             }
+            _ => Vec::new(),
         }
     }
 
-    /// What an agent can do: nothing, while it has messages to send.
-    fn acts_of(&mut self, state: &State, agent: AgentId) -> Vec<(Label, Outcome)> {
+    /// The agents whom the schedule lets act.
+    fn scheduled(&mut self, state: &State) -> Vec<AgentId> {
+        let agents = self.system.agents.len();
+        let order = (0..agents).map(|ahead| AgentId::new((state.store.turn + ahead) % agents));
+        match self.rules.schedule {
+            Schedule::Free => self.system.agents.indices().collect(),
+            Schedule::StrictTurns => order.take(1).collect(),
+            Schedule::RoundRobin => order.filter(|agent| self.keeps_turn(state, *agent)).take(1).collect(),
+        }
+    }
+
+    /// Whether a turn stays with an agent: it passes only one that is known to have nothing to do.
+    fn keeps_turn(&mut self, state: &State, agent: AgentId) -> bool {
+        // What is tried here is tried again, and counted then.
+        let (was_cut, tried) = (std::mem::take(&mut self.is_cut), self.tried);
+        let keeps = state.store.is_pending(self.system, agent)
+            || !self.acts_of(state, agent, Some(&|_| true)).is_empty()
+            || self.is_cut;
+        self.is_cut |= was_cut;
+        if keeps {
+            self.tried = tried;
+        }
+        keeps
+    }
+
+    /// What an agent can do: nothing, while it has messages to send. All of it, or per action the first outcome
+    /// that is wanted.
+    fn acts_of(&mut self, state: &State, agent: AgentId, wanted: Option<Wanted<'_>>) -> Vec<Outcome> {
         if state.store.is_pending(self.system, agent) {
             return Vec::new();
         }
         let mut all = Vec::new();
         let mut left = self.max_outcomes;
-        'tried: for edge in self.control.edges(state.terms[agent.index()]) {
+        for edge in self.control.edges(state.terms[agent.index()]) {
             let mut choices = Choices::default();
             loop {
-                let Some(fewer) = left.checked_sub(1) else {
+                if left == 0 || self.is_spent() {
                     self.is_cut = true;
-                    break 'tried;
-                };
-                left = fewer;
-                self.tried += 1;
-                let outcome = self.act(state, agent, &edge, &mut choices);
-                match outcome {
-                    Ok(Some(store)) => {
-                        let mut terms = state.terms.clone();
-                        terms[agent.index()] = edge.next;
-                        let state = State { store, terms };
-                        let outcome = if self.rules.is_sync { self.delivered(state) } else { Ok(state) };
-                        all.push((Label::Act(agent), outcome));
-                    }
-                    Err(Halt::Fault(fault)) => all.push((Label::Act(agent), Err(fault))),
-                    // Not possible, or a function that is not here; the latter is refused beforehand.
-                    Ok(None) | Err(Halt::NoChoice | Halt::Foreign) => {}
+                    return all;
                 }
-                if !choices.advance() {
+                left -= 1;
+                self.tries_left -= 1;
+                self.tried += 1;
+                let outcome = self.outcome(state, agent, &edge, &mut choices);
+                let outcome = outcome.filter(|one| wanted.is_none_or(|wanted| wanted(one)));
+                let is_found = outcome.is_some() && wanted.is_some();
+                if let Some(outcome) = outcome.filter(|one| all.last() != Some(one)) {
+                    self.room_left -= 1;
+                    all.push(outcome);
+                }
+                if is_found || !choices.advance() {
                     break;
                 }
             }
         }
-        all.dedup();
         all
+    }
+
+    /// What an action leads to with these choices, if it is possible.
+    fn outcome(&self, state: &State, agent: AgentId, edge: &Edge, choices: &mut Choices) -> Option<Outcome> {
+        match self.act(state, agent, edge, choices) {
+            Ok(Some(store)) => {
+                let mut terms = state.terms.clone();
+                terms[agent.index()] = edge.next;
+                let state = State { store, terms };
+                Some(if self.rules.is_sync { self.delivered(state) } else { Ok(state) })
+            }
+            Err(Halt::Fault(fault)) => Some(Err(fault)),
+            // Not possible, or a function that is not here; the latter is refused beforehand.
+            Ok(None) | Err(Halt::NoChoice | Halt::Foreign) => None,
+        }
     }
 
     /// Where in the source what an agent does from one state to the next is written, or where what leads out
@@ -233,18 +305,7 @@ impl<'a> Stepper<'a> {
             let mut choices = Choices::default();
             loop {
                 left = left.checked_sub(1)?;
-                let is_it = match (self.act(before, agent, &edge, &mut choices), after) {
-                    (Ok(Some(store)), after) => {
-                        let mut terms = before.terms.clone();
-                        terms[agent.index()] = edge.next;
-                        let state = State { store, terms };
-                        let made = if self.rules.is_sync { self.delivered(state) } else { Ok(state) };
-                        made == *after
-                    }
-                    (Err(Halt::Fault(fault)), Err(found)) => fault == *found,
-                    _ => false,
-                };
-                if is_it {
+                if self.outcome(before, agent, &edge, &mut choices).as_ref() == Some(after) {
                     let left_out = edge.guards.iter().rev().find(|(_, is_positive)| !is_positive);
                     let action = edge.action.map(|action| self.system.actions[action].span);
                     return action.or(left_out.map(|(guard, _)| self.system.guards[*guard].span));
@@ -405,64 +466,6 @@ impl<'a> Stepper<'a> {
             picked.push(candidates.remove(chosen));
         }
         Ok(Some(picked))
-    }
-
-    /// An agent sends what it has of a tuple: propagated, or as a question.
-    fn message(&self, state: &State, sender: AgentId, tuple: TupleId, is_confirm: bool) -> Outcome {
-        let system = self.system;
-        let before = &state.store;
-        let mut store = before.clone();
-        if is_confirm {
-            store.set_confirms(system, sender, tuple, false);
-        } else {
-            store.set_propagates(system, sender, tuple, false);
-        }
-        let link = &system.stigmergies[system.tuples[tuple].stigmergy].link;
-        let rank = before.rank(system, sender, tuple);
-        let values: Vec<Value> = system.cells_of(tuple, sender).map(|cell| before.cells[cell]).collect();
-        let mut older = Vec::new();
-        for receiver in system.holders(tuple).filter(|one| *one != sender) {
-            let known = before.rank(system, receiver, tuple);
-            let hears =
-                known < rank || is_confirm && (known > rank || self.rules.semantics == Semantics::Paper);
-            if !hears {
-                continue;
-            }
-            let mut evaluator = Evaluator::new(system, &before.cells, self.rules.width);
-            (evaluator.first, evaluator.second) = (Some(sender), Some(receiver));
-            match evaluator.is_true(link, &mut Choices::default()) {
-                Ok(true) => {}
-                Ok(false) | Err(Halt::NoChoice | Halt::Foreign) => continue,
-                Err(Halt::Fault(fault)) => return Err(fault),
-            }
-            store.set_propagates(system, receiver, tuple, true);
-            if known < rank {
-                store.set_confirms(system, receiver, tuple, false);
-                for (cell, value) in system.cells_of(tuple, receiver).zip(&values) {
-                    store.cells[cell] = *value;
-                }
-                older.push(receiver);
-            }
-        }
-        store.level(system, &older, sender, tuple);
-        Ok(State { store, terms: state.terms.clone() })
-    }
-
-    /// The state when all messages are delivered: of the lowest agent first, its questions before what it
-    /// propagates, tuples in order.
-    fn delivered(&self, mut state: State) -> Outcome {
-        let tuples = || self.system.tuples.indices();
-        loop {
-            let pending = self.system.agents.indices().find_map(|agent| {
-                let confirm = tuples().find(|tuple| state.store.confirms(self.system, agent, *tuple));
-                let propagate = || tuples().find(|tuple| state.store.propagates(self.system, agent, *tuple));
-                confirm
-                    .map(|tuple| (agent, tuple, true))
-                    .or_else(|| propagate().map(|tuple| (agent, tuple, false)))
-            });
-            let Some((agent, tuple, is_confirm)) = pending else { return Ok(state) };
-            state = self.message(&state, agent, tuple, is_confirm)?;
-        }
     }
 }
 

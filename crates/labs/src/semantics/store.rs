@@ -85,6 +85,12 @@ impl Store {
         self.ranks[self.at(system, agent, tuple)]
     }
 
+    /// Sets how new the agent's values of a tuple are. The caller leaves no gap between the ranks of a tuple.
+    pub fn set_rank(&mut self, system: &System, agent: AgentId, tuple: TupleId, rank: u32) {
+        let at = self.at(system, agent, tuple);
+        self.ranks[at] = rank;
+    }
+
     /// Makes the agent the strictly newest.
     pub fn renew(&mut self, system: &System, agent: AgentId, tuple: TupleId) {
         let newest = system.holders(tuple).map(|one| self.rank(system, one, tuple)).max().unwrap_or(0);

@@ -8,7 +8,8 @@ use crate::index::Kind;
 /// What begins a section.
 const SECTIONS: [&str; 5] = ["system", "stigmergy", "agent", "assume", "check"];
 /// What stands behind the name of a property.
-const MODALITIES: [&str; 7] = ["always", "finally", "eventually", "fairly", "fairly_inf", "between", "from"];
+const MODALITIES: [&str; 8] =
+    ["always", "finally", "eventually", "fairly", "fairly_inf", "between", "from", "ltl"];
 /// Words of expressions.
 const WORDS: [&str; 14] =
     ["and", "or", "true", "false", "id", "if", "then", "else", "abs", "min", "max", "of", "forall", "exists"];

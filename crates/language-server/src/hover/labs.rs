@@ -157,6 +157,7 @@ fn property(property: &Property, text: &str) -> String {
         Modality::FairlyInfinite => {
             "holds if from every reachable state one can be reached in which the formula is true".to_owned()
         }
+        Modality::Ltl => "holds if every run satisfies the temporal formula".to_owned(),
         Modality::Scope { is_open, within, .. } => {
             let scopes =
                 if *is_open { "each scope, also one that never closes," } else { "each scope that closes" };

@@ -46,7 +46,7 @@ const PROCESSES: [(&str, &str); 11] = [
 ];
 
 /// Per word of systems of agents what it begins.
-const AGENTS: [(&str, &str); 36] = [
+const AGENTS: [(&str, &str); 37] = [
     (
         "system",
         "**system** `{ extern = …  environment = …  spawn = … }`: what there is, and processes that all kinds may call.",
@@ -71,6 +71,7 @@ const AGENTS: [(&str, &str); 36] = [
     ),
     ("eventually", "**eventually** `φ`: every run comes to a state with φ."),
     ("fairly", "**fairly** `φ`: as long as φ has not come, it still can."),
+    ("ltl", "**ltl** `φ`: every run satisfies φ, conditions joined by `X F G U R W ! & | ->`."),
     ("fairly_inf", "**fairly_inf** `φ`: from every reachable state φ can be reached."),
     (
         "between",

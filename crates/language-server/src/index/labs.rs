@@ -225,6 +225,7 @@ impl<'a> Walk<'a> {
                 self.expr(right, bound);
             }
             ExprKind::Extreme { operands, .. } => operands.iter().for_each(|one| self.expr(one, bound)),
+            ExprKind::Temporal(formula) => formula.atoms().into_iter().for_each(|one| self.expr(one, bound)),
             ExprKind::If(parts) => parts.iter().for_each(|one| self.expr(one, bound)),
             ExprKind::Foreign(_, arguments) => arguments.iter().for_each(|one| self.expr(one, bound)),
             ExprKind::Quantified(quantifiers, body) => {

@@ -49,6 +49,11 @@ pub trait Notation {
     fn begins_atom(_input: Input<'_, Self::Language>) -> bool {
         false
     }
+
+    /// Whether the formula ends here, though what comes next looks like an operator: a definition named `R`, say.
+    fn ends(_input: Input<'_, Self::Language>) -> bool {
+        false
+    }
 }
 
 /// An operator between two formulas.
@@ -244,7 +249,7 @@ fn infix<N: Notation>(input: Input<'_, N::Language>) -> Option<(Input<'_, N::Lan
         return Some((input.advance().advance(), Infix::Iff));
     }
     let (found, right) = match input.word() {
-        _ if matches!(input.kind(), TokenKind::End | TokenKind::Number) => return None,
+        _ if matches!(input.kind(), TokenKind::End | TokenKind::Number) || N::ends(input) => return None,
         "U" => (Infix::Temporal(Binary::Until), None),
         "R" => (Infix::Temporal(Binary::Release), None),
         "W" => (Infix::Temporal(Binary::WeakUntil), None),

@@ -143,6 +143,7 @@ pub(super) fn no_answer(unfit: Unfit) -> Result<NoAnswer, NoStart> {
         Unfit::NotFound(tries) => Err(NoStart::NotFound(tries)),
         Unfit::Stopped(stop) => Ok(NoAnswer::Stopped(stop)),
         Unfit::Formula => Ok(NoAnswer::Formula),
+        Unfit::Automaton => Ok(NoAnswer::Automaton),
         Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => Ok(NoAnswer::TooLarge),
     }
 }
@@ -220,9 +221,7 @@ impl Search<'_> {
         {
             return Ok(Claim::Implied);
         }
-        // What can still be reached is a question about all runs.
-        let is_about_all = matches!(property.modality, Modality::Fairly | Modality::FairlyInfinite);
-        let steps = self.options.max_steps.filter(|_| !is_about_all);
+        let steps = self.options.max_steps.filter(|_| !property.modality.is_unbounded());
         let outcome = match steps {
             None => self.engine.decide(property, &options, budget),
             Some(steps) => self.engine.decide_within(property, steps as u64, &options, budget),

@@ -36,7 +36,8 @@ pub(super) fn gone_round(system: &System, rules: Rules, run: Run, step: usize) -
     for rounds in 0..MAX_ROUNDS {
         for begin in (0..=rounds).rev().map(|before| step + before * round.len()) {
             let ending = Ending::BackTo(begin);
-            if replay_all(system, rules, &longer, &ending).is_ok() {
+            // What is too much is so with more rounds too.
+            if matches!(replay_all(system, rules, &longer, &ending), Ok(_) | Err(NoRun::TooMuch)) {
                 return (longer, ending);
             }
         }

@@ -200,13 +200,10 @@ impl Again<'_> {
     /// # Errors
     /// It is none, or that is not known.
     fn violation(&self, property: &Property, number: u64, length: u64) -> Result<Violation, Refusal> {
-        let again = || Refusal::Bug("its run can't be made again".to_owned());
-        let (mut run, end) = self.run(number).ok_or_else(again)?;
-        let mut ending = if end == End::Stuck { Ending::Stuck } else { Ending::Open };
-        if property.modality == Modality::Always {
-            run.steps.truncate(self::length(length));
-            ending = Ending::Open;
-        }
+        let steps = if property.modality == Modality::Always { length } else { self.steps as u64 };
+        let recorded = self.simulator.and_then(|simulator| simulator.record_first(number, steps).ok());
+        let (evidence, end) = recorded.ok_or(Refusal::TooMuch)?;
+        let (run, ending) = (run(evidence), if end == End::Stuck { Ending::Stuck } else { Ending::Open });
         let claimed = Claimed { run, ending, searched: None };
         let budget = Budget::unlimited();
         let (replayed, closed) =

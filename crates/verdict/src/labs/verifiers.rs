@@ -322,7 +322,7 @@ impl Poser<'_> {
             (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => {
                 vec![open(Ending::Open)]
             }
-            (None, Modality::Eventually { .. } | Modality::Scope { .. }) => {
+            (None, Modality::Eventually { .. } | Modality::Scope { .. } | Modality::Ltl(_)) => {
                 vec![open(Ending::Open), open(Ending::Stuck)]
             }
         };

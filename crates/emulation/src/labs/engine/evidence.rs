@@ -1,6 +1,6 @@
 //! Evidence: steps and stores of a run, as the rules on process terms have them.
 
-use paramcheck_labs::model::TupleId;
+use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
@@ -108,17 +108,9 @@ pub(crate) fn store_of(machine: &Machine<'_>, fields: &[i64]) -> Store {
         }
     }
     for (number, tuple) in machine.tuples.iter().enumerate() {
-        let id = TupleId::new(number);
-        // From the oldest to the newest: whoever comes is the newest.
-        let of_rank = |rank: i64| {
-            let copies = tuple.copies.iter().filter(move |copy| fields[copy.rank] == rank);
-            copies.map(|copy| paramcheck_labs::model::AgentId::new(copy.agent)).collect::<Vec<_>>()
-        };
-        for rank in 0.. {
-            let agents = of_rank(rank);
-            let Some((first, others)) = agents.split_first() else { break };
-            store.renew(system, *first, id);
-            store.level(system, others, *first, id);
+        for copy in &tuple.copies {
+            let rank = u32::try_from(fields[copy.rank]).unwrap_or(0);
+            store.set_rank(system, AgentId::new(copy.agent), TupleId::new(number), rank);
         }
     }
     store.turn = usize::try_from(fields[machine.turn]).unwrap_or(0);
@@ -129,7 +121,7 @@ pub(crate) fn store_of(machine: &Machine<'_>, fields: &[i64]) -> Store {
 pub(super) struct Stores<'a, S> {
     machine: &'a Machine<'a>,
     /// Whether a state has more than its store.
-    is_divided: bool,
+    pub(super) is_divided: bool,
     known: Vec<S>,
     count: u64,
 }

@@ -80,7 +80,7 @@ pub(crate) fn each(
     }
     let mut tried = 0;
     loop {
-        if tried % PACE == 0 {
+        if tried % PACE == 0 || machine.is_large() {
             budget.check().map_err(Unfit::Stopped)?;
         }
         tried += 1;

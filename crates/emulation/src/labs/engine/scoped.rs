@@ -74,7 +74,9 @@ impl Engine<'_> {
         if let Some(steps) = found.trace_to_goal(&space, 0, options.threads) {
             let evidence = Evidence::of_run(&space, &steps, Ending::Open)?;
             let last = steps.last().filter(|(_, state)| place(state) == WITHOUT_VALUE);
-            return Ok(match last.and_then(|(_, state)| monitor.fault(&space, state)) {
+            let fault = last.and_then(|(_, state)| monitor.fault(&space, state));
+            space.check()?;
+            return Ok(match fault {
                 Some(fault) => Outcome::Fault(fault, evidence),
                 None => Outcome::Violated(evidence),
             });

@@ -11,6 +11,7 @@ use super::define::Definitions;
 use super::terms::{FALSE, TRUE, all, and, not, or};
 use super::value::{Evaluator, Value};
 use paramcheck_labs::number::Width;
+use paramcheck_text::limits::Budget;
 
 /// The most triples.
 pub(super) const MAX_TRIPLES: usize = 20_000;
@@ -45,11 +46,13 @@ pub(super) fn ways(
     cells: &Cells,
     width: Width,
     definitions: &mut Definitions,
+    budget: &Budget,
 ) -> Result<Vec<Way>, NotProgrammed> {
     let mut choices = Choices::default();
     choices.reset();
     let mut all = Vec::new();
     loop {
+        budget.check().map_err(NotProgrammed::Stopped)?;
         all.push(way(triple, cells.clone(), width, &mut choices, definitions)?);
         if all.len() > MAX_TRIPLES {
             return Err(NotProgrammed::Choices);
@@ -159,6 +162,9 @@ fn execute(
                 if fits.len() < *count {
                     progress.alive = FALSE;
                     continue;
+                }
+                if (0..*count).map(|taken| fits.len() - taken).fold(1, usize::saturating_mul) > MAX_TRIPLES {
+                    return Err(NotProgrammed::Choices);
                 }
                 for position in 0..*count {
                     let chosen = choices.choose(fits.len() as u64);

@@ -203,8 +203,8 @@ impl Builder<'_, '_> {
         for (number, agent) in machine.agents.iter().enumerate() {
             let kind = system.agents[AgentId::new(number)];
             for (triple, prepared) in agent.triples.iter().enumerate() {
-                self.budget.check().map_err(NotProgrammed::Stopped)?;
-                let ways = act::ways(prepared, &self.cells, machine.width(), &mut self.definitions)?;
+                let ways =
+                    act::ways(prepared, &self.cells, machine.width(), &mut self.definitions, self.budget)?;
                 let mut renewed = Vec::new();
                 for position in &prepared.renewed {
                     let (tuple, own) = agent.held[*position];

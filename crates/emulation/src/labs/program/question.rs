@@ -113,6 +113,7 @@ impl Poser<'_, '_> {
         };
         let mut assigned = Vec::new();
         let demand = match &property.modality {
+            Modality::Ltl(_) => return Err(NotProgrammed::Temporal),
             Modality::Always => never(and(is_state, not(holds))),
             Modality::Eventually { .. } if self.needed.steps.is_none() => {
                 let reached = or(self.is_fault.clone(), and(is_state, holds));

@@ -26,9 +26,9 @@ pub(crate) struct Messages {
 }
 
 impl Messages {
-    /// None, if messages are never pending.
+    /// None, if messages are never pending, or hearers are not known as bits.
     pub(crate) fn new(machine: &Machine<'_>) -> Option<Messages> {
-        if machine.rules.is_sync || machine.tuples.is_empty() {
+        if machine.rules.is_sync || machine.tuples.is_empty() || machine.tuples.iter().any(Tuple::is_wide) {
             return None;
         }
         let is_complete = |tuple: &Tuple| {

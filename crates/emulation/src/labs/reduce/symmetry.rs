@@ -65,6 +65,10 @@ fn speaks_of_no_number(property: &Property) -> bool {
             };
             is_free(opens) && is_free(closes) && first.is_none_or(is_free)
         }
+        // A quantifier in front follows one agent through a run.
+        Modality::Ltl(temporal) => {
+            !temporal.counts_steps() && temporal.atoms().all(|(one, bound)| bound.is_empty() && is_free(one))
+        }
         _ => true,
     };
     scope && is_free(&property.formula)

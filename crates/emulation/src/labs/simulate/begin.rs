@@ -53,6 +53,7 @@ impl Beginnings {
         let cells = machine.system.initial.len();
         let mut groups: Vec<Group> = Vec::new();
         for part in parts {
+            budget.check().map_err(Unfit::Stopped)?;
             let mut read = vec![false; cells];
             reads(part, &mut read);
             // The groups that it touches become one.
@@ -106,7 +107,7 @@ impl Beginnings {
                 if tries == MAX_TRIES {
                     return Err(Unfit::NotFound(MAX_TRIES));
                 }
-                if tries % PACE == 0 {
+                if tries % PACE == 0 || machine.is_large() {
                     budget.check().map_err(Unfit::Stopped)?;
                 }
                 tries += 1;

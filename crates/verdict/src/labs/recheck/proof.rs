@@ -70,7 +70,7 @@ impl<'a> Rechecks<'a> {
         let ends = match property.modality {
             // What lies behind the formula does not matter, and may be very much.
             Modality::Eventually { .. } | Modality::Fairly => Some(&property.formula),
-            Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. } => None,
+            Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. } | Modality::Ltl(_) => None,
         };
         let (system, rules) = (self.system, self.rules);
         let Some(Known { space, stores: counted }) = self.space(ends) else { return Recheck::TooLarge };
@@ -78,7 +78,12 @@ impl<'a> Rechecks<'a> {
         if parts.saturating_mul(space.states.len() as u64) > MAX_PARTS {
             return Recheck::TooLarge;
         }
+        // The search does not go on where a temporal formula is settled, so a fault may lie behind.
+        let is_temporal = matches!(property.modality, Modality::Ltl(_));
         if let Some((_, _, fault)) = &space.fault {
+            if is_temporal {
+                return Recheck::TooLarge;
+            }
             return Recheck::Wrong(format!("by the rules a run leaves the language: {fault}"));
         }
         match decide(system, space, property, &rules) {
@@ -86,6 +91,8 @@ impl<'a> Rechecks<'a> {
             Ok(Answer::Violated(_)) => {
                 return Recheck::Wrong("by the rules a run violates it".to_owned());
             }
+            Ok(Answer::TooLarge) => return Recheck::TooLarge,
+            Err(_) if is_temporal => return Recheck::TooLarge,
             Err(halt) => return Recheck::Wrong(format!("by the rules its formula has no value: {halt:?}")),
         }
         match *counted.get_or_insert_with(|| (space.stores(), stores(ends))) {
@@ -125,19 +132,20 @@ impl<'a> Rechecks<'a> {
 
 /// The formulas of a property.
 fn formulas(property: &Property) -> impl Iterator<Item = &Expr> {
-    let scope = match &property.modality {
+    let more = match &property.modality {
         Modality::Scope { opens, closes, within, .. } => {
             let first = match within {
                 Within::Precedes(first) => Some(first),
                 Within::ThereIs | Within::Always => None,
             };
-            [Some(opens), Some(closes), first]
+            [opens, closes].into_iter().chain(first).collect()
         }
+        Modality::Ltl(temporal) => temporal.atoms().map(|(condition, _)| condition).collect(),
         Modality::Always | Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => {
-            [None; 3]
+            Vec::new()
         }
     };
-    std::iter::once(&property.formula).chain(scope.into_iter().flatten())
+    std::iter::once(&property.formula).chain(more)
 }
 
 /// Whether these values of cells, wherever they come from, are all that there can be by the rules, and a formula is
@@ -187,6 +195,8 @@ mod tests {
         is_wrong(claimed("always forall A a, x of a < 4", Some(5)), "4 stores, and 5");
         is_wrong(claimed("always forall A a, x of a < 3", Some(4)), "violates");
         is_wrong(claimed("finally forall A a, x of a = 4", Some(4)), "violates");
+        assert_eq!(claimed("ltl F G x of 0 = 3", Some(4)), Recheck::Agrees);
+        is_wrong(claimed("ltl G F x of 0 = 2", Some(4)), "violates");
         is_wrong(claimed("fairly forall A a, x of a = 4", Some(4)), "violates");
         is_wrong(claimed("fairly_inf forall A a, x of a = 2", Some(4)), "violates");
         is_wrong(claimed("always forall A a, 1 / x of a < 4", Some(4)), "no value");

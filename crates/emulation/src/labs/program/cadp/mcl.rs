@@ -50,6 +50,7 @@ pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> R
     let used = writer.used;
     let body = match &property.modality {
         Modality::Scope { .. } => return Err(NotWritten::Scope),
+        Modality::Ltl(_) => return Err(NotProgrammed::Temporal.into()),
         Modality::Always => invariant("Inv", &used, &predicate),
         Modality::FairlyInfinite => {
             let reach = reach(&used, &predicate);

@@ -1,0 +1,75 @@
+//! Temporal formulas against Spin: `cargo bench -p paramcheck-bench --bench ltl`. Needs `spin` and `gcc`.
+//!
+//! Milner's scheduler in CCS and the leader election in LAbS, against the same models written by hand in Promela
+//! (`peers/`). All formulas hold, so both search everything. Times are CPU seconds of whole processes, as Linux
+//! counts them; Spin's are those of making its verifier, and of the verifier alone.
+
+#![allow(
+    clippy::expect_used,
+    clippy::print_stdout,
+    missing_docs,
+    reason = "a benchmark is a program of its own"
+)]
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use paramcheck_bench::families::scheduler;
+use paramcheck_bench::measure::{program, root};
+
+/// The CPU seconds of all child processes that have ended.
+fn children_seconds() -> f64 {
+    let stat = fs::read_to_string("/proc/self/stat").expect("the system is Linux");
+    let (_, fields) = stat.rsplit_once(')').expect("the name comes first");
+    let ticks = fields.split_whitespace().skip(13).take(2);
+    ticks.map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>() / 100.0
+}
+
+/// The CPU seconds of a command that must succeed, and what it prints.
+fn timed(folder: &Path, program: impl AsRef<Path>, arguments: &[&str]) -> (f64, String) {
+    let before = children_seconds();
+    let output =
+        Command::new(program.as_ref()).args(arguments).current_dir(folder).output().expect("it starts");
+    assert!(output.status.success(), "{output:?}");
+    (children_seconds() - before, String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// A row: our call, against the peer of this name and size. Spin's stack has room for `depth` steps.
+fn row(folder: &Path, (name, size): (&str, usize), depth: usize, call: &[&str]) {
+    let (ours, _) = timed(folder, program(), call);
+    fs::copy(root().join(format!("benches/peers/{name}.pml")), folder.join("peer.pml")).expect("a model");
+    let (written, _) = timed(folder, "spin", &[&format!("-DN={size}"), "-a", "peer.pml"]);
+    let (compiled, _) = timed(folder, "gcc", &["-O2", "-w", "-DNOFAIR", "-o", "pan", "pan.c"]);
+    let (alone, said) = timed(folder, folder.join("pan"), &["-a", "-n", &format!("-m{depth}")]);
+    assert!(
+        said.contains("errors: 0") && !said.contains("too small") && !said.contains("not completed"),
+        "{said}"
+    );
+    let stored = said.lines().find_map(|line| line.split_once("states, stored")).expect("a count").0.trim();
+    let all = written + compiled + alone;
+    let [to_all, to_alone] = [all, alone].map(|time| time / ours.max(0.01));
+    println!(
+        "| {name}, {size} | {ours:.2} | {all:.2} | {to_all:.1} | {alone:.2} | {to_alone:.1} | {stored} |"
+    );
+}
+
+fn main() {
+    let folder = root().join("target/tmp/ltl");
+    fs::create_dir_all(&folder).expect("a folder");
+    println!("| model | here | Spin in all | ratio | its verifier | ratio | its states |");
+    for cells in [8, 12, 14] {
+        fs::write(folder.join("own.ccs"), scheduler(cells, "check again = ltl G F can a1;")).expect("a file");
+        row(&folder, ("scheduler", cells), 3_000_000, &["verify", "own.ccs", "--max-states", "100000000"]);
+    }
+    fs::copy(root().join("tests/cases/labs/examples/leader.labs"), folder.join("own.labs")).expect("a model");
+    let stable = "Stable = ltl F G forall Node a, leader of a = 0";
+    for nodes in [6, 7, 8] {
+        row(
+            &folder,
+            ("leader", nodes),
+            10_000,
+            &["labs", "own.labs", &format!("n={nodes}"), "--property", stable],
+        );
+    }
+}

@@ -1,0 +1,159 @@
+//! `ltl`: packed states as a system of the crate *temporal*, and its runs as evidence.
+//!
+//! A run ends where it leaves the language, or where a condition has no value. What is found by way of such a state
+//! is a fault, never a violation.
+
+use std::hash::{Hash, Hasher};
+
+use paramcheck_labs::model::Temporal;
+use paramcheck_labs::number::Fault;
+use paramcheck_nets::explore::system::{State, TransitionSystem};
+use paramcheck_temporal::check::{self, Answer, check};
+use paramcheck_temporal::formula::Atom;
+use paramcheck_temporal::letter::set;
+use paramcheck_temporal::system::{End, Kind, Run, System};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::{Engine, Evidence, Options, Outcome, Reason, for_states_of, of_all};
+use crate::labs::Unfit;
+use crate::labs::code::Code;
+use crate::labs::compile::Compiler;
+use crate::labs::reduce::unfold::Ending;
+use crate::labs::space::Space;
+use crate::labs::step::Scratch;
+use crate::labs::word::{fault, is_true};
+
+impl Engine<'_> {
+    /// Whether all runs that count satisfy a temporal formula.
+    pub(super) fn temporal(
+        &self,
+        temporal: &Temporal,
+        options: &Options,
+        budget: &Budget,
+    ) -> Result<Outcome, Unfit> {
+        let mut compiler = Compiler::new(self.system, self.rules.width);
+        let atoms: Vec<Code> =
+            temporal.atoms().map(|(one, bound)| compiler.bound_formula(one, bound)).collect();
+        if compiler.is_too_large() {
+            return Err(Unfit::Formula);
+        }
+        if compiler.has_foreign {
+            return Err(Unfit::Foreign);
+        }
+        let kinds = vec![Kind::State; atoms.len()];
+        self.sliced(&atoms.iter().collect::<Vec<_>>(), budget, |machine| {
+            for_states_of!(machine, S => {
+                let space = self.reduced::<S>(machine, None, options, budget)?;
+                let mut runs = Runs { space, atoms: &atoms, kinds: &kinds, scratch: Scratch::default() };
+                runs.decide(temporal, options, budget)
+            })
+        })
+    }
+}
+
+/// A packed state as the key of a table.
+#[derive(Clone, PartialEq, Eq)]
+struct Key<S>(S);
+
+impl<S: State> Hash for Key<S> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u64(State::hash(&self.0));
+    }
+}
+
+/// A space with the atoms of a formula. A step is the number of its action.
+struct Runs<'a, S> {
+    space: Space<'a, S>,
+    atoms: &'a [Code],
+    kinds: &'a [Kind],
+    scratch: Scratch,
+}
+
+impl<S: State> Runs<'_, S> {
+    fn decide(&mut self, temporal: &Temporal, options: &Options, budget: &Budget) -> Result<Outcome, Unfit> {
+        let Options { max_states, memory, .. } = *options;
+        let options =
+            check::Options { fairness: self.space.machine.rules.fairness.into(), max_states, memory };
+        let report = check(self, &temporal.formula, &options, budget);
+        self.space.check()?;
+        let outcome = match report.answer {
+            Answer::Holds => of_all(&self.space, Outcome::Holds(report.states as u64)),
+            Answer::Violated(run) | Answer::Fault(_, run) => self.shown(&run)?,
+            Answer::Unknown(check::Reason::States) => Outcome::Unknown(Reason::States),
+            Answer::Unknown(check::Reason::Stopped(stop)) => Outcome::Unknown(Reason::Stopped(stop)),
+            Answer::Unknown(check::Reason::Formula) => return Err(Unfit::Automaton),
+        };
+        self.space.check().map(|()| outcome)
+    }
+
+    /// What a run shows that the search has found.
+    fn shown(&self, run: &Run<Key<S>, u32>) -> Result<Outcome, Unfit> {
+        let (mut path, mut last) = (Vec::new(), None);
+        for (Key(state), action) in &run.positions {
+            path.push((std::mem::replace(&mut last, *action), state.clone()));
+            if let Some(fault) = self.fault(state) {
+                return Ok(Outcome::Fault(fault, Evidence::of_run(&self.space, &path, Ending::Open)?));
+            }
+        }
+        let ending = match run.end {
+            End::Open => Ending::Open,
+            End::Stops => Ending::Stuck,
+            End::Loop(from) => {
+                path.push((last, path[from].1.clone()));
+                Ending::Round(from)
+            }
+        };
+        Evidence::of_run(&self.space, &path, ending).map(Outcome::Violated)
+    }
+
+    /// How a run has left the language in this state, or why a condition has no value in it.
+    fn fault(&self, state: &S) -> Option<Fault> {
+        let of_atoms = || self.atoms.iter().find_map(|atom| fault(self.space.value(atom, state)));
+        self.space.machine.layout.fault(state).or_else(of_atoms)
+    }
+}
+
+impl<S: State> System for Runs<'_, S> {
+    type State = Key<S>;
+    type Step = u32;
+    type Fault = Fault;
+
+    fn atoms(&self) -> &[Kind] {
+        self.kinds
+    }
+
+    fn initial(&mut self) -> Vec<Key<S>> {
+        self.space.initial.iter().cloned().map(Key).collect()
+    }
+
+    fn steps(&mut self, Key(state): &Key<S>, each: &mut dyn FnMut(u32, Key<S>)) -> Result<(), Fault> {
+        if let Some(fault) = self.fault(state) {
+            return Err(fault);
+        }
+        self.space.successors(state, None, &mut self.scratch, &mut |action, next| each(action, Key(next)));
+        Ok(())
+    }
+
+    fn state_letter(&self, Key(state): &Key<S>, letter: &mut [u64]) {
+        if self.space.machine.layout.fault(state).is_some() {
+            return;
+        }
+        for (number, atom) in (0..).zip(self.atoms) {
+            if is_true(self.space.value(atom, state)) {
+                set(letter, Atom(number));
+            }
+        }
+    }
+
+    fn step_letter(&self, _: &Key<S>, _: &u32, _: &Key<S>, _: &mut [u64]) {}
+
+    fn units(&self) -> usize {
+        self.space.machine.agents.len()
+    }
+
+    fn actors(&self, _: &Key<S>, action: &u32, units: &mut [u64]) {
+        let agent = self.space.label(*action).agent().index();
+        units[agent / 64] |= 1 << (agent % 64);
+    }
+}

@@ -1,0 +1,93 @@
+//! Messages: which are to be sent, and what sending one does to those who hear it (thesis, Table 3.8).
+
+use super::{Label, Outcome, Semantics, State, Stepper};
+use crate::model::{AgentId, TupleId};
+use crate::semantics::evaluate::{Choices, Evaluator, Halt, Value};
+
+impl Stepper<'_> {
+    /// The messages that are to be sent.
+    pub(super) fn messages(&self, state: &State) -> Vec<Label> {
+        let mut all = Vec::new();
+        for agent in self.system.agents.indices() {
+            for tuple in self.system.tuples.indices() {
+                all.extend(
+                    state.store.confirms(self.system, agent, tuple).then_some(Label::Confirm(agent, tuple)),
+                );
+                all.extend(
+                    state
+                        .store
+                        .propagates(self.system, agent, tuple)
+                        .then_some(Label::Propagate(agent, tuple)),
+                );
+            }
+        }
+        all
+    }
+
+    /// What a step leads to, if it is a message.
+    pub(super) fn sent(&self, state: &State, label: &Label) -> Option<Outcome> {
+        match *label {
+            Label::Act(_) => None,
+            Label::Confirm(agent, tuple) => Some(self.message(state, agent, tuple, true)),
+            Label::Propagate(agent, tuple) => Some(self.message(state, agent, tuple, false)),
+        }
+    }
+
+    /// An agent sends what it has of a tuple: propagated, or as a question.
+    fn message(&self, state: &State, sender: AgentId, tuple: TupleId, is_confirm: bool) -> Outcome {
+        let system = self.system;
+        let before = &state.store;
+        let mut store = before.clone();
+        if is_confirm {
+            store.set_confirms(system, sender, tuple, false);
+        } else {
+            store.set_propagates(system, sender, tuple, false);
+        }
+        let link = &system.stigmergies[system.tuples[tuple].stigmergy].link;
+        let rank = before.rank(system, sender, tuple);
+        let values: Vec<Value> = system.cells_of(tuple, sender).map(|cell| before.cells[cell]).collect();
+        let mut older = Vec::new();
+        for receiver in system.holders(tuple).filter(|one| *one != sender) {
+            let known = before.rank(system, receiver, tuple);
+            let hears =
+                known < rank || is_confirm && (known > rank || self.rules.semantics == Semantics::Paper);
+            if !hears {
+                continue;
+            }
+            let mut evaluator = Evaluator::new(system, &before.cells, self.rules.width);
+            (evaluator.first, evaluator.second) = (Some(sender), Some(receiver));
+            match evaluator.is_true(link, &mut Choices::default()) {
+                Ok(true) => {}
+                Ok(false) | Err(Halt::NoChoice | Halt::Foreign) => continue,
+                Err(Halt::Fault(fault)) => return Err(fault),
+            }
+            store.set_propagates(system, receiver, tuple, true);
+            if known < rank {
+                store.set_confirms(system, receiver, tuple, false);
+                for (cell, value) in system.cells_of(tuple, receiver).zip(&values) {
+                    store.cells[cell] = *value;
+                }
+                older.push(receiver);
+            }
+        }
+        store.level(system, &older, sender, tuple);
+        Ok(State { store, terms: state.terms.clone() })
+    }
+
+    /// The state when all messages are delivered: of the lowest agent first, its questions before what it
+    /// propagates, tuples in order.
+    pub(super) fn delivered(&self, mut state: State) -> Outcome {
+        let tuples = || self.system.tuples.indices();
+        loop {
+            let pending = self.system.agents.indices().find_map(|agent| {
+                let confirm = tuples().find(|tuple| state.store.confirms(self.system, agent, *tuple));
+                let propagate = || tuples().find(|tuple| state.store.propagates(self.system, agent, *tuple));
+                confirm
+                    .map(|tuple| (agent, tuple, true))
+                    .or_else(|| propagate().map(|tuple| (agent, tuple, false)))
+            });
+            let Some((agent, tuple, is_confirm)) = pending else { return Ok(state) };
+            state = self.message(&state, agent, tuple, is_confirm)?;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The modality `ltl` of agents: how it is read, printed, answered and refused.
+
+use insta::assert_snapshot;
+use paramcheck_labs::format::format;
+use paramcheck_labs::{Parameters, load};
+
+use super::{file, folder, run};
+
+/// Two counters that go round, each by itself.
+const COUNTERS: &str = "system { spawn = A: 2 }
+agent A { interface = x: 0; u: undef
+  Behavior = x <- (x + 1) % 3; Behavior }
+";
+
+#[test]
+fn formulas_are_answered_under_each_schedule() {
+    let path = file(&folder("labs-ltl"), "counters.labs", COUNTERS);
+    for (formula, codes) in [
+        ("forall A a, G F x of a = 2", [1, 0, 0]),
+        ("exists A a, G F x of a = 2", [0, 0, 0]),
+        ("G F forall A a, x of a = 2", [1, 1, 0]),
+        ("forall A a, G F exists A b, id of a != id of b and x of b = 1", [1, 0, 0]),
+        ("X x of 0 = 1", [1, 1, 0]),
+        ("G (x of 0 = 1 -> x of 0 = 1 W x of 0 = 2)", [0, 0, 0]),
+        ("G !(u of 0 = 1)", [0, 0, 0]),
+        ("F u of 0 != 1", [1, 1, 1]),
+    ] {
+        let check = format!("P = ltl {formula}");
+        let code = |schedule| run(&["labs", &path, "--property", &check, schedule]).code;
+        assert_eq!(["--no-fair", "--fair=weak", "--fair"].map(code), codes, "{formula}");
+    }
+    let faulty = run(&["verify", &path, "--check", "P = ltl G F 2 / (2 - x of 0) > 0"]).output_of(1);
+    assert!(faulty.contains("violated  fault") && faulty.contains("unknown   P"), "{faulty}");
+}
+
+#[test]
+fn what_can_not_take_a_formula_says_so() {
+    let text = format!("{COUNTERS} check {{ P = ltl G F x of 0 = 1 }}");
+    let path = file(&folder("labs-ltl-refused"), "counters.labs", text);
+    for language in ["c", "promela", "smv", "mcl"] {
+        let errors = run(&["emulate", &path, "--as", language, "--check", "P"]).errors_of(2);
+        assert!(errors.contains("`ltl` is not written for other verifiers"), "{errors}");
+    }
+    assert!(run(&["verify", &path, "--steps", "3"]).errors_of(2).contains("leave out --steps"));
+}
+
+#[test]
+fn what_could_be_misread_is_refused() {
+    let path = file(&folder("labs-ltl-wrong"), "counters.labs", COUNTERS);
+    let errors = |formula: &str| run(&["verify", &path, "--check", &format!("P = {formula}")]).errors_of(2);
+    let wrong = [
+        "G x of 0 = 1",
+        "ltl G forall A a, x of a = 1 -> F x of a = 2",
+        "ltl G forall A a, F x of a = 2",
+        "ltl G !(x of 0 = 1) and x of 1 = 1",
+        "ltl GF x of 0 = 1",
+        "ltl <<x>> true",
+        "ltl G (x of 0 = 1",
+    ];
+    assert_snapshot!("labs-ltl-wrong", wrong.map(errors).concat());
+    assert!(errors(&format!("ltl {} true", "G (".repeat(5_000))).contains("too deep"));
+    assert!(errors(&format!("ltl {} F x of a = 1", "forall A a, ".repeat(40))).contains("10000 parts"));
+}
+
+#[test]
+fn formatting_keeps_meaning_and_comments() {
+    let text = format!(
+        "{COUNTERS}check {{ P = ltl forall A a,G(x of a=1-> # then
+        F(x of a+1)*2=6)
+        R = ltl (F x of 0)<->!x of 1=1 U exists A a,x of a=0 or x of a=1
+        U = ltl (x of 0=1) and (x of 1=1)|true&X!(G false) # last
+        }}"
+    );
+    let once = format(&text).expect("it is read");
+    assert_eq!(format(&once).as_ref(), Ok(&once));
+    let meaning = |text: &str| {
+        let system = load(text, &Parameters::new()).system.expect("it has a meaning");
+        system.properties.into_iter().map(|one| one.modality).collect::<Vec<_>>()
+    };
+    assert_eq!(meaning(&once), meaning(&text));
+    assert_snapshot!("labs-ltl-formatted", once);
+}
