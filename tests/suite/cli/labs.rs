@@ -314,7 +314,7 @@ fn simulations_leave_out_what_is_about_all_runs() {
     assert!(left_out.errors.contains("note: left out, as they ask about every run"), "{}", left_out.errors);
     assert!(left_out.errors.contains("`InfCommits`") && !left_out.output.contains("InfCommits"));
     let named = run(&[&call[..], &["--property", "InfCommits"]].concat()).errors_of(2);
-    assert!(named.contains("--steps: `InfCommits` asks what can be reached"), "{named}");
+    assert!(named.contains("--steps: `InfCommits` asks about every run"), "{named}");
 }
 
 #[test]
