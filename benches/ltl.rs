@@ -64,7 +64,7 @@ fn main() {
     }
     fs::copy(root().join("tests/cases/labs/examples/leader.labs"), folder.join("own.labs")).expect("a model");
     let stable = "Stable = ltl F G forall Node a, leader of a = 0";
-    for nodes in [6, 7, 8] {
+    for nodes in [6, 7] {
         row(
             &folder,
             ("leader", nodes),
