@@ -90,6 +90,7 @@ fn conditions_are_read_from_the_left() {
             (Some(_), _) => "fault",
             (None, Ok(Answer::Holds)) => "true",
             (None, Ok(Answer::Violated(_))) => "not true",
+            (None, Ok(Answer::TooLarge)) => "not known",
             (None, Err(_)) => panic!("no value"),
         }
     };
