@@ -36,6 +36,7 @@ use super::{Failure, files};
 
 mod labs;
 mod program;
+mod rcheck;
 mod subject;
 
 use subject::Subject;
@@ -61,6 +62,8 @@ enum NotPrinted {
     Program(NotWritable),
     /// The budget ended before the program was written.
     Unfinished(Stop),
+    /// The model has no program, as this says.
+    Refused(Box<Diagnostic>),
 }
 
 impl From<NotWritable> for NotPrinted {
@@ -98,7 +101,14 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
     if super::labs::is_labs(&arguments.file) {
         return labs::run(arguments, console);
     }
+    let is_rcheck = super::rcheck::is_rcheck(&arguments.file);
+    if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {
+        return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
+    }
     refuse(arguments)?;
+    if is_rcheck {
+        return rcheck::run(arguments, console);
+    }
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let begin = Instant::now();
     let interrupt = Interrupt::install();
@@ -236,6 +246,10 @@ fn ended(stop: Stop) -> (Option<&'static str>, Exit) {
 /// Reports why nothing is printed.
 fn report(name: &str, reason: &NotPrinted, console: &mut Console) -> Exit {
     let (what, reason, help, exit) = match reason {
+        NotPrinted::Refused(diagnostic) => {
+            console.diagnostic(diagnostic, None);
+            return Exit::InputError;
+        }
         NotPrinted::NoPeers => {
             let message = format!("`{name}` is no choreography: it has no peers");
             let help = "what each of its agents does is printed with `--as triples`";

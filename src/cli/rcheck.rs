@@ -12,8 +12,9 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::rcheck::{NoStart, Unfit};
+use paramcheck_verdict::rcheck::{Fairness, NoStart, Unfit};
 
+use super::args::schedule::Fairness as Wanted;
 use super::session::Session;
 use super::verify::usage;
 use super::{Failure, files, process};
@@ -23,6 +24,15 @@ pub(super) mod runs;
 /// Whether a file's name is one of a system in R-CHECK.
 pub(super) fn is_rcheck(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "rcp")
+}
+
+/// The runs that count, by `--fair`.
+pub(super) fn fairness(wanted: Option<Wanted>) -> Fairness {
+    match wanted {
+        None => Fairness::None,
+        Some(Wanted::Weak) => Fairness::Weak,
+        Some(Wanted::Strong) => Fairness::Strong,
+    }
 }
 
 /// The diagnostic for a system in R-CHECK where something else is read.

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::report::backends::{BackendResult, MissingBackend};
 use crate::report::{Answer, Reason, Remark};
 use paramcheck_rcheck::model::{InstanceId, System, Type};
 use paramcheck_rcheck::semantics::step::{Executed, Fault, Message, State};
@@ -14,6 +15,7 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::rcheck::{self as verdict, Counted, Decision, End, Fairness, Proof, Run, Violation};
 
+mod backends;
 pub mod document;
 pub mod offers;
 mod text;
@@ -34,6 +36,12 @@ pub struct RcheckReport {
     pub agents: Vec<String>,
     /// How many states were met.
     pub states: usize,
+    /// Who answers: another program by name, or `all`; missing where this program alone does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backend: Option<&'static str>,
+    /// The back ends that would answer if they were installed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missing: Vec<MissingBackend>,
 }
 
 /// How many states there are.
@@ -78,6 +86,12 @@ pub struct RcheckResult {
     pub reason: Option<Reason>,
     /// What makes a proof look vacuous.
     pub remarks: Vec<Remark>,
+    /// The back end whose answer this is; missing where it is this program's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backend: Option<String>,
+    /// What each back end answers; missing where no other one was asked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub backends: Vec<BackendResult>,
     /// Wall-clock time in milliseconds.
     pub time_ms: f64,
 }
@@ -152,7 +166,14 @@ impl RcheckReport {
     pub fn new(system: &System, fairness: Fairness, as_rcheck: bool, decision: &Decision) -> Self {
         let schedule = schedule_word(fairness);
         let agents = system.instances.iter().map(|instance| instance.name.clone()).collect();
-        RcheckReport { schedule, as_rcheck, agents, states: decision.states }
+        RcheckReport {
+            schedule,
+            as_rcheck,
+            agents,
+            states: decision.states,
+            backend: None,
+            missing: Vec::new(),
+        }
     }
 }
 
@@ -190,7 +211,11 @@ impl RcheckResult {
             results.extend(answer.as_ref().map(|answer| (check.to_owned(), None, text.to_owned(), answer)));
         }
         let made = |(check, index, text, answer): (String, Option<usize>, String, &verdict::Answer)| {
-            (RcheckResult::new(system, source, (check, index, text), answer), answer.bug.clone())
+            (
+                RcheckResult::new(system, source, (check, index, text), answer)
+                    .compared(system, source, answer),
+                answer.bug.clone(),
+            )
         };
         results.into_iter().map(made).collect()
     }
@@ -211,6 +236,8 @@ impl RcheckResult {
             fault: None,
             reason: None,
             remarks: Vec::new(),
+            backend: None,
+            backends: Vec::new(),
             time_ms: answer.elapsed.as_secs_f64() * 1000.0,
         };
         match &answer.status {

@@ -33,6 +33,7 @@ mod mistakes;
 mod new;
 mod processes;
 mod rcheck;
+mod rcheck_backends;
 mod replay;
 #[cfg(target_os = "linux")]
 mod rerun;

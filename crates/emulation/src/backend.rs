@@ -209,3 +209,10 @@ pub struct Counterexample {
     /// ever.
     pub(crate) loop_start: Option<usize>,
 }
+
+impl Counterexample {
+    /// A run without a loop, for a verifier that is none of [`ALL`].
+    pub fn finite(steps: Vec<TripleId>) -> Counterexample {
+        Counterexample { steps, loop_start: None }
+    }
+}

@@ -4,8 +4,11 @@
 //! [`Engine`] makes the steps of a state, of which each has a number; [`Engine::explore`] goes through all
 //! states breadth first. A [`Question`] is a formula whose atoms are conditions on states, labels and
 //! observations; with the engine it is a [`Checked`], which `temporal` searches. The rules as they are written
-//! are in `paramcheck_rcheck::semantics`: what is found here is held against them by the crate `verdict`. [`smv`]
-//! writes a system for NuSMV.
+//! are in `paramcheck_rcheck::semantics`: what is found here is held against them by the crate `verdict`. A
+//! [`Reducer`] searches up to symmetry.
+//!
+//! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
+//! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
 
 use paramcheck_rcheck::model::InstanceId;
 use paramcheck_rcheck::semantics::evaluate::NoValue;
@@ -18,11 +21,17 @@ mod observed;
 mod pool;
 mod program;
 mod question;
+mod reduce;
+pub mod sequential;
 pub mod smv;
+mod symmetry;
+pub mod triples;
+mod values;
 
 pub use engine::{Engine, Halt, Step};
 pub use explore::{Counts, Explored, Incomplete, Way};
 pub use question::{Checked, Question};
+pub use reduce::Reducer;
 
 /// Why the initial states of a system are not known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

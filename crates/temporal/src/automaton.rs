@@ -81,7 +81,7 @@ impl Automaton {
     }
 
     /// Whether every run is read from this state on, whatever happens.
-    pub(crate) fn reads_all(&self, state: u32) -> bool {
+    pub fn reads_all(&self, state: u32) -> bool {
         self.states[state as usize].iter().any(|transition| {
             transition.target == state && transition.marks == self.marks && transition.cube.is_all()
         })

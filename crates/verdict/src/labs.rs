@@ -27,6 +27,7 @@ mod recheck;
 pub mod simulate;
 pub mod verifiers;
 
+pub(crate) use engine::share;
 pub use engine::{Counts, Explored};
 pub use paramcheck_emulation::labs::reduce::Reductions;
 pub use recheck::proof::MAX_RECHECKED_STATES;

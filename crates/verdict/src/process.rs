@@ -44,7 +44,7 @@ mod language;
 mod no_answer;
 mod offered;
 mod state_space;
-mod verifiers;
+pub(crate) mod verifiers;
 
 #[cfg(test)]
 mod tests;

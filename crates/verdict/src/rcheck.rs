@@ -7,12 +7,13 @@
 
 use std::time::{Duration, Instant};
 
-use paramcheck_emulation::rcheck::{Checked, Engine, Explored, Halt, Incomplete, Question};
+use paramcheck_emulation::rcheck::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check as reference;
 use paramcheck_rcheck::semantics::explore::{Space, explore};
 use paramcheck_rcheck::semantics::step::Fault;
-use paramcheck_temporal::check::{Answer as Found, Options as Search, Reason, check};
+use paramcheck_temporal::check::{Answer as Found, Options as Search, Reason};
+use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::Run as FoundRun;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -21,6 +22,7 @@ use super::Status;
 mod evidence;
 mod judge;
 mod vacuity;
+pub mod verifiers;
 
 pub use evidence::{Run, RunStep};
 pub use paramcheck_emulation::rcheck::{Counts, Unfit};
@@ -62,7 +64,7 @@ impl Default for Options {
 /// The answers about a system.
 #[derive(Clone, Debug)]
 pub struct Decision {
-    /// How many states were met.
+    /// How many states were met; up to symmetry, in the largest search.
     pub states: usize,
     /// Per property, in order.
     pub answers: Vec<Answer>,
@@ -83,6 +85,15 @@ pub struct Answer {
     pub bug: Option<String>,
     /// Why a proof says little, as far as that was looked for.
     pub vacuous: Option<Vacuous>,
+    /// What other verifiers answer, if any were asked.
+    pub others: Vec<verifiers::VerifierAnswer>,
+}
+
+impl Answer {
+    /// An answer without a remark, and without those of others.
+    pub fn new(status: Status<Proof, Violation, NoAnswer>, elapsed: Duration, bug: Option<String>) -> Answer {
+        Answer { status, elapsed, bug, vacuous: None, others: Vec::new() }
+    }
 }
 
 /// Evidence that nothing violates a property.
@@ -124,6 +135,9 @@ pub enum NoAnswer {
     /// An error of the model is reachable.
     #[error("the model has an error, and nothing is proved then")]
     Fault,
+    /// The question was put to other verifiers alone.
+    #[error("this program was not asked")]
+    NotAsked,
 }
 
 impl NoAnswer {
@@ -137,6 +151,7 @@ impl NoAnswer {
             NoAnswer::Formula | NoAnswer::Receivers => "too-large",
             NoAnswer::NoValue => "no-value",
             NoAnswer::Fault => "fault",
+            NoAnswer::NotAsked => "not-decided",
         }
     }
 }
@@ -155,19 +170,18 @@ pub enum NoStart {
 /// # Errors
 /// There is no initial state.
 pub fn decide(system: &System, options: &Options) -> Result<Decision, NoStart> {
-    let engine = Engine::new(system, options.memory).map_err(NoStart::Unfit)?;
-    if engine.initial().is_empty() {
-        return Err(NoStart::NoInitialState);
-    }
-    let mut decider = Decider { system, options, engine, explored: None, space: None };
+    let engine = started(system, options)?;
+    let reducer = Reducer::new(&engine);
+    let mut decider = Decider { system, options, engine, reducer, explored: None, space: None };
     let mut answers: Vec<Answer> = system.specs.iter().map(|spec| decider.property(spec)).collect();
     let deadlock = options.deadlock.then(|| decider.deadlock());
     let fault = decider.fault(system.specs.is_empty() && !options.deadlock);
-    let states = decider.engine.len();
+    let states = decider.engine.len().max(decider.reducer.states());
     if states <= vacuity::MAX_STATES {
         for (spec, answer) in system.specs.iter().zip(&mut answers) {
             if matches!(answer.status, Status::Proved(_)) {
-                answer.vacuous = vacuity::vacuous(&mut decider.engine, spec, &options.budget);
+                answer.vacuous =
+                    vacuity::vacuous(&mut decider.engine, &mut decider.reducer, spec, &options.budget);
             }
         }
     }
@@ -188,13 +202,56 @@ pub struct Counted {
 /// # Errors
 /// There is no initial state.
 pub fn count(system: &System, options: &Options) -> Result<Counted, NoStart> {
+    let explored = started(system, options)?.explore(options.max_states, options.memory, &options.budget);
+    Ok(Counted { counts: explored.counts, incomplete: incomplete(&explored, options) })
+}
+
+/// The engine of a system.
+///
+/// # Errors
+/// There is no initial state.
+pub fn started<'a>(system: &'a System, options: &Options) -> Result<Engine<'a>, NoStart> {
     let engine = Engine::new(system, options.memory).map_err(NoStart::Unfit)?;
     if engine.initial().is_empty() {
         return Err(NoStart::NoInitialState);
     }
-    let mut decider = Decider { system, options, engine, explored: None, space: None };
-    let counts = decider.explored().counts;
-    Ok(Counted { counts, incomplete: decider.incomplete() })
+    Ok(engine)
+}
+
+/// Why not all states are known, if they are not.
+fn incomplete(explored: &Explored, options: &Options) -> Option<NoAnswer> {
+    Some(match explored.incomplete? {
+        Incomplete::States => NoAnswer::States(options.max_states),
+        Incomplete::TooMany => NoAnswer::Receivers,
+        Incomplete::Stopped(stop) => NoAnswer::Stopped(stop),
+    })
+}
+
+/// A run of the engine as a violation of a property, or why that can't be told.
+///
+/// # Errors
+/// What is wrong with it, by the definition of formulas or by the rules as they are written.
+fn confirmed(
+    system: &System,
+    spec: &Spec,
+    checked: &mut Checked<'_, '_>,
+    run: &FoundRun<u32, u32>,
+    options: &Options,
+) -> Result<Result<Violation, NoAnswer>, String> {
+    let question = checked.question;
+    match violates(checked, question.formula(), run, options.fairness, &options.budget.for_evidence()) {
+        _ if question.is_undefined() => return Ok(Err(NoAnswer::NoValue)),
+        Ok(()) => {}
+        Err(Refusal::Stopped(stop)) => return Ok(Err(NoAnswer::Stopped(stop))),
+        Err(refusal) => return Err(format!("the run does not violate it: {refusal:?}")),
+    }
+    let run = evidence::replayed(system, checked.engine, run)?;
+    if let Some(whole) = evidence::continued(system, &run)
+        && !evidence::violates(system, spec, &whole)?
+    {
+        return Err("by the rules as they are written the run satisfies it".to_owned());
+    }
+    Ok(Ok(Violation { run, fault: None }))
 }
 
 /// A decision in progress.
@@ -202,6 +259,7 @@ struct Decider<'a> {
     system: &'a System,
     options: &'a Options,
     engine: Engine<'a>,
+    reducer: Reducer<'a>,
     /// All states, once they were needed.
     explored: Option<Explored>,
     /// All states by the rules as they are written, if they are few; once they were needed.
@@ -211,17 +269,13 @@ struct Decider<'a> {
 impl<'a> Decider<'a> {
     fn explored(&mut self) -> Explored {
         let Options { max_states, memory, budget, .. } = self.options;
-        let engine = &mut self.engine;
-        self.explored.get_or_insert_with(|| engine.explore(*max_states, *memory, budget)).clone()
+        let (engine, reducer) = (&mut self.engine, &mut self.reducer);
+        self.explored.get_or_insert_with(|| reducer.explore(engine, *max_states, *memory, budget)).clone()
     }
 
     /// Why not all states are known, if they are not.
     fn incomplete(&mut self) -> Option<NoAnswer> {
-        Some(match self.explored().incomplete? {
-            Incomplete::States => NoAnswer::States(self.options.max_states),
-            Incomplete::TooMany => NoAnswer::Receivers,
-            Incomplete::Stopped(stop) => NoAnswer::Stopped(stop),
-        })
+        incomplete(&self.explored(), self.options)
     }
 
     fn property(&mut self, spec: &'a Spec) -> Answer {
@@ -231,7 +285,7 @@ impl<'a> Decider<'a> {
             Ok(status) => (status, None),
             Err(bug) => (Status::Unknown(NoAnswer::NoValue), Some(bug)),
         };
-        Answer { status, elapsed: begin.elapsed(), bug, vacuous: None }
+        Answer::new(status, begin.elapsed(), bug)
     }
 
     /// The answer to a property.
@@ -243,8 +297,7 @@ impl<'a> Decider<'a> {
         let question = Question::new(&self.engine, &spec.formula, &spec.observations);
         let mut checked = Checked { engine: &mut self.engine, question: &question };
         let search = Search { fairness: *fairness, max_states: *max_states, memory: *memory };
-        let report = check(&mut checked, question.formula(), &search, budget);
-        let run = match report.answer {
+        let run = match self.reducer.check(&mut checked, &spec.formula, &search, budget) {
             Found::Violated(run) => run,
             Found::Fault(Halt::Fault, _) => return Ok(Status::Unknown(NoAnswer::Fault)),
             Found::Fault(Halt::TooMany, _) => return Ok(Status::Unknown(NoAnswer::Receivers)),
@@ -256,31 +309,8 @@ impl<'a> Decider<'a> {
             Found::Holds if question.is_undefined() => return Ok(Status::Unknown(NoAnswer::NoValue)),
             Found::Holds => return self.holds(spec),
         };
-        let evidence = budget.for_evidence();
-        let replayed = paramcheck_temporal::replay::violates(
-            &mut checked,
-            question.formula(),
-            &run,
-            *fairness,
-            &evidence,
-        );
-        if question.is_undefined() {
-            return Ok(Status::Unknown(NoAnswer::NoValue));
-        }
-        match replayed {
-            Ok(()) => {}
-            Err(paramcheck_temporal::replay::Refusal::Stopped(stop)) => {
-                return Ok(Status::Unknown(NoAnswer::Stopped(stop)));
-            }
-            Err(refusal) => return Err(format!("the run does not violate it: {refusal:?}")),
-        }
-        let run = evidence::replayed(self.system, &self.engine, &run)?;
-        if let Some(whole) = evidence::continued(self.system, &run)
-            && !evidence::violates(self.system, spec, &whole)?
-        {
-            return Err("by the rules as they are written the run satisfies it".to_owned());
-        }
-        Ok(Status::Violated(Violation { run, fault: None }))
+        Ok(confirmed(self.system, spec, &mut checked, &run, self.options)?
+            .map_or_else(Status::Unknown, Status::Violated))
     }
 
     /// That no run violates a property, as far as the search came: no error of the model may be reachable, and
@@ -299,7 +329,7 @@ impl<'a> Decider<'a> {
             Fairness::Weak => reference::Fairness::Weak,
             Fairness::Strong => reference::Fairness::Strong,
         };
-        let is_small = self.engine.len() <= MAX_RECHECKED_STATES;
+        let is_small = self.engine.len().max(self.reducer.states()) <= MAX_RECHECKED_STATES;
         let (system, budget) = (self.system, &self.options.budget);
         let space = self.space.get_or_insert_with(|| {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
@@ -322,10 +352,7 @@ impl<'a> Decider<'a> {
         let explored = self.explored();
         let (mut bug, mut status) = (None, Status::Proved(Proof::Searched));
         if let Some(way) = explored.deadlock {
-            let mut positions: Vec<(u32, Option<u32>)> =
-                way.steps.iter().map(|(state, executed)| (*state, Some(*executed))).collect();
-            positions.push((way.last, None));
-            match evidence::replayed(self.system, &self.engine, &FoundRun { positions, end: End::Stops }) {
+            match evidence::replayed(self.system, &self.engine, &way.run(End::Stops)) {
                 Ok(run) => status = Status::Violated(Violation { run, fault: None }),
                 Err(wrong) => bug = Some(wrong),
             }
@@ -334,7 +361,7 @@ impl<'a> Decider<'a> {
         } else if let Some(open) = self.incomplete() {
             status = Status::Unknown(open);
         }
-        Answer { status, elapsed: begin.elapsed(), bug, vacuous: None }
+        Answer::new(status, begin.elapsed(), bug)
     }
 
     /// Whether an error of the model is reachable; none if there is none, unless that is `wanted`.
@@ -343,7 +370,7 @@ impl<'a> Decider<'a> {
         let is_known = self.explored.is_some() || is_wanted;
         if !self.engine.may_fail() {
             let status = Status::Proved(Proof::Searched);
-            return is_wanted.then(|| Answer { status, elapsed: begin.elapsed(), bug: None, vacuous: None });
+            return is_wanted.then(|| Answer::new(status, begin.elapsed(), None));
         }
         // A fault that a search met is shown, even if no proof depended on it.
         if !is_known && self.system.specs.is_empty() {
@@ -353,10 +380,7 @@ impl<'a> Decider<'a> {
         let mut bug = None;
         let status = match explored.fault {
             Some(way) => {
-                let mut positions: Vec<(u32, Option<u32>)> =
-                    way.steps.iter().map(|(state, executed)| (*state, Some(*executed))).collect();
-                positions.push((way.last, None));
-                let run = FoundRun { positions, end: End::Open };
+                let run = way.run(End::Open);
                 match evidence::faulty(self.system, &self.engine, &run) {
                     Ok((run, fault)) => Status::Violated(Violation { run, fault: Some(fault) }),
                     Err(wrong) => {
@@ -371,6 +395,6 @@ impl<'a> Decider<'a> {
             },
             None => return None,
         };
-        Some(Answer { status, elapsed: begin.elapsed(), bug, vacuous: None })
+        Some(Answer::new(status, begin.elapsed(), bug))
     }
 }

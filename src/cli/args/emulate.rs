@@ -36,7 +36,8 @@ Examples:
   paramcheck emulate leader.labs n=3 --as triples            agents, with the functions of messages
   paramcheck emulate 2pc.ccs --as c --check no_rollback --for esbmc
   paramcheck emulate 2pc.ccs --as c --standalone --output 2pc.c
-  paramcheck emulate leader.labs n=3 --as smv --check consensus0            agents";
+  paramcheck emulate leader.labs n=3 --as smv --check consensus0            agents
+  paramcheck emulate allocation.rcp --as promela --check 3                  R-CHECK: its third SPEC";
 
 /// `emulate`
 #[derive(Debug, Args)]
@@ -48,7 +49,7 @@ Examples:
     mut_arg("time_limit", |argument| argument.help("End after this many seconds; nothing is printed then")),
 )]
 pub(crate) struct EmulateArguments {
-    /// The process (.ccs), choreography (.chor), rewriting system (.rs) or system of agents (.labs); `-` is
+    /// The process (.ccs), choreography (.chor), rewriting system (.rs) or system of agents (.labs, .rcp); `-` is
     /// standard input
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub file: PathBuf,

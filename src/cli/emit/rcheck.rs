@@ -11,7 +11,10 @@ use crate::cli::{files, rcheck};
 /// Why a call can't have what it has.
 pub(super) fn misfit(arguments: &EmitArguments) -> Option<&'static str> {
     if arguments.format != Format::Smv {
-        return Some("a file that ends in .rcp is written for NuSMV alone: --as smv");
+        return Some(
+            "of a file that ends in .rcp this command writes `--as smv` alone; `paramcheck emulate` writes triples, \
+             DOT, C, Promela and Horn clauses",
+        );
     }
     if arguments.which.is_given() {
         return Some(

@@ -2,22 +2,24 @@
 
 use std::time::Instant;
 
-use super::usage;
-use crate::cli::args::schedule::Fairness as Wanted;
-use crate::cli::args::verify::VerifyArguments;
+use super::{PATIENCE, Verifiers, not_here, usage};
+use crate::cli::args::verify::{VerifyArguments, Wanted};
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
 use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
 use crate::cli::{Failure, files, rcheck};
 use paramcheck::report::Answer;
+use paramcheck::report::backends::comparison;
 use paramcheck::report::rcheck::document::RcheckTrace;
 use paramcheck::report::rcheck::{RcheckReport, RcheckResult};
 use paramcheck::report::text::{Detail, Style};
 use paramcheck_rcheck::parser::Options as Reading;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::input::BUG;
-use paramcheck_verdict::rcheck::{Fairness, Options, decide};
+use paramcheck_verdict::process::Verifier;
+use paramcheck_verdict::rcheck::Options;
+use paramcheck_verdict::rcheck::verifiers::{Asked, compare};
 
 /// Why a call can't have what it has.
 fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
@@ -36,9 +38,6 @@ fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
     {
         return Some("--trace: name a file other than the model; --json prints runs to standard output");
     }
-    if !matches!(arguments.backend, crate::cli::args::verify::Wanted::Native) {
-        return Some("--backend: this program alone answers about files that end in .rcp");
-    }
     let is_deadlock = |error: &String| error == "deadlock";
     (!arguments.errors.iter().all(is_deadlock)).then_some("--error of a file that ends in .rcp is `deadlock`")
 }
@@ -52,12 +51,16 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
     let style = SessionStyle { command: "verify", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: Session<'_, RcheckReport, RcheckResult> =
         Session::about(&arguments.file, style, console);
-    answer(arguments, &mut session)?;
+    match Verifiers::find(arguments.backend, arguments.limits.memory_bytes()) {
+        Ok(verifiers) => answer(arguments, verifiers, &mut session)?,
+        Err(missing) => session.diagnostic(&not_here(missing), None),
+    }
     session.finish()
 }
 
 fn answer(
     arguments: &VerifyArguments,
+    verifiers: Verifiers,
     session: &mut Session<'_, RcheckReport, RcheckResult>,
 ) -> Result<(), Failure> {
     let begin = Instant::now();
@@ -69,16 +72,15 @@ fn answer(
     rcheck::select(&mut system, &arguments.checks)?;
     interrupt.start();
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
-    let fairness = match arguments.runs.fair {
-        None => Fairness::None,
-        Some(Wanted::Weak) => Fairness::Weak,
-        Some(Wanted::Strong) => Fairness::Strong,
-    };
+    let fairness = rcheck::fairness(arguments.runs.fair);
+    let others: Vec<&dyn Verifier> = verifiers.others.iter().map(|ready| ready as &dyn Verifier).collect();
+    let patience = arguments.limits.time_limit.is_none().then_some(PATIENCE);
+    let asked = Asked { name: &source.name, is_native: verifiers.is_native, verifiers: &others, patience };
     let decision = watch.run(&source.name, |budget| {
         let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
         let max_states = arguments.max_states;
         let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
-        decide(&system, &Options { fairness, max_states, memory, deadlock, budget })
+        compare(&system, asked, &Options { fairness, max_states, memory, deadlock, budget })
     });
     if watch.interrupt.is_pressed() {
         session.raise(Exit::Interrupted);
@@ -101,7 +103,11 @@ fn answer(
         session.diagnostic(&files::plain(&BUG, message).help(help), None);
         session.raise(Exit::Bug);
     }
-    let report = RcheckReport::new(&system, fairness, as_rcheck, &decision);
+    let report = RcheckReport {
+        backend: (!matches!(arguments.backend, Wanted::Native)).then(|| arguments.backend.word()),
+        missing: verifiers.missing,
+        ..RcheckReport::new(&system, fairness, as_rcheck, &decision)
+    };
     let style = Style {
         color: session.console.output_color(),
         detail: if arguments.quiet { Detail::Quiet } else { Detail::Normal },
@@ -118,6 +124,10 @@ fn answer(
             Answer::Unknown => Exit::Unknown,
         });
         text.push_str(&report.result(result, &style));
+    }
+    if matches!(arguments.backend, Wanted::All) && !arguments.quiet {
+        text +=
+            &comparison(results.iter().map(|one| (one.check.as_str(), &one.backends[..])), &report.missing);
     }
     session.lines(&text)?;
     if let Some(path) = &arguments.trace

@@ -11,7 +11,9 @@ use crate::report::text::{self, Detail, Style, plural};
 impl RcheckReport {
     /// The line that introduces a file.
     pub fn header(&self, file: &str, style: &Style) -> String {
-        let facts = [plural(self.agents.len(), "agent"), plural(self.states, "state")];
+        let mut facts = vec![plural(self.agents.len(), "agent")];
+        // Other verifiers do not tell.
+        facts.extend((self.states > 0).then(|| plural(self.states, "state")));
         format!("{}: {}\n", style.bold(file), facts.join(", "))
     }
 
@@ -23,6 +25,7 @@ impl RcheckReport {
             result.rechecked.map(|agrees| if agrees { "rechecked" } else { "not rechecked" }.to_owned()),
         );
         facts.extend(result.run.as_ref().map(|run| text::length(run.steps.len(), run.loop_start)));
+        facts.extend(result.backend.as_ref().map(|backend| format!("by {backend}")));
         let time = Some(result.time_ms);
         let mut lines = text::answer(result.verdict, &result.check, &facts, time, style);
         if style.detail == Detail::Quiet {
@@ -81,6 +84,9 @@ fn next(code: &str) -> &'static str {
         "state-limit" => "allow more with --max-states",
         "time-limit" => "allow more with --time-limit",
         "memory-limit" => "allow more with --memory-limit",
+        "refused" | "tool-inconclusive" | "tool-failed" | "not-replayed" | "no-run" => {
+            "try another --backend, or none"
+        }
         "interrupted" => "let it run",
         "fault" => "mend the error of the model first: the answer `fault` has a run to it",
         "no-value" => "see that nothing is divided by 0, and that property variables keep to their types",

@@ -315,7 +315,7 @@ fn what_is_missing_is_told() {
 }
 
 /// The program with the tools that tests use.
-fn run_with_all(arguments: &[&str]) -> Run {
+pub(super) fn run_with_all(arguments: &[&str]) -> Run {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/tools");
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)

@@ -42,11 +42,11 @@ pub mod cadp;
 mod cells;
 mod counter;
 mod decode;
-mod define;
+pub(crate) mod define;
 mod message;
 mod question;
 mod shared;
-mod terms;
+pub(crate) mod terms;
 mod value;
 
 use act::MAX_TRIPLES;

@@ -1,6 +1,7 @@
 //! All states, breadth first: how many there are, and shortest ways to states without steps and to errors of
 //! the model.
 
+use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::engine::{Engine, Halt};
@@ -12,6 +13,14 @@ pub struct Way {
     pub steps: Vec<(u32, u32)>,
     /// Where it ends.
     pub last: u32,
+}
+
+impl Way {
+    /// As a run that ends so.
+    pub fn run(&self, end: End) -> Run<u32, u32> {
+        let steps = self.steps.iter().map(|(state, executed)| (*state, Some(*executed)));
+        Run { positions: steps.chain([(self.last, None)]).collect(), end }
+    }
 }
 
 /// What is counted.

@@ -3,6 +3,8 @@
 //! A field that may have any number takes a whole word. Values outside the bounds of their field never come
 //! here: the code that assigns them has no value then.
 
+use std::ops::Range;
+
 use super::code::{ANY, Bounds};
 
 /// A field.
@@ -10,6 +12,7 @@ use super::code::{ANY, Bounds};
 struct Field {
     word: usize,
     shift: u32,
+    width: u32,
     mask: u64,
     /// The value of the code 0.
     low: i64,
@@ -36,7 +39,7 @@ impl Layout {
             }
             let mask = if width == 64 { u64::MAX } else { (1 << width) - 1 };
             // A field of one value has no bits; its shift must be one all the same.
-            fields.push(Field { word, shift: taken.min(63), mask, low: *low });
+            fields.push(Field { word, shift: taken.min(63), width, mask, low: *low });
             taken += width;
         }
         Layout { fields, words: word + 1, bounds }
@@ -71,6 +74,30 @@ impl Layout {
         let code = value.wrapping_sub(field.low) as u64 & field.mask;
         let word = &mut words[field.word];
         *word = *word & !(field.mask << field.shift) | code << field.shift;
+    }
+
+    /// How many bits some fields have together.
+    pub(super) fn width(&self, fields: Range<usize>) -> u32 {
+        self.fields[fields].iter().map(|field| field.width).sum()
+    }
+
+    /// The bits of some fields in a row; they must fit.
+    #[inline]
+    pub(super) fn bits(&self, words: &[u64], fields: Range<usize>) -> u128 {
+        let add = |bits: u128, field: &Field| {
+            bits << field.width | u128::from(words[field.word] >> field.shift & field.mask)
+        };
+        self.fields[fields].iter().fold(0, add)
+    }
+
+    /// Gives fields the [`bits`](Self::bits) of others with the same bounds.
+    #[inline]
+    pub(super) fn set_bits(&self, words: &mut [u64], fields: Range<usize>, mut bits: u128) {
+        for field in self.fields[fields].iter().rev() {
+            let word = &mut words[field.word];
+            *word = *word & !(field.mask << field.shift) | (bits as u64 & field.mask) << field.shift;
+            bits >>= field.width;
+        }
     }
 
     /// The values of all fields.

@@ -32,12 +32,12 @@ pub(super) enum Seen {
 
 /// What holds of all, or of some, of those that a send guard addresses.
 #[derive(Debug)]
-struct Addressed {
-    is_universal: bool,
-    to: Code<Seen>,
-    body: Code<Seen>,
+pub(super) struct Addressed {
+    pub(super) is_universal: bool,
+    pub(super) to: Code<Seen>,
+    pub(super) body: Code<Seen>,
     /// The values of the property variables that matter; none, if there are too many.
-    ranges: Option<Vec<(usize, i64, i64)>>,
+    pub(super) ranges: Option<Vec<(usize, i64, i64)>>,
     /// The fields that matter, and what was found for their values.
     fields: Vec<usize>,
     known: RefCell<FxHashMap<Vec<i64>, Option<bool>>>,
@@ -46,7 +46,7 @@ struct Addressed {
 /// Makes codes of observations and gives them their values.
 #[derive(Debug, Default)]
 pub(super) struct Observer {
-    addressed: Vec<Addressed>,
+    pub(super) addressed: Vec<Addressed>,
 }
 
 /// A command that sends or supplies.

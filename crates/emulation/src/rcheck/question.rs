@@ -20,7 +20,7 @@ type Made = formula::Formula<Atom>;
 
 /// What an atom of the kind [`Kind::Step`] or [`Kind::Last`] means, or where the code of a condition is.
 #[derive(Clone, Debug, PartialEq)]
-enum Meaning {
+pub(super) enum Meaning {
     State(Code<usize>),
     /// The label of a command that sends or supplies, by its number among those of all instances.
     Sends(usize),
@@ -33,18 +33,18 @@ enum Meaning {
 
 /// The atoms that a step makes true when this command sends or supplies: codes, by the number of the atom.
 #[derive(Debug)]
-struct OfProducer {
-    observer: Observer,
-    atoms: Vec<(u32, Code<Seen>)>,
+pub(super) struct OfProducer {
+    pub(super) observer: Observer,
+    pub(super) atoms: Vec<(u32, Code<Seen>)>,
 }
 
 /// A property of a system.
 #[derive(Debug)]
 pub struct Question<'a> {
     system: &'a System,
-    observations: &'a [Observation],
+    pub(super) observations: &'a [Observation],
     formula: Made,
-    meanings: Vec<Meaning>,
+    pub(super) meanings: Vec<Meaning>,
     kinds: Vec<Kind>,
     /// Per command, once it was needed.
     of_producers: Vec<OnceCell<OfProducer>>,
@@ -173,7 +173,7 @@ impl<'a> Question<'a> {
         Atom(u32::try_from(at).unwrap_or(u32::MAX))
     }
 
-    fn of_producer(&self, engine: &Engine<'_>, command: usize) -> Option<&OfProducer> {
+    pub(super) fn of_producer(&self, engine: &Engine<'_>, command: usize) -> Option<&OfProducer> {
         let place = self.of_producers.get(command)?;
         Some(place.get_or_init(|| {
             let mut observer = Observer::default();

@@ -19,7 +19,6 @@ mod observed;
 mod specs;
 mod steps;
 mod terms;
-mod values;
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{
@@ -27,11 +26,11 @@ use paramcheck_rcheck::model::{
 };
 use rustc_hash::FxHashSet;
 
+use super::values::Values;
 use names::Names;
 use observed::Observed;
 use specs::Specs;
 use terms::{Terms, all, any};
-use values::Values;
 
 /// Why a system can't be written for NuSMV.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -124,7 +124,7 @@ pub(super) fn stores(system: &System, rules: Rules, ends: Option<&Expr>, budget:
 }
 
 /// The part of a budget that the next of so many questions may use: time is divided evenly.
-pub(super) fn share(budget: &Budget, questions: usize) -> Budget {
+pub(crate) fn share(budget: &Budget, questions: usize) -> Budget {
     let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
     match (left, u32::try_from(questions)) {
         (Some(left), Ok(questions @ 2..)) => budget.within(left / questions),

@@ -5,26 +5,23 @@
 //! and is what the property forbids. A proof is the verifier's word; it counts only where the verifier has
 //! also proved that no fault is reached.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use paramcheck_emulation::backend;
 use paramcheck_emulation::labs::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::{Mismatch, replay};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs::semantics::run::{Ending, Run, Violation as Found, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::Budget;
 
 use super::engine::share;
 use super::recheck::{gone_round, recheck};
 use super::{FaultyRun, NoStart, ReplayedRun, Violation};
 use crate::Status;
-use crate::process::{NoAnswer, Verifier};
+use crate::process::{NoAnswer, Verifier, verifiers};
 
 /// What verifiers are to decide, and how long they may take.
 #[derive(Clone, Debug)]
@@ -125,28 +122,7 @@ pub fn query<T>(
     let programs: Vec<Result<AgentProgram, NotProgrammed>> =
         properties.iter().map(|property| made(Goal::Property(property))).collect();
     let poser = Poser { question, options, fault: &fault, programs: &programs };
-    let answers: Vec<Mutex<Option<VerifierAnswers>>> = verifiers.iter().map(|_| Mutex::new(None)).collect();
-    let next = std::sync::atomic::AtomicUsize::new(0);
-    let work = || {
-        loop {
-            let position = next.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
-            let (Some(verifier), Some(place)) = (verifiers.get(position), answers.get(position)) else {
-                return;
-            };
-            let answered = poser.all(*verifier);
-            *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(answered);
-        }
-    };
-    let threads = std::thread::available_parallelism().map_or(1, usize::from).min(verifiers.len());
-    let native = std::thread::scope(|scope| {
-        for _ in 0..threads {
-            scope.spawn(work);
-        }
-        native()
-    });
-    let answers = answers.into_iter();
-    let answers = answers.filter_map(|one| one.into_inner().unwrap_or_else(PoisonError::into_inner));
-    Ok((native, answers.collect()))
+    Ok(verifiers::side_by_side(verifiers, |verifier| poser.all(verifier), native))
 }
 
 /// What is known of faults.
@@ -263,50 +239,20 @@ impl Poser<'_> {
     /// What a verifier claims, as far as the triples bear it out.
     fn claim(&self, verifier: &dyn Verifier, own: &AgentProgram) -> Claim {
         let Question { name, system, rules, .. } = self.question;
-        let budget = &self.options.budget;
-        let none =
-            |why| Claim { run: Err(why), elapsed: Duration::ZERO, memory: None, transcript: String::new() };
-        if let Err(stop) = budget.check() {
-            return none(stop.into());
-        }
         let program = Program {
             model: name,
             structure: &own.structure,
             question: &own.question,
             schedule: Schedule::Any,
         };
-        let patience = self.options.patience;
-        let limited = patience.map_or_else(|| budget.clone(), |patience| budget.within(patience));
-        let run = verifier.query(&program, &limited);
+        let run = verifiers::Claim::new(verifier, &program, self.options.patience, &self.options.budget);
         let title = verifier.about().title;
-        let found = match run.answer {
-            backend::Answer::Proved => Ok(None),
-            backend::Answer::Violated(Some(claimed)) => {
-                match replay(&program, &claimed, &budget.for_evidence()) {
-                    Ok(replayed) => own.run(system, &replayed, rules.is_sync).map(Some).ok_or_else(|| {
-                        NoAnswer::NotReplayed(format!("{title} claims a violation whose steps mean nothing"))
-                    }),
-                    Err(Mismatch::Stopped(stop)) => Err(stop.into()),
-                    Err(mismatch) => Err(NoAnswer::NotReplayed(format!(
-                        "{title} claims a violation, but its run is none: {mismatch}"
-                    ))),
-                }
-            }
-            backend::Answer::Violated(None) => Err(NoAnswer::NoRun(format!(
-                "{title} claims a violation, but gives no run that could be replayed"
-            ))),
-            backend::Answer::Unknown(why) => Err(match why {
-                backend::Unknown::Refused(why) => {
-                    NoAnswer::Refused(format!("{title} can't decide this: {why}"))
-                }
-                backend::Unknown::Inconclusive(text) => NoAnswer::Inconclusive(text),
-                backend::Unknown::Failed(text) => NoAnswer::Failed(text),
-                backend::Unknown::Stopped(Stop::Time) if budget.check().is_ok() => {
-                    patience.map_or(Stop::Time.into(), NoAnswer::Patience)
-                }
-                backend::Unknown::Stopped(stop) => stop.into(),
-            }),
+        let decode = |replayed| {
+            let none =
+                || NoAnswer::NotReplayed(format!("{title} claims a violation whose steps mean nothing"));
+            own.run(system, &replayed, rules.is_sync).ok_or_else(none)
         };
+        let found = run.run.and_then(|replayed| replayed.map(decode).transpose());
         Claim { run: found, elapsed: run.elapsed, memory: run.memory, transcript: run.transcript }
     }
 

@@ -1,9 +1,9 @@
 //! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
 //! after never holds.
 
-use paramcheck_emulation::rcheck::{Checked, Engine, Question};
+use paramcheck_emulation::rcheck::{Checked, Engine, Question, Reducer};
 use paramcheck_rcheck::model::{Formula, Observation, Spec, Term};
-use paramcheck_temporal::check::{Answer, Options, check};
+use paramcheck_temporal::check::{Answer, Options};
 use paramcheck_text::limits::Budget;
 
 /// The most states of a system whose properties are looked at: it takes a search for each part.
@@ -29,13 +29,18 @@ impl Vacuous {
 }
 
 /// Why a property that holds says little, if it does.
-pub(super) fn vacuous<'a>(engine: &mut Engine<'a>, spec: &'a Spec, budget: &Budget) -> Option<Vacuous> {
+pub(super) fn vacuous<'a>(
+    engine: &mut Engine<'a>,
+    reducer: &mut Reducer<'a>,
+    spec: &'a Spec,
+    budget: &Budget,
+) -> Option<Vacuous> {
     let mut parts = Parts::default();
     parts.add(&spec.formula, false);
     let Parts { left_sides, observations } = parts;
     let mut never = |formula: &Formula| {
         let formula = Formula::Globally(Box::new(formula.clone()));
-        holds(engine, &formula, &spec.observations, budget)
+        holds(engine, reducer, &formula, &spec.observations, budget)
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
         !formulas.is_empty() && formulas.iter().all(never)
@@ -54,6 +59,7 @@ pub(super) fn vacuous<'a>(engine: &mut Engine<'a>, spec: &'a Spec, budget: &Budg
 /// Whether a formula holds, without doubt.
 fn holds<'a>(
     engine: &mut Engine<'a>,
+    reducer: &mut Reducer<'a>,
     formula: &Formula,
     observations: &'a [Observation],
     budget: &Budget,
@@ -61,8 +67,8 @@ fn holds<'a>(
     let question = Question::new(engine, formula, observations);
     let mut checked = Checked { engine, question: &question };
     let options = Options { max_states: MAX_STATES, ..Options::default() };
-    let report = check(&mut checked, question.formula(), &options, budget);
-    matches!(report.answer, Answer::Holds) && !question.is_undefined()
+    let answer = reducer.check(&mut checked, formula, &options, budget);
+    matches!(answer, Answer::Holds) && !question.is_undefined()
 }
 
 /// What a property makes demands for.

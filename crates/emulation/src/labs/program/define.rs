@@ -18,22 +18,22 @@ const MAX_DEFINITIONS: usize = 20_000;
 const MAX_PARTS: usize = 2_000_000;
 
 /// The definitions of a structure in the making.
-pub(super) struct Definitions {
+pub(crate) struct Definitions {
     /// The structure: its variables and arrays are all there.
-    pub(super) structure: Structure,
+    pub(crate) structure: Structure,
     /// Whether nothing gets a name.
-    pub(super) is_inlined: bool,
+    pub(crate) is_inlined: bool,
     known: FxHashMap<String, DefinitionId>,
     parts: usize,
 }
 
 impl Definitions {
-    pub(super) fn new(structure: Structure) -> Definitions {
+    pub(crate) fn new(structure: Structure) -> Definitions {
         Definitions { structure, is_inlined: false, known: FxHashMap::default(), parts: 0 }
     }
 
     /// The expression, by a name if it is large.
-    pub(super) fn shared(&mut self, expression: Expression) -> Result<Expression, NotProgrammed> {
+    pub(crate) fn shared(&mut self, expression: Expression) -> Result<Expression, NotProgrammed> {
         let parts = size(&expression);
         if parts < LARGE {
             return Ok(expression);
@@ -43,7 +43,7 @@ impl Definitions {
     }
 
     /// The expression by a name, unless it is one that needs none.
-    pub(super) fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, NotProgrammed> {
+    pub(crate) fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, NotProgrammed> {
         let parts = size(&expression);
         if self.is_inlined && parts > MAX_PARTS {
             return Err(NotProgrammed::TooLarge);
@@ -70,7 +70,7 @@ impl Definitions {
     }
 
     /// The structure, with the definitions that its triples, or one of `others`, use.
-    pub(super) fn finish(mut self, others: &mut [&mut Expression]) -> Structure {
+    pub(crate) fn finish(mut self, others: &mut [&mut Expression]) -> Structure {
         let count = self.structure.definitions.len();
         let mut used = vec![false; count];
         let mut mark =

@@ -1,0 +1,105 @@
+//! Instances that can change places, and one state for all that differ by such an exchange.
+//!
+//! Instances of one agent behave alike unless the model uses their identity: by `myself`, or by a `GET` that
+//! names its supplier. Exchanging their values then maps steps to steps, so a state is bisimilar to the one in
+//! which these values are sorted (Ip and Dill, *Better verification through symmetry*, FMSD 9, 1996).
+//!
+//! In: a system and its packed form. Out: [`Classes`]. What a property tells apart is in [`reduce`](super::reduce).
+
+use std::ops::Range;
+
+use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, System};
+use paramcheck_rcheck::semantics::initial::{MAX_INITIAL, initial_values};
+use paramcheck_text::index::Idx;
+
+use super::program::{Program, Unit};
+
+/// Sets of instances that can change places: each ascending, of two at least.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Classes {
+    pub(super) members: Vec<Vec<usize>>,
+    /// Per instance the one before it in its class.
+    before: Vec<Option<usize>>,
+}
+
+impl Classes {
+    /// Instances of one agent with the same initial values, whose identity the model does not use.
+    pub(super) fn new(system: &System, program: &Program) -> Classes {
+        let mut classes: Vec<(_, Vec<usize>)> = Vec::new();
+        for ((id, instance), unit) in system.instances.enumerate().zip(&program.units) {
+            if has_identity(system, system.agent_of(id)) || program.layout.width(fields(unit)) > u128::BITS {
+                continue;
+            }
+            let key = (instance.agent, &instance.bounds, initial_values(system, id, usize::MAX, MAX_INITIAL));
+            match classes.iter_mut().find(|(other, _)| *other == key) {
+                Some((_, members)) => members.push(id.index()),
+                None => classes.push((key, vec![id.index()])),
+            }
+        }
+        Classes::of(classes.into_iter().map(|(_, members)| members), program.units.len())
+    }
+
+    fn of(members: impl Iterator<Item = Vec<usize>>, instances: usize) -> Classes {
+        let members: Vec<Vec<usize>> = members.filter(|class| class.len() > 1).collect();
+        let mut before = vec![None; instances];
+        for pair in members.iter().flat_map(|class| class.windows(2)) {
+            before[pair[1]] = Some(pair[0]);
+        }
+        Classes { members, before }
+    }
+
+    /// What is left if these instances keep their places.
+    pub(super) fn without(&self, named: &[usize]) -> Classes {
+        let left = |class: &Vec<usize>| class.iter().copied().filter(|one| !named.contains(one)).collect();
+        Classes::of(self.members.iter().map(left), self.before.len())
+    }
+
+    /// Whether an instance has the values of the one before it: its steps then lead to the same sorted states.
+    #[inline]
+    pub(super) fn repeats(&self, program: &Program, values: &[i64], instance: usize) -> bool {
+        let of = |instance: usize| &values[fields(&program.units[instance])];
+        self.before.get(instance).copied().flatten().is_some_and(|before| of(before) == of(instance))
+    }
+
+    /// Sorts the values of each class in a state; `keys` is room to do so.
+    #[inline]
+    pub(super) fn sort(&self, program: &Program, state: &mut [u64], keys: &mut Vec<u128>) {
+        let Program { layout, units, .. } = program;
+        for class in &self.members {
+            keys.clear();
+            keys.extend(class.iter().map(|one| layout.bits(state, fields(&units[*one]))));
+            if !keys.is_sorted() {
+                keys.sort();
+                for (one, key) in class.iter().zip(keys.iter()) {
+                    layout.set_bits(state, fields(&units[*one]), *key);
+                }
+            }
+        }
+    }
+}
+
+/// The location and the locals of an instance.
+fn fields(unit: &Unit) -> Range<usize> {
+    unit.base..unit.base + 1 + unit.locals
+}
+
+/// Whether a step may depend on which instance of an agent takes part.
+fn has_identity(system: &System, agent: &Agent) -> bool {
+    let mut all_commands = system.agents.iter().flat_map(|agent| &agent.commands);
+    let are_suppliers_named = all_commands.any(|command| matches!(command.action, Action::GetFrom(_)));
+    let mut terms: Vec<&Expr> = agent.relabels.iter().flatten().chain([&agent.receive_guard]).collect();
+    let mut found = false;
+    for command in &agent.commands {
+        terms.push(&command.guard);
+        terms.extend(command.data.iter().chain(&command.update).map(|(_, term)| term));
+        match &command.action {
+            Action::Send { channel, to } => terms.extend([channel, to]),
+            Action::Receive { channel: term } | Action::GetFrom(term) | Action::GetBy(term) => {
+                terms.push(term)
+            }
+            Action::Supply { .. } => found |= are_suppliers_named,
+        }
+    }
+    terms.iter().for_each(|term| term.atoms(&mut |atom| found |= atom == Atom::Myself));
+    found
+}

@@ -1,0 +1,192 @@
+//! R-CHECK: sequential programs, and searches up to symmetry, against the plain search of the engine.
+
+use std::collections::{HashMap, VecDeque};
+use std::time::Duration;
+
+use paramcheck_emulation::backend::{self, About, Backend, Counterexample};
+use paramcheck_emulation::evolution::{Evolution, State};
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::question::{Demand, Moment};
+use paramcheck_rcheck::model::System;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::Status;
+use paramcheck_verdict::process::{Verifier, VerifierRun};
+use paramcheck_verdict::rcheck::verifiers::{Asked, compare};
+use paramcheck_verdict::rcheck::{Answer, Decision, Fairness, Options, count, decide};
+
+use crate::suite::support::scale::seeds;
+
+#[path = "../../../crates/rcheck/tests/support/random.rs"]
+mod random;
+
+const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
+
+/// A verifier that is a function.
+struct Direct(fn(&Program<'_>) -> backend::Answer);
+
+impl Verifier for Direct {
+    fn about(&self) -> About {
+        backend::spin::Spin.about()
+    }
+
+    fn query(&self, program: &Program<'_>, _: &Budget) -> VerifierRun {
+        VerifierRun {
+            answer: self.0(program),
+            elapsed: Duration::ZERO,
+            memory: None,
+            transcript: String::new(),
+        }
+    }
+}
+
+/// Decides a program by the definition of triples, breadth first.
+fn search(program: &Program<'_>) -> backend::Answer {
+    let Demand::Never(bad) = &program.question.demand else { panic!("it is a question of reachability") };
+    let evolution = Evolution::new(program.structure);
+    let mut open: VecDeque<State> = evolution.initial().into();
+    let mut ways: HashMap<State, Vec<_>> = open.iter().map(|state| (state.clone(), Vec::new())).collect();
+    while let Some(state) = open.pop_front() {
+        let way = ways[&state].clone();
+        if bad.holds(
+            program.structure,
+            &Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| false },
+        ) {
+            return backend::Answer::Violated(Some(Counterexample::finite(way)));
+        }
+        for (triple, next) in evolution.successors(&state) {
+            ways.entry(next).or_insert_with_key(|next| {
+                open.push_back(next.clone());
+                [&way[..], &[triple]].concat()
+            });
+        }
+    }
+    backend::Answer::Proved
+}
+
+fn system(text: &str) -> System {
+    let loaded = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default());
+    loaded.system.unwrap_or_else(|| panic!("{text}\n{:#?}", loaded.diagnostics))
+}
+
+fn case(name: &str) -> String {
+    std::fs::read_to_string(format!("tests/cases/rcheck/{name}.rcp")).unwrap()
+}
+
+fn has_at_most(system: &System, max_states: usize) -> bool {
+    count(system, &Options { max_states, ..Options::default() })
+        .is_ok_and(|counted| counted.incomplete.is_none())
+}
+
+fn all(decision: &Decision) -> impl Iterator<Item = &Answer> {
+    decision.fault.iter().chain(&decision.deadlock).chain(&decision.answers)
+}
+
+fn holds<P, V, U>(status: &Status<P, V, U>) -> Option<bool> {
+    (!matches!(status, Status::Unknown(_))).then_some(matches!(status, Status::Proved(_)))
+}
+
+fn compared(system: &System, fairness: Fairness, verifier: &Direct) -> Decision {
+    let asked = Asked { name: "model", is_native: true, verifiers: &[verifier], patience: None };
+    compare(system, asked, &Options { fairness, deadlock: true, ..Options::default() }).unwrap()
+}
+
+/// The answers that count in a comparison. Beside a fault, searches differ in which violations they meet before it.
+fn comparable(decision: &Decision) -> impl Iterator<Item = &Answer> {
+    all(decision).take(if decision.fault.is_some() { 2 } else { usize::MAX })
+}
+
+#[test]
+fn programs_agree_with_the_engine() {
+    let names = ["broadcast", "counter", "fair", "labels", "library", "mobile", "multicast", "quantifiers"];
+    let texts = names.iter().map(|name| case(&format!("models/{name}"))).chain([case("bad/range")]);
+    let known = texts.flat_map(|text| FAIRNESS.map(|fairness| (text.clone(), fairness)));
+    let random =
+        seeds(150, 150).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
+    let (mut verdicts, mut faults) = ([0, 0], 0);
+    for (text, fairness) in known.chain(random) {
+        let system = system(&text);
+        if !has_at_most(&system, 60) {
+            continue;
+        }
+        let decision = compared(&system, fairness, &Direct(search));
+        all(&decision).for_each(|answer| assert_eq!(answer.bug, None, "{text}"));
+        faults += usize::from(decision.fault.is_some());
+        for (at, answer) in comparable(&decision).enumerate() {
+            let theirs = &answer.others[0].status;
+            assert_eq!(holds(theirs), holds(&answer.status), "{text}\n{at}, {fairness:?}: {theirs:?}");
+            verdicts[usize::from(holds(theirs) == Some(true))] += 1;
+        }
+    }
+    assert!(verdicts[0] > 100 && verdicts[1] > 100 && faults > 2, "{verdicts:?}, {faults}");
+}
+
+#[test]
+fn a_verifier_that_lies_is_not_believed() {
+    let system = system(&case("upstream/paxoscommit"));
+    let decision = compared(&system, Fairness::None, &Direct(|_| backend::Answer::Proved));
+    assert!(all(&decision).any(|answer| answer.bug.is_some()));
+    assert!(all(&decision).all(|answer| answer.bug.is_some() == (holds(&answer.status) == Some(false))));
+    let decision = compared(
+        &system,
+        Fairness::None,
+        &Direct(|_| backend::Answer::Violated(Some(Counterexample::default()))),
+    );
+    assert!(all(&decision).all(|answer| holds(&answer.others[0].status).is_none()));
+}
+
+/// Properties that name all instances, each, pairs of them, and none.
+const QUANTIFIED: &str = "
+    SPEC forall k : One . G (k-b -> F !k-b);
+    SPEC forall k : One . forall j : One . G (k = j | k-automaton-state = 0 | j-automaton-state = 0);
+    SPEC forall k : One . forall j : One . G [[sender = k]] [[sender = j]] k = j;
+    SPEC exists k : One . G F <<initiator = k>> true;
+    SPEC G [[producer = ML]] false;
+    SPEC forall k : One . G [[getter = k]] k-l != k;
+    SPEC G F <<sender = v>> true;";
+
+#[test]
+fn searches_up_to_symmetry_agree_with_plain_ones() {
+    let mut reduced_systems = 0;
+    for seed in seeds(120, 120) {
+        let mut text = random::Systems::new(seed).text(4) + QUANTIFIED;
+        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, n >= 0 * ");
+        // Some keep what tells instances apart: these must not be exchanged.
+        if seed % 5 > 1 {
+            text = text.replace("@(myself)", "@(any)").replace("myself", "v");
+        }
+        // All initial states are listed before any limit is seen.
+        if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
+            continue;
+        }
+        let system = system(&text);
+        if !has_at_most(&system, 1_000) {
+            continue;
+        }
+        let options = Options { fairness: FAIRNESS[seed as usize % 3], deadlock: true, ..Options::default() };
+        let reduced = decide(&system, &options).unwrap();
+        // An agent that tests its own identity is never exchanged, and does the same.
+        let plain = decide(
+            &self::system(&text.replace("repeat: (", "repeat: ( {myself != myself} *? [] +")),
+            &options,
+        )
+        .unwrap();
+        all(&reduced).for_each(|answer| assert_eq!(answer.bug, None, "seed {seed}: {text}"));
+        let verdicts =
+            |decision| comparable(decision).map(|answer| holds(&answer.status)).collect::<Vec<_>>();
+        assert_eq!(verdicts(&reduced), verdicts(&plain), "seed {seed}: {text}");
+        reduced_systems += usize::from(reduced.states < plain.states);
+    }
+    assert!(reduced_systems > 3, "{reduced_systems}");
+}
+
+#[test]
+fn twenty_participants_take_few_states() {
+    let small = case("upstream/paxoscommit");
+    let more: String = (3..=20).map(|one| format!(" Participant(participant{one}, true) ||")).collect();
+    let options = Options { deadlock: true, max_states: 10_000, ..Options::default() };
+    let [few, many] = [small.clone(), small.replace("system =", &format!("system ={more}"))].map(|text| {
+        let decision = decide(&system(&text), &options).unwrap();
+        all(&decision).map(|answer| holds(&answer.status).unwrap()).collect::<Vec<_>>()
+    });
+    assert_eq!(few, many);
+}
