@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::path::Path;
 
-use paramcheck_emulation::rcheck::{Checked, Counts, Engine, Halt, Question};
+use paramcheck_emulation::rcheck::{Checked, Counts, Engine, Halt, Question, Reducer};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
@@ -147,10 +147,15 @@ fn models_with_known_answers_have_the_same_states_and_answers() {
     assert!(counts["systems"] == 29 && counts["holds"] > 500 && counts["violated"] > 200, "{counts:?}");
 }
 
+/// The first seed, and how many systems are tried.
+fn seeds() -> (u64, u64) {
+    let number = |name: &str, default| std::env::var(name).map_or(default, |text| text.parse().unwrap());
+    (number("PARAMCHECK_SEED", 1), number("PARAMCHECK_SYSTEMS", 60))
+}
+
 #[test]
 fn random_systems_agree() {
-    let number = |name: &str, default| std::env::var(name).map_or(default, |text| text.parse().unwrap());
-    let (begin, count) = (number("PARAMCHECK_SEED", 1), number("PARAMCHECK_SYSTEMS", 60));
+    let (begin, count) = seeds();
     let mut counts = BTreeMap::new();
     for seed in begin..begin + count {
         let text = random::Systems::new(seed).text(2);
@@ -171,4 +176,60 @@ fn random_systems_agree() {
             assert!(counts.get(kind).is_some_and(|found| *found > 5), "{counts:?}");
         }
     }
+}
+
+/// Properties that name all instances, each, pairs of them, and none.
+const QUANTIFIED: &str = "
+    SPEC forall k : One . G (k-b -> F !k-b);
+    SPEC forall k : One . forall j : One . G (k = j | k-automaton-state = 0 | j-automaton-state = 0);
+    SPEC forall k : One . forall j : One . G [[sender = k]] [[sender = j]] k = j;
+    SPEC exists k : One . G F <<initiator = k>> true;
+    SPEC G [[producer = ML]] false;
+    SPEC forall k : One . G [[getter = k]] k-l != k;
+    SPEC G F <<sender = v>> true;";
+
+#[test]
+fn searches_up_to_symmetry_agree_with_plain_ones() {
+    let mut reduced_systems = 0;
+    let ((begin, count), budget) = (seeds(), Budget::unlimited());
+    for seed in begin..begin + count {
+        let mut text = random::Systems::new(seed).text(4) + QUANTIFIED;
+        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, n >= 0 * ");
+        // Some keep what tells instances apart: these must not be exchanged.
+        if seed % 5 > 1 {
+            text = text.replace("@(myself)", "@(any)").replace("myself", "v");
+        }
+        // All initial states are listed before any limit is seen.
+        if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
+            continue;
+        }
+        let system = system(&text);
+        let mut engine = Engine::new(&system, None).unwrap();
+        let plain = engine.explore(500, None, &budget);
+        if plain.incomplete.is_some() {
+            continue;
+        }
+        let mut reducer = Reducer::new(&engine);
+        let reduced = reducer.explore(&mut engine, usize::MAX, None, &budget);
+        reduced_systems += u64::from(reduced.counts.states < plain.counts.states);
+        let [found, wanted] =
+            [reduced, plain].map(|all| [all.deadlock, all.fault].map(|way| Some(way?.steps.len())));
+        assert_eq!(found, wanted, "seed {seed}: {text}");
+        let fairness =
+            [system::Fairness::None, system::Fairness::Weak, system::Fairness::Strong][seed as usize % 3];
+        let limits = Limits { fairness, ..Limits::default() };
+        // Beside a fault, searches differ in what they meet first.
+        for spec in system.specs.iter().filter(|_| wanted[1].is_none()) {
+            let question = Question::new(&engine, &spec.formula, &spec.observations);
+            let mut checked = Checked { engine: &mut engine, question: &question };
+            let agree = match reducer.check(&mut checked, &spec.formula, &limits, &budget) {
+                Answer::Violated(run) => {
+                    violates(&mut checked, question.formula(), &run, fairness, &budget).is_ok()
+                }
+                answer => answer == check(&mut checked, question.formula(), &limits, &budget).answer,
+            };
+            assert!(agree, "seed {seed}: {}\n{text}", spec.text);
+        }
+    }
+    assert!(reduced_systems >= count / 10, "{reduced_systems}");
 }

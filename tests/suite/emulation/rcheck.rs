@@ -1,4 +1,4 @@
-//! R-CHECK: sequential programs, and searches up to symmetry, against the plain search of the engine.
+//! R-CHECK: sequential programs against the engine, and a system that needs symmetry.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Duration;
@@ -132,51 +132,6 @@ fn a_verifier_that_lies_is_not_believed() {
         &Direct(|_| backend::Answer::Violated(Some(Counterexample::default()))),
     );
     assert!(all(&decision).all(|answer| holds(&answer.others[0].status).is_none()));
-}
-
-/// Properties that name all instances, each, pairs of them, and none.
-const QUANTIFIED: &str = "
-    SPEC forall k : One . G (k-b -> F !k-b);
-    SPEC forall k : One . forall j : One . G (k = j | k-automaton-state = 0 | j-automaton-state = 0);
-    SPEC forall k : One . forall j : One . G [[sender = k]] [[sender = j]] k = j;
-    SPEC exists k : One . G F <<initiator = k>> true;
-    SPEC G [[producer = ML]] false;
-    SPEC forall k : One . G [[getter = k]] k-l != k;
-    SPEC G F <<sender = v>> true;";
-
-#[test]
-fn searches_up_to_symmetry_agree_with_plain_ones() {
-    let mut reduced_systems = 0;
-    for seed in seeds(120, 120) {
-        let mut text = random::Systems::new(seed).text(4) + QUANTIFIED;
-        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, n >= 0 * ");
-        // Some keep what tells instances apart: these must not be exchanged.
-        if seed % 5 > 1 {
-            text = text.replace("@(myself)", "@(any)").replace("myself", "v");
-        }
-        // All initial states are listed before any limit is seen.
-        if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
-            continue;
-        }
-        let system = system(&text);
-        if !has_at_most(&system, 1_000) {
-            continue;
-        }
-        let options = Options { fairness: FAIRNESS[seed as usize % 3], deadlock: true, ..Options::default() };
-        let reduced = decide(&system, &options).unwrap();
-        // An agent that tests its own identity is never exchanged, and does the same.
-        let plain = decide(
-            &self::system(&text.replace("repeat: (", "repeat: ( {myself != myself} *? [] +")),
-            &options,
-        )
-        .unwrap();
-        all(&reduced).for_each(|answer| assert_eq!(answer.bug, None, "seed {seed}: {text}"));
-        let verdicts =
-            |decision| comparable(decision).map(|answer| holds(&answer.status)).collect::<Vec<_>>();
-        assert_eq!(verdicts(&reduced), verdicts(&plain), "seed {seed}: {text}");
-        reduced_systems += usize::from(reduced.states < plain.states);
-    }
-    assert!(reduced_systems > 3, "{reduced_systems}");
 }
 
 #[test]
