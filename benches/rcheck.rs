@@ -71,6 +71,10 @@ fn row(folder: &Path, time: Duration) -> String {
     if let (Some(said), 0, 0 | 1) = (said, theirs.code, own.code) {
         assert_eq!(said.trim_end().ends_with("is true"), own.code == 0, "the verdicts differ: {said}");
     }
+    // A signal long before the limit is a crash.
+    if theirs.code == -1 && theirs.time < time.mul_f64(0.7) {
+        return format!("{cells} | crashes |");
+    }
     let sign = if theirs.code == -1 { "> " } else { "" };
     format!(
         "{cells} | {sign}{:.3} | {sign}{:.1}",

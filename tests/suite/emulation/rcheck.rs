@@ -113,6 +113,10 @@ fn programs_agree_with_the_engine() {
         faults += usize::from(decision.fault.is_some());
         for (at, answer) in comparable(&decision).enumerate() {
             let theirs = &answer.others[0].status;
+            // An observation of a send guard that divides has no program.
+            if matches!(theirs, Status::Unknown(why) if why.to_string().ends_with("may have no value")) {
+                continue;
+            }
             assert_eq!(holds(theirs), holds(&answer.status), "{text}\n{at}, {fairness:?}: {theirs:?}");
             verdicts[usize::from(holds(theirs) == Some(true))] += 1;
         }
