@@ -86,7 +86,11 @@ fn row(folder: &Path, time: Duration) -> String {
 /// A program in a folder, printing to the file `output`. Time and its limit are those of the processor, which a busy
 /// machine changes least. It is counted in hundredths of a second, so quick runs are repeated and averaged.
 fn measured(program: &Path, arguments: &str, folder: &Path, limits: Limits) -> Run {
-    let script = format!("ulimit -t {}; exec \"$0\" {arguments} >output 2>&1", limits.time.as_secs());
+    // NuSMV overflows the usual stack on large models.
+    let script = format!(
+        "ulimit -s unlimited; ulimit -t {}; exec \"$0\" {arguments} >output 2>&1",
+        limits.time.as_secs()
+    );
     let (before, mut runs) = (time_of_children(), 0);
     loop {
         let mut command = Command::new("sh");
