@@ -458,11 +458,19 @@ fn named<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
         }
         return Ok((input.advance(), Tall::atom(span, ExprKind::Word(Word::Chan))));
     }
+    // The article's screenshots have this spelling too. In today's syntax it is a name.
+    if input.is_article() && matches!(input.word(), "True" | "False") {
+        return Ok((input.advance(), Tall::atom(span, ExprKind::Truth(input.at_word("True")))));
+    }
     if input.is_ahead(1, Symbol::LeftParen) && is_call(input) {
         return call(input, scope);
     }
     let qualifies = match scope.place {
-        Place::Spec => scope.names.has(input.word()),
+        // No name alone is a number there: without blanks, `z-p` is meant as qualified even if `z` is unknown.
+        Place::Spec => {
+            let field = input.advance().advance().peek();
+            scope.names.has(input.word()) || field.kind == TokenKind::Name && field.span.start == span.end + 1
+        }
         Place::Observation | Place::ArticleObservation => {
             input.word() == "supplier" || scope.names.has(input.word())
         }
