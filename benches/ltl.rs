@@ -16,23 +16,15 @@ use std::path::Path;
 use std::process::Command;
 
 use paramcheck_bench::families::scheduler;
-use paramcheck_bench::measure::{program, root};
-
-/// The CPU seconds of all child processes that have ended.
-fn children_seconds() -> f64 {
-    let stat = fs::read_to_string("/proc/self/stat").expect("the system is Linux");
-    let (_, fields) = stat.rsplit_once(')').expect("the name comes first");
-    let ticks = fields.split_whitespace().skip(13).take(2);
-    ticks.map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>() / 100.0
-}
+use paramcheck_bench::measure::{program, root, time_of_children};
 
 /// The CPU seconds of a command that must succeed, and what it prints.
 fn timed(folder: &Path, program: impl AsRef<Path>, arguments: &[&str]) -> (f64, String) {
-    let before = children_seconds();
+    let before = time_of_children();
     let output =
         Command::new(program.as_ref()).args(arguments).current_dir(folder).output().expect("it starts");
     assert!(output.status.success(), "{output:?}");
-    (children_seconds() - before, String::from_utf8_lossy(&output.stdout).into_owned())
+    ((time_of_children() - before).as_secs_f64(), String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// A row: our call, against the peer of this name and size. Spin's stack has room for `depth` steps.

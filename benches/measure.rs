@@ -82,6 +82,13 @@ pub fn watch(command: &mut Command, text: &str, limits: Option<Limits>) -> Run {
     Run { time, peak_kib, code: status.code().unwrap_or(-1) }
 }
 
+/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5).
+pub fn time_of_children() -> Duration {
+    let stat = fs::read_to_string("/proc/self/stat").expect("this is Linux");
+    let ticks = stat.split(' ').skip(15).take(2).map(|field| field.parse::<u64>().expect("a number"));
+    Duration::from_millis(10 * ticks.sum::<u64>())
+}
+
 /// The peak resident memory of a process, in KiB.
 fn peak(process: u32) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{process}/status")).ok()?;

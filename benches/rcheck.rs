@@ -16,7 +16,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use paramcheck_bench::measure::{self, Limits, Run};
+use paramcheck_bench::measure::{self, Limits, Run, time_of_children};
 
 const MODELS: &str = "upstream/broadcast upstream/paxoscommit upstream/bigger-example-3 models/allocation \
                       allocation:4 allocation:9 allocation:13 clients:8 clients:16 clients:32 clients:64 \
@@ -102,13 +102,6 @@ fn measured(program: &Path, arguments: &str, folder: &Path, limits: Limits) -> R
             return Run { time: time / runs, ..run };
         }
     }
-}
-
-/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5).
-fn time_of_children() -> Duration {
-    let stat = fs::read_to_string("/proc/self/stat").expect("this is Linux");
-    let ticks = stat.split(' ').skip(15).take(2).map(|field| field.parse::<u64>().expect("a number"));
-    Duration::from_millis(10 * ticks.sum::<u64>())
 }
 
 /// The text of a model.

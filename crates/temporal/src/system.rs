@@ -73,6 +73,12 @@ pub trait System {
     /// step of its is possible there.
     fn actors(&self, _from: &Self::State, _step: &Self::Step, _units: &mut [u64]) {}
 
+    /// The number of a state, if the system numbers its states from 0 without large gaps. The search then finds
+    /// them again without hashing.
+    fn number(_state: &Self::State) -> Option<usize> {
+        None
+    }
+
     /// Bytes that the system uses for what it has made so far, about. A limit of memory counts them.
     fn bytes(&self) -> usize {
         0

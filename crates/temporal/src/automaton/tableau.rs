@@ -3,6 +3,9 @@
 //! Gastin and Oddoux, CAV 2001, Definition 2 and Theorem 2. There is a mark for each `φ U ψ`: a transition
 //! has it if it does not leave that formula to the next position, or could as well have reached ψ now. So a
 //! run on which the formula is put off for ever has the mark finitely often only.
+//!
+//! Beside `G F φ`, that `F φ` is put off shows in the marks and needs no state (as in Couvreur, FM 1999). So n
+//! assumptions of fairness make one state, not 2ⁿ.
 
 use rustc_hash::FxHashMap;
 
@@ -12,7 +15,7 @@ use crate::letter::Cube;
 use crate::normal::{Arena, Node, NormalId};
 use paramcheck_text::limits::Budget;
 
-/// The automaton as the paper has it.
+/// The automaton of `formula`, not yet reduced.
 pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result<Automaton, Refused> {
     let mut alternating = Alternating::new(arena, budget);
     let mut sets = Sets { numbers: FxHashMap::default(), all: Vec::new() };
@@ -28,7 +31,7 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
             moves = alternating.both(&moves, &part)?;
         }
         for one in &moves {
-            sets.number(one.rest.clone())?;
+            sets.number(without_renewed(arena, &one.rest))?;
         }
         count += moves.len();
         if count > MAX_TRANSITIONS {
@@ -37,7 +40,9 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
         raw.push(moves);
     }
     // Only formulas that are put off can be put off for ever.
-    let mut untils: Vec<NormalId> = sets.all.iter().flat_map(|set| set.iter().copied()).collect();
+    let rests = raw.iter().flatten().map(|one| &one.rest);
+    let mut untils: Vec<NormalId> =
+        sets.all.iter().chain(rests).flat_map(|set| set.iter().copied()).collect();
     untils.sort_unstable();
     untils.dedup();
     untils.retain(|id| matches!(arena.node(*id), Node::Until(..)));
@@ -60,24 +65,41 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
                     });
                 marks |= u64::from(!is_put_off) << bit;
             }
-            let target = sets.number(one.rest)?;
-            transitions.push((Transition { target, marks, cube: one.cube }, target));
+            let target = sets.number(without_renewed(arena, &one.rest))?;
+            transitions.push((Transition { target, marks, cube: one.cube }, one.rest));
         }
-        let kept = transitions.iter().filter(|(one, target)| {
+        let kept = transitions.iter().filter(|(one, rest)| {
             // Demanding more, leaving more, and having fewer marks is worse in every way (the paper's ≼).
-            !transitions.iter().any(|(other, other_target)| {
+            !transitions.iter().any(|(other, other_rest)| {
                 other != one
                     && one.cube.implies(&other.cube)
                     && one.marks & !other.marks == 0
-                    && is_subset(&sets.all[*other_target as usize], &sets.all[*target as usize])
+                    && is_subset(other_rest, rest)
             })
         });
         let mut kept: Vec<Transition> = kept.map(|(one, _)| one.clone()).collect();
         kept.sort_unstable();
+        kept.dedup();
         states.push(kept);
     }
     let marks = (1u64 << untils.len()) - 1;
     Ok(Automaton { initial, states, marks })
+}
+
+/// A conjunction without each `F φ` that a `G` in it demands anew at every position.
+fn without_renewed(arena: &Arena, set: &Set) -> Set {
+    let renews = |always: &NormalId, id: &NormalId| match arena.node(*always) {
+        Node::Release(goal, kept) if matches!(arena.node(*goal), Node::False) => {
+            kept == id || matches!(arena.node(*kept), Node::And(parts) if parts.contains(id))
+        }
+        _ => false,
+    };
+    let is_finally =
+        |id| matches!(arena.node(id), Node::Until(hold, _) if matches!(arena.node(*hold), Node::True));
+    set.iter()
+        .copied()
+        .filter(|id| !(is_finally(*id) && set.iter().any(|always| renews(always, id))))
+        .collect()
 }
 
 /// The conjunctions met, by number.

@@ -40,6 +40,7 @@ fn automata_of_common_formulas_are_small() {
     assert_eq!(sizes(&implies(p(0), p(1).finally()).globally()), (2, 5, 1));
     let all = |count: u32| Formula::And((0..count).map(|atom| p(atom).finally().globally()).collect());
     assert_eq!(sizes(&all(4)), (1, 16, 4));
+    assert_eq!(sizes(&all(10)), (1, 1024, 10));
     let any = |count: u32| Formula::Or((0..count).map(|atom| p(atom).globally().finally()).collect());
     assert_eq!(sizes(&any(20)).0, 21);
 }

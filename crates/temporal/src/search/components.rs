@@ -64,17 +64,17 @@ impl Roots {
     /// An edge leads from the last component to the one of this pair: what lies between is one with it.
     fn join(&mut self, mark: u32, marks: &[u64]) -> &[u64] {
         let width = self.width;
-        let mut all = marks.to_vec();
         while self.firsts.len() > 1 && self.firsts.last().is_some_and(|first| *first > mark) {
             self.firsts.pop();
             let rest = self.inside.len() - width;
-            let between = self.inside[rest..].iter().zip(&self.before[rest..]);
-            all.iter_mut().zip(between).for_each(|(all, (inside, before))| *all |= inside | before);
+            for word in rest..rest + width {
+                self.inside[word - width] |= self.inside[word] | self.before[word];
+            }
             self.inside.truncate(rest);
             self.before.truncate(rest);
         }
         let rest = self.inside.len() - width;
-        self.inside[rest..].iter_mut().zip(all).for_each(|(inside, more)| *inside |= more);
+        self.inside[rest..].iter_mut().zip(marks).for_each(|(inside, more)| *inside |= more);
         &self.inside[rest..]
     }
 }

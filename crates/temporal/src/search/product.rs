@@ -43,6 +43,9 @@ pub(super) struct Edge {
 /// The number of the empty set of bits of a last step.
 const NO_LAST: u32 = 0;
 
+/// With a larger automaton most entries of a direct table would stay empty.
+const MAX_DIRECT: usize = 8;
+
 /// How many edges lie between two looks at the limits.
 const PACE: usize = 1 << 12;
 
@@ -59,6 +62,8 @@ pub(crate) struct Product<'a, S: System> {
     states: Table<S::State>,
     pairs: Table<Pair>,
     lasts: Table<Vec<u64>>,
+    /// Pairs without bits of a last step, by [`System::number`] and state of the automaton: their numbers plus 1.
+    direct: Vec<u32>,
     /// The first fault, and the pair in which it was met.
     pub(super) fault: Option<(u32, S::Fault)>,
     /// Only pairs that have a number are met.
@@ -111,6 +116,7 @@ impl<'a, S: System> Product<'a, S> {
             states: Table::new(),
             pairs: Table::new(),
             lasts,
+            direct: Vec::new(),
             fault: None,
             is_frozen: false,
             unchecked: 0,
@@ -269,8 +275,15 @@ impl<'a, S: System> Product<'a, S> {
         let automaton = self.automaton;
         let most = |limit: usize, is_frozen: bool| if is_frozen { 0 } else { limit };
         let mut target = None;
+        let is_direct = last == NO_LAST && automaton.states.len() <= MAX_DIRECT;
+        let row = self.made.get(step).and_then(|(_, state)| S::number(state)).filter(|_| is_direct);
         for one in &automaton.states[pair.automaton as usize] {
             if !one.cube.has(&self.letter) {
+                continue;
+            }
+            let entry = row.map(|row| row * automaton.states.len() + one.target as usize);
+            if let Some(known) = entry.and_then(|entry| self.direct.get(entry)?.checked_sub(1)) {
+                self.edges.push(Edge { target: known, marks: one.marks, step });
                 continue;
             }
             let state = match (target, self.made.get(step)) {
@@ -287,7 +300,13 @@ impl<'a, S: System> Product<'a, S> {
             target = Some(state);
             let next = Pair { state, automaton: one.target, last };
             match self.pairs.number(&next, most(self.max_pairs, self.is_frozen)) {
-                Some(number) => self.edges.push(Edge { target: number, marks: one.marks, step }),
+                Some(number) => {
+                    self.edges.push(Edge { target: number, marks: one.marks, step });
+                    if let Some(entry) = entry {
+                        self.direct.resize(self.direct.len().max(entry + 1), 0);
+                        self.direct[entry] = number + 1;
+                    }
+                }
                 None if self.is_frozen => {}
                 None => return Err(Halt::States),
             }
@@ -303,7 +322,8 @@ impl<'a, S: System> Product<'a, S> {
         self.unchecked = 0;
         self.budget.check().map_err(Halt::Stopped)?;
         self.budget.progress.set(self.states.len() as u64);
-        let tables = self.states.bytes() + self.pairs.bytes() + self.lasts.bytes();
+        let tables =
+            self.states.bytes() + self.pairs.bytes() + self.lasts.bytes() + self.direct.capacity() * 4;
         let bytes = tables + self.system.bytes() + extra;
         match self.memory {
             Some(memory) if bytes > memory && !self.is_frozen => Err(Halt::Stopped(Stop::Memory)),

@@ -181,6 +181,10 @@ impl System for Graph<'_> {
         });
     }
 
+    fn number(node: &u32) -> Option<usize> {
+        Some(*node as usize)
+    }
+
     fn keeps_last(&self) -> bool {
         true
     }
@@ -245,6 +249,10 @@ impl System for Moments<'_> {
 
     fn state_letter(&self, (_, holds): &(u32, bool), letter: &mut [u64]) {
         letter[0] = u64::from(*holds);
+    }
+
+    fn number((node, holds): &(u32, bool)) -> Option<usize> {
+        Some(2 * *node as usize + usize::from(*holds))
     }
 
     fn step_letter(&self, _: &(u32, bool), _: &usize, _: &(u32, bool), _: &mut [u64]) {}
