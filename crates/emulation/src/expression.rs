@@ -4,6 +4,9 @@
 //! and definitions, so that what is used in many places is written once. A Boolean is an integer, 0 or 1;
 //! arithmetic is exact (on overflow an expression has no value, and the step it guards or makes is no step).
 
+pub(crate) mod define;
+pub(crate) mod terms;
+
 use paramcheck_text::index::Idx;
 
 use super::evolution::State;

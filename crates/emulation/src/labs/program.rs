@@ -42,21 +42,25 @@ pub mod cadp;
 mod cells;
 mod counter;
 mod decode;
-pub(crate) mod define;
 mod message;
 mod question;
 mod shared;
-pub(crate) mod terms;
 mod value;
 
+use crate::expression::define::{Definitions, TooLarge};
+use crate::expression::terms::{self, all, number};
 use act::MAX_TRIPLES;
 use build::{Builder, title};
 use cells::Cells;
 pub use decode::AgentRun;
-use define::Definitions;
 use question::Needed;
 use shared::{Shared, variable};
-use terms::{all, number};
+
+impl From<TooLarge> for NotProgrammed {
+    fn from(_: TooLarge) -> Self {
+        NotProgrammed::TooLarge
+    }
+}
 
 /// Why a system or a question is no program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -17,9 +17,9 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::Engine;
 use crate::evolution::State;
+use crate::expression::define::Definitions;
+use crate::expression::terms::{FALSE, and, at_most, equal, not, number};
 use crate::expression::{Assignment, Expression, Variable, VariableId};
-use crate::labs::program::define::Definitions;
-use crate::labs::program::terms::{FALSE, and, at_most, equal, not, number};
 use crate::question::{Condition, Demand, Question};
 use crate::replay::Replayed;
 use crate::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};

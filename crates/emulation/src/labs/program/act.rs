@@ -7,9 +7,9 @@ use crate::labs::machine::Prepared;
 
 use super::NotProgrammed;
 use super::cells::Cells;
-use super::define::Definitions;
-use super::terms::{FALSE, TRUE, all, and, not, or};
 use super::value::{Evaluator, Value};
+use crate::expression::define::Definitions;
+use crate::expression::terms::{FALSE, TRUE, all, and, not, or};
 use paramcheck_labs::number::Width;
 use paramcheck_text::limits::Budget;
 

@@ -17,11 +17,11 @@ use crate::triple::{Action, LocationId, Triple, TripleId};
 use super::act::{self, MAX_TRIPLES};
 use super::cells::Cells;
 use super::counter::Counters;
-use super::define::Definitions;
 use super::question::{Needed, Posed, Poser, goes_on, one_of};
 use super::shared::{self, Shared, is_set, variable};
-use super::terms::{self, FALSE, TRUE, all, and, any, equal, known, not, number, or, plus};
 use super::{AgentProgram, FAULT, Goal, Meaning, NotProgrammed, message};
+use crate::expression::define::Definitions;
+use crate::expression::terms::{self, FALSE, TRUE, all, and, any, equal, known, not, number, or, plus};
 
 /// A triple in the making.
 pub(super) struct Draft {

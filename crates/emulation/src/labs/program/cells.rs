@@ -10,8 +10,8 @@ use crate::Structure;
 use crate::expression::{Array, Expression, Variable, VariableId};
 use crate::labs::values::Values;
 
-use super::terms::{FALSE, TRUE, all, any, at_most, choose, equal, known, not, number};
 use super::value::Value;
+use crate::expression::terms::{FALSE, TRUE, all, any, at_most, choose, equal, known, not, number};
 
 /// Where the value of a cell is.
 #[derive(Clone, Debug)]

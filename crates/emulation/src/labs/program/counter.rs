@@ -10,7 +10,7 @@ use crate::expression::Expression;
 use crate::labs::triples;
 use crate::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple};
 
-use super::terms::TRUE;
+use crate::expression::terms::TRUE;
 
 /// The counters of an agent.
 pub(super) struct Counters {

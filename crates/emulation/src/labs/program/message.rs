@@ -10,9 +10,9 @@ use crate::labs::machine::Machine;
 use super::NotProgrammed;
 use super::act::of_store;
 use super::cells::Cells;
-use super::define::Definitions;
 use super::shared::{Shared, levelled, variable};
-use super::terms::{FALSE, TRUE, and, any, choose, equal, less, not};
+use crate::expression::define::Definitions;
+use crate::expression::terms::{FALSE, TRUE, and, any, choose, equal, less, not};
 
 /// What sending does.
 pub(super) struct Sent {

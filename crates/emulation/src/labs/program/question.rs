@@ -11,9 +11,11 @@ use crate::question::{Condition, Demand};
 use super::NotProgrammed;
 use super::act::of_store;
 use super::cells::Cells;
-use super::define::Definitions;
 use super::shared::{is_set, variable};
-use super::terms::{FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or};
+use crate::expression::define::Definitions;
+use crate::expression::terms::{
+    FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or,
+};
 
 /// The greatest bound on steps.
 const MAX_STEPS: i64 = 1 << 20;
@@ -90,7 +92,7 @@ impl Poser<'_, '_> {
             return Err(NotProgrammed::Formula);
         }
         let value = of_store(&code, self.cells, self.machine.width(), self.definitions)?;
-        self.definitions.shared(value.is_true())
+        Ok(self.definitions.shared(value.is_true())?)
     }
 
     /// The question whether a fault is reached.

@@ -10,8 +10,8 @@ use crate::labs::machine::Machine;
 
 use super::NotProgrammed;
 use super::cells::identifier;
-use super::define::Definitions;
-use super::terms::{
+use crate::expression::define::Definitions;
+use crate::expression::terms::{
     FALSE, TRUE, all, and, any, at_most, choose, equal, less, minus, not, number, or, plus, truth,
 };
 
@@ -149,7 +149,7 @@ pub(super) fn renewed(
     }
     let newest = definitions.named("newest", newest)?;
     let last = i64::try_from(copies.len()).unwrap_or(1) - 1;
-    let bounded = |value| super::terms::known(value, 0, last);
+    let bounded = |value| crate::expression::terms::known(value, 0, last);
     let mut assigned = vec![(before, bounded(choose(is_alone.clone(), newest.clone(), plus(newest, TRUE))))];
     for rank in ranks() {
         let is_above = less(variable(before), variable(rank));
@@ -189,7 +189,7 @@ pub(super) fn levelled(
             .map(|(used, rank)| choose(and(used.clone(), less(number(rank), value.clone())), TRUE, FALSE));
         parts.reduce(plus).unwrap_or(FALSE)
     };
-    let bounded = |value| super::terms::known(value, 0, last);
+    let bounded = |value| crate::expression::terms::known(value, 0, last);
     Ok(news.iter().map(|(id, value)| (*id, bounded(below(value)))).collect())
 }
 

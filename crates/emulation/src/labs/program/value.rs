@@ -12,8 +12,8 @@ use crate::labs::word::{NO_CHOICE, fault, is_number};
 
 use super::NotProgrammed;
 use super::cells::Cells;
-use super::define::Definitions;
-use super::terms::{
+use crate::expression::define::Definitions;
+use crate::expression::terms::{
     FALSE, TRUE, all, and, any, arithmetic, at_most, choose, equal, known, less, minus, not, number, or,
     plus, truth,
 };

@@ -18,8 +18,8 @@ use paramcheck_text::limits::Budget;
 
 use super::fields::{Value, all, any};
 use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase, is};
+use crate::expression::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
 use crate::expression::{Expression, VariableId};
-use crate::labs::program::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
 use crate::rcheck::code::Code;
 use crate::rcheck::observed::{Observer, Seen};
 use crate::rcheck::question::Meaning as AtomMeaning;

@@ -9,10 +9,10 @@ use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, initial_values
 use paramcheck_text::index::Idx;
 
 use super::{Builder, Made, NotProgrammed, within};
-use crate::expression::{Expression, Operator};
-use crate::labs::program::terms::{
+use crate::expression::terms::{
     FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, size, truth,
 };
+use crate::expression::{Expression, Operator};
 use crate::rcheck::code::Code;
 use crate::rcheck::program;
 use crate::rcheck::values::Values;

@@ -9,8 +9,8 @@ use paramcheck_text::index::Idx;
 
 use super::fields::{all, any};
 use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is};
+use crate::expression::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
 use crate::expression::{Expression, VariableId};
-use crate::labs::program::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
 use crate::rcheck::code::Code;
 use crate::rcheck::program::{self, Commands, Edge, Get, Place, Send, Supply, Whom};
 

@@ -8,12 +8,12 @@ use paramcheck_text::index::Idx;
 
 use super::{NotWritten, cell, heading, undefined};
 use crate::Structure;
+use crate::expression::define::Definitions;
 use crate::expression::{Expression, Operator, VariableId};
 use crate::labs::compile::Compiler;
 use crate::labs::program::NotProgrammed;
 use crate::labs::program::act::of_store;
 use crate::labs::program::cells::Cells;
-use crate::labs::program::define::Definitions;
 use crate::labs::values::Values;
 
 /// The property in MCL.

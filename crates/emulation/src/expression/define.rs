@@ -7,8 +7,11 @@ use crate::Structure;
 use crate::expression::{Definition, DefinitionId, Expression};
 use crate::writers::bounds::of_expression;
 
-use super::NotProgrammed;
 use super::terms::size;
+
+/// There are too many definitions, or one is too large.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TooLarge;
 
 /// From how many parts on an expression gets a name.
 const LARGE: usize = 16;
@@ -33,7 +36,7 @@ impl Definitions {
     }
 
     /// The expression, by a name if it is large.
-    pub(crate) fn shared(&mut self, expression: Expression) -> Result<Expression, NotProgrammed> {
+    pub(crate) fn shared(&mut self, expression: Expression) -> Result<Expression, TooLarge> {
         let parts = size(&expression);
         if parts < LARGE {
             return Ok(expression);
@@ -43,10 +46,10 @@ impl Definitions {
     }
 
     /// The expression by a name, unless it is one that needs none.
-    pub(crate) fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, NotProgrammed> {
+    pub(crate) fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, TooLarge> {
         let parts = size(&expression);
         if self.is_inlined && parts > MAX_PARTS {
-            return Err(NotProgrammed::TooLarge);
+            return Err(TooLarge);
         }
         if parts < 3 || self.is_inlined {
             return Ok(expression);
@@ -59,7 +62,7 @@ impl Definitions {
         }
         self.parts += parts;
         if self.parts > MAX_PARTS || self.structure.definitions.len() >= MAX_DEFINITIONS {
-            return Err(NotProgrammed::TooLarge);
+            return Err(TooLarge);
         }
         let bounds = own_bounds(&self.structure, &expression)?;
         let definition =
@@ -114,12 +117,12 @@ impl Definitions {
 }
 
 /// The least and the greatest number that an expression may be.
-fn own_bounds(structure: &Structure, expression: &Expression) -> Result<(i64, i64), NotProgrammed> {
+fn own_bounds(structure: &Structure, expression: &Expression) -> Result<(i64, i64), TooLarge> {
     if expression.is_condition() {
         return Ok((0, 1));
     }
-    let bounds = of_expression(structure, expression).map_err(|_| NotProgrammed::TooLarge)?;
-    let fit = |number: i128| i64::try_from(number).map_err(|_| NotProgrammed::TooLarge);
+    let bounds = of_expression(structure, expression).map_err(|_| TooLarge)?;
+    let fit = |number: i128| i64::try_from(number).map_err(|_| TooLarge);
     Ok((fit(bounds.least)?, fit(bounds.greatest)?))
 }
 
