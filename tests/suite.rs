@@ -34,6 +34,7 @@ mod suite {
     mod mona_program;
     mod naive;
     mod never;
+    mod pairs;
     mod phases;
     mod picture;
     mod processes;

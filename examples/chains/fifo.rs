@@ -1,4 +1,4 @@
-// HONESTLY UNKNOWN: a queue made of cells. A message moves into the next cell when that is empty.
+// A queue made of cells. A message moves into the next cell when that is empty.
 // The sender puts in an `a` first and a `b` later; can the b come out before the a?
 //
 //   Sender --> [cell] --> [cell] --> ... --> [cell] --> Receiver
@@ -7,10 +7,9 @@
 //
 // Errors: overtaken (b came out first), lost (the a is nowhere), deadlock.
 // Answer: nothing is lost (a trap), and nothing gets stuck (a mutex per message). Overtaking is
-// impossible too, for the cells keep the order; but the tool must answer `unknown`. "The a is ahead
-// of the b" is a relation between cells that are far apart, and no set of places whose marked ones
-// are counted expresses it: for every such set there is a step that would break it from a state in
-// which b *is* ahead. What it advises does it: cells that remember whether the a was in them.
+// impossible too, for the cells keep the order. "The a is ahead of the b" is a relation between
+// cells that are far apart, which no set of places expresses. Pairs do: an a is never left of a b.
+// That the a is somewhere at all takes the trap.
 
 component Sender {
     states both, one, none;

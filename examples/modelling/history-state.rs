@@ -2,7 +2,7 @@
 // queue and then an end mark; a cell that has handed on the mark will carry nothing any more.
 //
 // Answer: no item is left when the consumer has read the mark, and nothing gets stuck. With `eof
-// -geteof-> empty` (examples/unknown/queue.rs) the behaviour is the same and `late` is unknown:
+// -geteof-> empty` (examples/unknown/queue.rs) the behaviour is the same and `late` needs pairs:
 // that nothing comes behind the mark is then in no state, but in the order of the cells.
 
 component Producer {

@@ -2,8 +2,8 @@
 // waits for both (`done`), then sends both on (`next`). Both phases go by the same ports.
 //
 // Answer: that a worker is still in the morning when its foreman waits for the evening's work
-// (`late`) can't happen, but is UNKNOWN: by the ports, `done` of a morning could go with `wait`
-// of an evening, and the invariants must bear that too. With a port per phase `late` is proved:
+// (`late`) can't happen, but needs pairs: by the ports, `done` of a morning could go with `wait`
+// of an evening, and sets of places must bear that too. With a port per phase they prove it:
 // examples/modelling/phase-ports.rs.
 
 component Foreman {

@@ -1,8 +1,8 @@
-// A queue with an end mark: cells forget that the mark went by. Two errors are UNKNOWN.
+// A queue with an end mark: cells forget that the mark went by. Two errors need pairs.
 //
 // Answer: `late` cannot happen, for the cells keep the order, and nothing gets stuck; but "the
 // items are ahead of the mark" is a relation between cells far apart, which no set of places
-// expresses. With a history state both are proved: examples/modelling/history-state.rs.
+// expresses. With a history state traps prove both: examples/modelling/history-state.rs.
 
 component Producer {
     states on, off;

@@ -1,9 +1,9 @@
 // A message goes from station to station, by wires that may lose it and senders that repeat it.
-// That a message which was never sent has arrived (`ghost`) is UNKNOWN.
+// That no message arrives which was never sent (`ghost`) is beyond sets of places: it needs pairs.
 //
 // Answer: `first` is proved by a trap; `ghost` can't happen either, but "the wire is empty" and
 // "the station waits" support each other only together. With the wire inside the station both are
-// states of one component, and `ghost` is proved: examples/unknown/buffers.rs.
+// states of one component, and a trap proves `ghost`: examples/unknown/buffers.rs.
 
 component Source {
     states fresh, sent;

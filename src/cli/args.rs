@@ -216,11 +216,11 @@ Use exactly these kinds of invariants, all together; a list with commas of
   modulo:M     places weigh 0 to M-1, and the sum stays the same modulo M (3 to
                16; `parity` is modulo 2)
   dead         not a kind: also drop interactions that provably never fire
-  exclusive    not a kind: at last, look for pairs of states that exclude each
-               other (direct engine only)
+  pairs        not a kind: also find the states that two components, or three,
+               are never in at once (direct engine only; `exclusive` is the same)
 C and K are from 1 to 100 (at-most:0 is siphon). Without it, cheap kinds are
 tried first, then more, then `all,dead`, in the end
-`all,linear,modulo:3,dead,exclusive`.")]
+`all,linear,modulo:3,dead,pairs`.")]
     pub invariants: Option<InvariantChoice>,
 
     /// Who is asked for a proof: direct (the default), mona or both
@@ -475,7 +475,7 @@ fn parse_count(text: &str) -> Result<usize, String> {
     text.replace('_', "").parse().map_err(|_| "give a whole number, as in 1000000".to_owned())
 }
 
-const NAMES: [&str; 13] = [
+const NAMES: [&str; 14] = [
     "trap",
     "mutex",
     "siphon",
@@ -488,6 +488,7 @@ const NAMES: [&str; 13] = [
     "modulo",
     "all",
     "dead",
+    "pairs",
     "exclusive",
 ];
 
@@ -500,7 +501,7 @@ pub(super) fn parse_invariants(text: &str) -> Result<InvariantChoice, String> {
                 return Err("a name is missing: give kinds with commas between".to_owned());
             }
             None if name == "dead" => drop_dead = true,
-            None if name == "exclusive" => exclusive = true,
+            None if name == "pairs" || name == "exclusive" => exclusive = true,
             None if name == "all" => kinds.extend(InvariantKind::all_up_to(2)),
             Some(("all", bound)) => match bound.parse() {
                 Ok(bound @ 1..=InvariantKind::MAX_BOUND) => kinds.extend(InvariantKind::all_up_to(bound)),
@@ -514,8 +515,8 @@ pub(super) fn parse_invariants(text: &str) -> Result<InvariantChoice, String> {
             _ => kinds.push(name.parse().map_err(|error| with_suggestion(name, error))?),
         }
     }
-    if kinds.is_empty() {
-        return Err("name at least one kind beside `dead` and `exclusive`, as in trap,mutex,dead".to_owned());
+    if kinds.is_empty() && !exclusive {
+        return Err("name at least one kind, or `pairs`, beside `dead`, as in trap,mutex,dead".to_owned());
     }
     let mut choice = InvariantChoice::only(kinds);
     choice.dead_interactions = drop_dead;

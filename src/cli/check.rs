@@ -102,7 +102,7 @@ pub(super) fn refuse_engine(
         return Err(Failure::misuse(ErrorKind::InvalidValue, message));
     }
     if engine == EngineArgument::Mona && invariants.is_some_and(|choice| choice.exclusive) {
-        let message = "--invariants: `exclusive` has no formula; use `--engine direct` or `--engine both`";
+        let message = "--invariants: `pairs` has no formula; use `--engine direct` or `--engine both`";
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
     }
     Ok(())

@@ -345,6 +345,6 @@ fn list(kinds: &[InvariantKind]) -> String {
     words.extend(has_all.then(|| "all".to_owned()));
     let others = kinds.iter().filter(|kind| !(has_all && all.contains(kind)));
     words.extend(others.map(InvariantKind::to_string));
-    words.extend(["dead".to_owned(), "exclusive".to_owned()]);
+    words.extend(["dead".to_owned(), "pairs".to_owned()]);
     words.join(",")
 }

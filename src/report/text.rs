@@ -167,7 +167,7 @@ pub fn summary(question: &Question) -> String {
         Answer::Proved => {
             let mut by = question.invariants.clone();
             if question.exclusive_pairs > 0 {
-                by.push("states that exclude each other".to_owned());
+                by.push("pairs".to_owned());
             }
             let mut text = if by.is_empty() {
                 "for every size: no marking at all is an error".to_owned()

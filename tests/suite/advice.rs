@@ -24,11 +24,14 @@ const VOTES: &str = include_str!("../../examples/unknown/votes.rs");
 const WHOSE_VOTE: &str = include_str!("../../examples/unknown/whose-vote.rs");
 const THIEF: &str = include_str!("../cases/classic/loose-mutex-thief.rs");
 
-/// An error of a text, which is open with these options, and what is said about it.
+/// An error of a text, which is open with these options, and what is said about it. It is asked without
+/// pairs, as MONA would be: they prove most of these small models.
 fn open(text: &str, error: &str, options: &Options) -> (System, NamedError, Unknown, Advice) {
     let system = system(text);
     let error = system.error_named(error).unwrap();
-    let Status::Unknown(unknown) = decide(&system, &error, options).unwrap().status else {
+    let invariants = InvariantChoice { exclusive: false, ..options.invariants.clone() };
+    let by_sets = Options { invariants, ..options.clone() };
+    let Status::Unknown(unknown) = decide(&system, &error, &by_sets).unwrap().status else {
         panic!("{} is not open", error.name)
     };
     let advice = advise(&system, &error, &unknown, options);
@@ -79,10 +82,12 @@ fn two_types_may_have_to_remember() {
     });
     assert_eq!(visited.collect::<Vec<_>>(), ["Shelf.mark", "Cell.eof"]);
     is_proved(&found.system, &found.error);
-    // Neither of them suffices alone.
+    // For sets neither of them suffices alone.
+    let mut by_sets = quick();
+    by_sets.invariants.exclusive = false;
     for memory in &found.memories {
         let after = with_history(&system, &error, memory.component, memory.history).unwrap();
-        let status = decide(&after.system, &after.error, &quick()).unwrap().status;
+        let status = decide(&after.system, &after.error, &by_sets).unwrap().status;
         assert!(matches!(status, Status::Unknown(_)), "{memory:?}: {status:?}");
     }
 }

@@ -90,6 +90,7 @@ fn configuration(
         state: (*state).to_owned(),
     };
     Configuration {
+        seen: Vec::new(),
         predicate: predicate.to_owned(),
         places: places.iter().map(place).collect(),
         error,
@@ -114,6 +115,7 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
         formula: formula.to_owned(),
         dropped: Vec::new(),
         exclusive: Vec::new(),
+        pairs: None,
         proof,
     }
 }

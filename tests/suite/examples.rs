@@ -196,7 +196,7 @@ fn trees() {
 fn the_car_park_needs_bounds_of_three_or_weights() {
     let text = fs::read_to_string(examples().join("stars/car-park.rs")).unwrap();
     let system = system("car-park.rs", &text);
-    let counted = |k| InvariantChoice { last_resort: vec![], ..InvariantChoice::up_to(k) };
+    let counted = |k| InvariantChoice { last_resort: vec![], exclusive: false, ..InvariantChoice::up_to(k) };
     let overfull = |invariants| answers(&system, invariants).remove("overfull");
     assert_eq!(overfull(counted(2)), Some(Expected::Unknown));
     assert_eq!(overfull(counted(3)), Some(Expected::Proved));

@@ -9,12 +9,15 @@ mod words;
 
 use std::path::Path;
 
+use paramcheck_certificate::data::pairs;
 use paramcheck_explanation::pattern::Pattern;
-use paramcheck_explanation::{Explained, Reason, explain, marked_weight};
+use paramcheck_explanation::{Explained, Reason, ShownPair, explain, marked_weight};
 use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_invariants::pairs::view::{Layout, View};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::marking::ErrorCheck;
@@ -187,22 +190,23 @@ fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
                 assert!(!fires, "{what}: {} {} fires", never.rule, never.text);
             }
             for pair in &explained.explanation.reason.exclusive {
-                let both = tree.nodes.iter().enumerate().any(|(position, node)| {
-                    let rule = &system.rules[node.rule];
-                    let names = (0..node.initial.len()).filter_map(|atom| {
-                        let id = net.component_at(position, atom)?;
-                        let variable = rule.instance_atoms().nth(atom)?.variable;
-                        let states = &system.types[net.components()[id].component_type].states;
-                        Some(format!("{} in {}", rule.variables[variable].name, states[marking[id]].name))
-                    });
-                    let names: Vec<String> = names.collect();
-                    rule.label == pair.rule && names.contains(&pair.first) && names.contains(&pair.second)
-                });
-                assert!(!both, "{what}: {}", pair.says);
+                assert!(!has_view(system, (&tree, &net), marking, pair), "{what}: {}", pair.says);
             }
         });
     }
     evaluated
+}
+
+fn has_view(
+    system: &System,
+    (tree, net): (&RewritingTree, &Net),
+    marking: &Marking,
+    shown: &ShownPair,
+) -> bool {
+    let named = pairs::View { relation: shown.relation.clone(), places: shown.places.clone(), used: true };
+    let view = View::resolve(system, &named).expect("names of the model");
+    let is_in = |(node, atom), state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
+    Layout::new(system, tree).occurrences(&view, is_in).next().is_some()
 }
 
 fn is_never(
@@ -243,19 +247,7 @@ fn contradicts(system: &System, explained: &Explained, reason: &Reason, marking:
         let never = &explained.explanation.never_fires[*position];
         net.enabled(marking).any(|id| is_never(system, net, id.index(), never))
     });
-    let by_pair = reason.exclusive.iter().any(|pair| {
-        explained.tree.nodes.iter().enumerate().any(|(position, node)| {
-            let rule = &system.rules[node.rule];
-            let holds = |what: &str| {
-                rule.instance_atoms().enumerate().any(|(atom, instance)| {
-                    let id = net.component_at(position, atom).expect("a component");
-                    let state = &system.types[instance.component].states[marking[id]].name;
-                    format!("{} in {state}", rule.variables[instance.variable].name) == what
-                })
-            };
-            rule.label == pair.rule && holds(&pair.first) && holds(&pair.second)
-        })
-    });
+    let by_pair = reason.exclusive.iter().any(|pair| has_view(system, (&explained.tree, net), marking, pair));
     by_set || by_never || by_pair
 }
 

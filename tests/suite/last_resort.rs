@@ -3,7 +3,7 @@
 
 use paramcheck::report::{Answer, build};
 use paramcheck_certificate::check;
-use paramcheck_certificate::data::{Certificate, ExclusivePair};
+use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -126,7 +126,11 @@ fn the_last_resort_only_adds_proofs() {
                 assert!(is_proved(&with), "seed {seed}, {}\n{text}", error.name);
             } else if let Status::Proved(by) = with {
                 more += 1;
-                assert!(by.invariants.iter().any(|kind| kind.is_weighted()), "{:?}", by.invariants);
+                assert!(
+                    by.exclusive > 0 || by.invariants.iter().any(|kind| kind.is_weighted()),
+                    "{:?}",
+                    by.invariants
+                );
                 for net in (1..=3).flat_map(|size| trees(&system, size)).map(|tree| unfold(&system, &tree)) {
                     let check = ErrorCheck::new(&system, &net, &error.formula);
                     let found = reaches(&net, 20_000, |marking| check.holds(&net, marking) == Some(true));
@@ -171,7 +175,8 @@ fn what_no_single_set_says() {
         panic!("not proved");
     };
     let certificate = proved.certificate.expect("a certificate");
-    assert!(proved.exclusive > 0 && proved.exclusive == certificate.exclusive.len());
+    let mut pairs = certificate.pairs.clone().expect("pairs");
+    assert_eq!(proved.exclusive, pairs.exclusive.len());
     let is_accepted =
         |certificate: &Certificate| check::check(&system, &error, certificate, &Budget::unlimited()).is_ok();
     assert!(is_accepted(&certificate));
@@ -187,20 +192,24 @@ fn what_no_single_set_says() {
     assert_eq!(by(&kinds, true), (Answer::Proved, true, vec![]));
     let names: Vec<String> = kinds.iter().map(InvariantKind::to_string).collect();
     assert_eq!(by(&kinds, false), (Answer::Unknown, false, names));
-    assert!(!is_accepted(&Certificate { exclusive: vec![], ..certificate.clone() }));
+    assert!(!is_accepted(&Certificate { pairs: None, ..certificate.clone() }));
     // Sender and receiver disagree: that this never happens can't be seen from this pair alone.
-    let states = |pair: &ExclusivePair| [pair.first.state.clone(), pair.second.state.clone()];
-    let wanted = ["s1", "r0"].map(str::to_owned);
-    let alone: Vec<_> = certificate.exclusive.iter().filter(|pair| states(pair) == wanted).cloned().collect();
-    assert_eq!(alone.len(), 2, "one for each rule of a hop: {:?}", certificate.exclusive);
-    assert!(!is_accepted(&Certificate { exclusive: alone, ..certificate }));
+    pairs.exclusive.retain(|view| view.places.iter().map(|place| &place.state).eq(["s1", "r0"]));
+    assert!(!pairs.exclusive.is_empty());
+    let refused = check::check(
+        &system,
+        &error,
+        &Certificate { pairs: Some(pairs), ..certificate },
+        &Budget::unlimited(),
+    );
+    assert!(matches!(refused, Err(check::Rejection::View { .. })), "{refused:?}");
 }
 
 /// States that exclude each other, selected by name: what they add to a proof no small instance reaches, they
 /// take none away, and where they don't help `tried` reports that they were tried.
 #[test]
 fn exclusive_states_only_add_proofs() {
-    let (mut proved, mut more, mut open) = (0, 0, 0);
+    let (mut proved, mut more) = (0, 0);
     for seed in support::seeds(120, 120) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
@@ -215,7 +224,7 @@ fn exclusive_states_only_add_proofs() {
             });
             let place = || format!("seed {seed}, {}\n{text}", error.name);
             assert!(
-                !without.tried.contains(&"exclusive".to_owned()) && without.exclusive_pairs == 0,
+                !without.tried.contains(&"pairs".to_owned()) && without.exclusive_pairs == 0,
                 "{}",
                 place()
             );
@@ -236,12 +245,11 @@ fn exclusive_states_only_add_proofs() {
                     }
                 }
                 (_, Answer::Unknown) => {
-                    open += 1;
-                    assert_eq!(with.tried, ["exactly:2", "exclusive"], "{}", place());
+                    assert_eq!(with.tried, ["exactly:2", "pairs"], "{}", place());
                 }
                 (_, Answer::Violated) => {}
             }
         }
     }
-    assert!(proved > 5 && more > 0 && open > 3, "{proved}, {more} and {open}: too few to mean much");
+    assert!(proved > 5 && more > 5, "{proved} and {more}: too few to mean much");
 }

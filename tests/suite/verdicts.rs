@@ -163,7 +163,9 @@ const QUEUE: &str = "
     error overtaken = #gotb + #mixed >= 1;
     error overtaken_or_full = #gotb >= 1 | #Cell.a >= 1 & #Cell.b >= 1;";
 
-fn ask_queue(error: &str, options: Options) -> Status {
+/// Without pairs, which see the order of the queue.
+fn ask_queue(error: &str, mut options: Options) -> Status {
+    options.invariants.exclusive = false;
     let system = load(QUEUE).system.unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
 }

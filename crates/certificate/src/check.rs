@@ -15,6 +15,7 @@ mod exclusive;
 mod formula;
 mod intern;
 mod kind;
+mod pairs;
 mod premises;
 mod question;
 pub mod rejection;
@@ -23,9 +24,8 @@ mod table;
 
 use rustc_hash::FxHashSet;
 
-use self::exclusive::Exclusive;
 use self::formula::Formula;
-use self::question::{Combination, Followed, Move, Question};
+use self::question::{Combination, Exclusive, Followed, Move, Question};
 use self::rejection::Section;
 use self::resolve::Names;
 use crate::data::{self, Certificate, Proof};
@@ -58,7 +58,10 @@ pub fn check(
     premises::check(system)?;
     let names = Names::of(system);
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
-    let exclusive = exclusive::check(system, &names, &certificate.exclusive, budget)?;
+    let exclusive = Exclusive {
+        private: exclusive::check(system, &names, &certificate.exclusive, budget)?,
+        views: pairs::check(system, &names, certificate.pairs.as_ref(), budget)?,
+    };
     let checker = Checker { system, names, offers: question::offers(system), budget };
     let nothing = Exclusive::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
@@ -192,8 +195,7 @@ impl Checker<'_> {
         let question = Question { system: self.system, formula, suspect, dropped, exclusive, offers };
         let followed = Followed::by(&question, self.budget)?;
         let followed = followed.as_ref();
-        let resolved = resolve::resolve(self.system, &self.names, &question.formula, followed, proof)
-            .map_err(malformed)?;
+        let resolved = resolve::resolve(&question, &self.names, followed, proof).map_err(malformed)?;
         closure::check(&question, followed, &resolved, section, self.budget)
     }
 }

@@ -12,6 +12,8 @@
 //! an error. Parts and sets claim nothing; configurations do. `docs/certificate.md` has an example, what
 //! the checker verifies, and why that proves the claim.
 
+pub mod pairs;
+
 use serde::{Deserialize, Serialize};
 
 /// The version of the document described here. Version 1 had no collectives and no pairs; it is read for ever.
@@ -37,15 +39,19 @@ pub struct Certificate {
     pub formula: String,
     /// Interactions that never fire, each proved with those before it already dropped.
     pub dropped: Vec<DroppedInteraction>,
-    /// Pairs of states of components that are never in them at once; together they are closed.
+    /// Pairs of states of components that are never in them at once; together they are closed. What version 1
+    /// has in place of `pairs`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclusive: Vec<ExclusivePair>,
+    /// Views that no reachable marking has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pairs: Option<pairs::Pairs>,
     /// The proof for the error itself, the dropped interactions gone, for markings without exclusive pairs.
     pub proof: Proof,
 }
 
 /// At no node with this rule are the two components in these states at once. Both are private to the rule:
-/// instantiated by it, and no argument of anything.
+/// instantiated by it, no argument of anything, and without a port that an `all` or a `some` asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExclusivePair {
@@ -216,6 +222,9 @@ pub struct Configuration {
     pub places: Vec<Place>,
     /// What the error needs to know.
     pub error: ErrorState,
+    /// Pieces of used views that the marking has, at least.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub seen: Vec<pairs::Piece>,
     /// Sets that may still refute the marking; the fewer, the easier the configuration follows, and the
     /// less it is worth. An entry whose counts rule out a refutation for ever (a marked trap; a mutex that
     /// starts with two places) claims nothing and is ignored.

@@ -5,6 +5,7 @@
 //! chosen for them is held against the instance by another search, and what that finds is added
 //! ([`left_open`]). So it is known in the end whether the sets that are shown are enough for this instance.
 
+use paramcheck_invariants::pairs::view::{Layout, Owner, View};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -17,7 +18,6 @@ use crate::family::{Family, Set, weight};
 use crate::goal::{Goal, is_dropped};
 use crate::grammar::{Dropped, Grammar};
 use crate::search::{Search, Together};
-use crate::writer::Pair;
 
 /// No more error markings of one instance are looked at.
 const MAX_FOUND: usize = 300;
@@ -42,13 +42,13 @@ pub(crate) fn enabling(net: &Net, dropped: &Dropped) -> Vec<Together> {
     own.map(|transition| transition.moves.iter().map(|one| (one.component, one.from)).collect()).collect()
 }
 
-/// The two places of a pair, per node of its rule.
-pub(crate) fn both(tree: &RewritingTree, net: &Net, (rule, pair): &Pair) -> Vec<Together> {
-    let nodes = tree.nodes.iter().enumerate().filter(|(_, node)| node.rule == *rule);
-    let at = |node: usize| {
-        pair.iter().map(move |(atom, state)| Some((net.component_at(node, *atom)?, *state))).collect()
+/// The places of a view, wherever components stand as it says.
+pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view: &View) -> Vec<Together> {
+    let places = |owners: Vec<Owner>| {
+        let all = owners.into_iter().zip(&view.places);
+        all.map(|((node, atom), (_, state))| Some((net.component_at(node, atom)?, *state))).collect()
     };
-    nodes.filter_map(|(node, _)| at(node)).collect()
+    Layout::new(system, tree).occurrences(view, |_, _| true).filter_map(places).collect()
 }
 
 /// Whether the instance has a marking in the error; `None` where that is not found out.

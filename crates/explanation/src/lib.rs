@@ -52,7 +52,7 @@ use goal::Goal;
 use grammar::{Dropped, Grammar};
 use instances::Instance;
 use pattern::Pattern;
-use writer::{Writer, moves, resolve_pair};
+use writer::{Writer, moves, used_views};
 
 /// Why there is no explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -209,7 +209,6 @@ fn explained(
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
     let dropped = certificate.dropped.iter().map(|one| Dropped::resolve(system, one));
-    let pairs = certificate.exclusive.iter().map(|pair| resolve_pair(system, pair));
     let is_chosen = wanted.is_some();
     let LookedAt { mut instances, checked, large, has_all, has_error } =
         looked_at(system, error, wanted, may_be_large, budget)?;
@@ -231,7 +230,9 @@ fn explained(
         system,
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
-        pairs: pairs.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
+        pairs: used_views(system, certificate).ok_or(NotExplained::Foreign)?,
+        all_pairs: certificate.exclusive.len()
+            + certificate.pairs.as_ref().map_or(0, |all| all.exclusive.len()),
         instances,
         checked,
         budget,

@@ -9,16 +9,15 @@ mod nodes;
 mod places;
 mod subject;
 mod sums;
+mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_model::rule::RuleId;
-use paramcheck_model::system::System;
 
+use crate::Move;
 use crate::pattern::Pattern;
-use crate::{Move, ShownPair};
+pub(crate) use view::view;
 
 pub use contradiction::letter;
 pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error, without_error};
@@ -139,34 +138,4 @@ pub(crate) fn interaction(moves: &[Move]) -> String {
         format!("{port}({variable}) {component} {from} -> {to}")
     });
     text.collect::<Vec<_>>().join(", ")
-}
-
-/// Two states that exclude each other, one of the `count` such pairs of the rule.
-pub(crate) fn pair(
-    system: &System,
-    (rule, pair): &(RuleId, [(usize, StateId); 2]),
-    count: usize,
-) -> ShownPair {
-    let rule = &system.rules[*rule];
-    let name = |(position, state): &(usize, StateId)| {
-        rule.instance_atoms().nth(*position).map_or_else(String::new, |atom| {
-            let component = &system.types[atom.component];
-            let state = &component.states[*state].name;
-            format!("{} in {state}", rule.variables[atom.variable].name)
-        })
-    };
-    let (first, second) = (name(&pair[0]), name(&pair[1]));
-    let says = format!("at no node by {} are {first} and {second} at once", rule.label);
-    let because = match count {
-        1 => {
-            "they don't start so, and no step leads there from a marking in which they are not so".to_owned()
-        }
-        count => format!(
-            "the {count} such pairs of {} are proved together, by induction on the steps: at the start all of \
-             them exclude each other, and no step leads from a marking in which all do to one in which some \
-             pair does not",
-            rule.label
-        ),
-    };
-    ShownPair { rule: rule.label.clone(), first, second, says, because }
 }

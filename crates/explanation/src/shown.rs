@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_certificate::data::pairs::{Relation, ViewPlace};
 use serde::Serialize;
 
 use paramcheck_model::system::System;
@@ -138,15 +139,19 @@ pub struct Place {
     pub weight: i64,
 }
 
-/// Two states that exclude each other at every node of a rule.
+/// An exclusive view: mostly two states that exclude each other, sometimes three, or one that is never reached.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ShownPair {
-    /// The rule.
+    /// The rule of the first place.
     pub rule: String,
     /// A variable of it and a state of its component, as in `x in busy`.
     pub first: String,
-    /// The other.
+    /// The same of the second place; empty if there is none.
     pub second: String,
+    /// How the components stand to each other.
+    pub relation: Relation,
+    /// All places, as the certificate has them.
+    pub places: Vec<ViewPlace>,
     /// In a sentence.
     pub says: String,
     /// Why it is so.

@@ -6,10 +6,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use paramcheck_certificate::data::{ExclusivePair, Proof};
+use paramcheck_certificate::data::{Certificate, ExclusivePair, PrivatePlace, Proof};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_model::rule::RuleId;
+use paramcheck_invariants::pairs::view::{Class, Relation, View};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_nets::instance::term::print_term;
@@ -25,9 +24,6 @@ use crate::pattern::{Pattern, Weighted};
 use crate::search::Together;
 use crate::sentence::{Sides, Steps};
 use crate::{Derivation, Elsewhere, Move, NotExplained, Place, Reason, ShownSet, sentence, starts};
-
-/// Two states of components that a rule creates, by the position of their atoms.
-pub(crate) type Pair = (RuleId, [(usize, StateId); 2]);
 
 /// What was chosen for a goal, and where.
 pub(crate) struct Found {
@@ -62,7 +58,9 @@ pub(crate) struct Writer<'a> {
     /// each.
     pub(crate) large: Option<Instance>,
     pub(crate) dropped: Vec<Dropped>,
-    pub(crate) pairs: Vec<Pair>,
+    /// The exclusive views that the proof uses, and how many are proved together with them.
+    pub(crate) pairs: Vec<View>,
+    pub(crate) all_pairs: usize,
     pub(crate) instances: Vec<Instance>,
     /// Further instances, against which what is chosen for those is held.
     pub(crate) checked: Vec<Instance>,
@@ -87,17 +85,22 @@ pub(crate) fn moves(system: &System, dropped: &Dropped) -> Vec<Move> {
     moves.collect()
 }
 
-/// The rule of a pair, and per component the instance atom and the state.
-pub(crate) fn resolve_pair(system: &System, pair: &ExclusivePair) -> Option<Pair> {
+/// The exclusive views that the proof of the error uses.
+pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<Vec<View>> {
+    let used = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).filter(|view| view.used);
+    let private = certificate.exclusive.iter().map(|pair| private_pair(system, pair));
+    used.map(|view| View::resolve(system, view)).chain(private).collect()
+}
+
+/// A pair of a certificate of version 1, as a view.
+fn private_pair(system: &System, pair: &ExclusivePair) -> Option<View> {
     let id = grammar::rule_named(system, &pair.rule)?;
     let rule = &system.rules[id];
-    let resolve = |variable: &str, state: &str| {
-        let mut atoms = rule.instance_atoms().enumerate();
-        let (position, atom) = atoms.find(|(_, atom)| rule.variables[atom.variable].name == variable)?;
-        Some((position, system.types[atom.component].state_named(state)?))
+    let resolve = |place: &PrivatePlace| {
+        let atom = rule.instance_atoms().find(|atom| rule.variables[atom.variable].name == place.variable)?;
+        Some((Class::of(id, atom), system.types[atom.component].state_named(&place.state)?))
     };
-    let first = resolve(&pair.first.variable, &pair.first.state)?;
-    Some((id, [first, resolve(&pair.second.variable, &pair.second.state)?]))
+    Some(View { relation: Relation::Bound, places: vec![resolve(&pair.first)?, resolve(&pair.second)?] })
 }
 
 impl Writer<'_> {
@@ -120,7 +123,7 @@ impl Writer<'_> {
             return self.widened(found, goal, everything);
         };
         let others: Vec<_> = (dropped.iter().map(|one| large::enabling(net, one)))
-            .chain(pairs.iter().map(|pair| large::both(tree, net, pair)))
+            .chain(pairs.iter().map(|pair| large::occurrences(system, tree, net, pair)))
             .collect();
         let subject = Subject { system, grammar: &grammar, tree, net, others: &others, budget };
         let found = match subject.markings(goal) {
@@ -229,16 +232,20 @@ impl Writer<'_> {
         let enabled =
             dropped.iter().map(|one| per_marking(&|case, marking| goal::enables(&case.net, marking, one)));
         let excluded = pairs.iter().map(|pair| {
-            per_marking(&|case, marking| {
-                let is_marked = |places: &Together| places.iter().all(|(id, state)| marking[*id] == *state);
-                large::both(&case.tree, &case.net, pair).iter().any(is_marked)
-            })
+            let of_case = |case: &Case| {
+                let all = large::occurrences(self.system, &case.tree, &case.net, pair);
+                let is_in = |marking: &Marking, places: &Together| {
+                    places.iter().all(|(id, state)| marking[*id] == *state)
+                };
+                case.errors.iter().map(|marking| all.iter().any(|places| is_in(marking, places))).collect()
+            };
+            cases.iter().map(of_case).collect()
         });
         enabled.chain(excluded).collect()
     }
 
     /// The interactions that never fire, and the pairs, that a proof may rest on.
-    fn known(&self, (dropped, with_pairs): (usize, bool)) -> (&[Dropped], &[Pair]) {
+    fn known(&self, (dropped, with_pairs): (usize, bool)) -> (&[Dropped], &[View]) {
         let dropped = self.dropped.get(..dropped).unwrap_or_default();
         (dropped, if with_pairs { self.pairs.as_slice() } else { &[] })
     }
@@ -275,10 +282,8 @@ impl Writer<'_> {
         for reason in choice.reasons {
             match reason.checked_sub(dropped.len()) {
                 None => enabled.push(reason),
-                Some(pair) => exclusive.extend(pairs.get(pair).map(|pair| {
-                    let count = pairs.iter().filter(|other| other.0 == pair.0).count();
-                    sentence::pair(self.system, pair, count)
-                })),
+                Some(pair) => exclusive
+                    .extend(pairs.get(pair).map(|pair| sentence::view(self.system, pair, self.all_pairs))),
             }
         }
         let mut reason = Reason {

@@ -15,6 +15,7 @@
 //! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
 //! learnt for one question serves all later ones.
 
+mod by_pairs;
 mod certify;
 mod dead;
 mod derivation;
@@ -33,15 +34,20 @@ mod stronger;
 mod summaries;
 
 use std::convert::Infallible;
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
-use crate::outcome::{self, Scout};
+use crate::outcome::{self, Halt, Scout};
+use crate::pairs::{Precision, view::View};
 use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
-use paramcheck_certificate::data::{Certificate, Proof};
+use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::system::System;
+use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::limits::{Budget, Phase, Stop};
@@ -50,7 +56,7 @@ use dead::DeadInteractions;
 use derivation::Derivation;
 use error::ErrorAutomaton;
 use exclusive::Exclusive;
-use fixpoint::{Fixpoint, Halt};
+use fixpoint::Fixpoint;
 use frame::Frame;
 use grammar::{Grammar, SymbolId};
 use place::Places;
@@ -117,20 +123,17 @@ impl<'a> Direct<'a> {
         };
         budget.progress.enter(Phase::Proving);
         let mut session = Session::new(self, automaton, budget);
-        let (proved, findings) = run(&mut session, self.system, &invariants.attempts(), scout);
-        let Session { learner, dropped, .. } = session;
+        let attempts = invariants.attempts(
+            self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
+        );
+        let (proved, findings) = run(&mut session, self.system, &attempts, scout);
+        let Session { pairs, dropped, .. } = session;
         match proved {
             Ok(Some((_, proof))) => Outcome::Proved {
                 invariants: kinds_of(&proof, &dropped),
                 dropped: dropped.len(),
-                exclusive: learner.exclusive.pairs.len(),
-                evidence: Box::new(certify::certificate(
-                    self.system,
-                    error,
-                    &dropped,
-                    &learner.exclusive,
-                    proof,
-                )),
+                exclusive: pairs.as_ref().map_or(0, |pairs| pairs.exclusive.len()),
+                evidence: Box::new(certify::certificate(self.system, error, &dropped, pairs, proof)),
             },
             Ok(None) => findings.without_proof(firings(dropped)),
             Err(stop) => findings.unfinished(stop.into(), firings(dropped)),
@@ -149,8 +152,7 @@ impl<'a> Direct<'a> {
         let automaton = ErrorAutomaton::new(&error.formula).ok()?;
         let mut session = Session::new(self, automaton, budget);
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
-        let exclusive = &session.learner.exclusive;
-        Some(Box::new(certify::certificate(self.system, error, &session.dropped, exclusive, proof)))
+        Some(Box::new(certify::certificate(self.system, error, &session.dropped, None, proof)))
     }
 
     /// Proves that none of these firings ever happens, with these kinds of invariants: the certificate drops
@@ -170,8 +172,7 @@ impl<'a> Direct<'a> {
             session.drop_dead(firing, proof);
         }
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else { return None };
-        let Session { learner, dropped, .. } = session;
-        let certificate = certify::certificate(self.system, &error, &dropped, &learner.exclusive, proof);
+        let certificate = certify::certificate(self.system, &error, &session.dropped, None, proof);
         Some((error, Box::new(certificate)))
     }
 }
@@ -184,6 +185,10 @@ struct Session<'e, 'a> {
     /// Whether something was dropped or left out since that question was prepared.
     is_stale: bool,
     dropped: Vec<(InteractionFiring, Proof)>,
+    /// The exclusive views that were found so far.
+    tables: FxHashMap<Precision, Rc<[View]>>,
+    /// Those that the proof of the error rests on.
+    pairs: Option<Pairs>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
@@ -195,9 +200,17 @@ impl<'e, 'a> Session<'e, 'a> {
             learnt: vec![],
             dead: DeadInteractions::default(),
             exclusive: Exclusive::default(),
+            spent: 0,
         };
         let question = learner.question(None, automaton);
-        Session { learner, question, is_stale: false, dropped: vec![] }
+        Session {
+            learner,
+            question,
+            is_stale: false,
+            dropped: vec![],
+            tables: FxHashMap::default(),
+            pairs: None,
+        }
     }
 }
 
@@ -237,11 +250,14 @@ impl Prover for Session<'_, '_> {
         self.is_stale = true;
     }
 
-    fn leave_out_exclusive(&mut self) -> Result<bool, Stop> {
-        let Direct { system, places, grammar, .. } = self.learner.engine;
-        self.learner.exclusive = Exclusive::new(system, places, grammar, self.learner.budget)?;
-        self.is_stale = true;
-        Ok(!self.learner.exclusive.is_empty())
+    fn ask_with_pairs(
+        &mut self,
+        precision: Precision,
+        kinds: &[InvariantKind],
+        effort: u64,
+        known: Option<&(RewritingTree, TreeMarking)>,
+    ) -> Result<Answer<Proof>, Stop> {
+        self.by_pairs(precision, kinds, effort, known)
     }
 }
 
@@ -270,6 +286,8 @@ struct Learner<'e, 'a> {
     learnt: Vec<Learnt>,
     dead: DeadInteractions,
     exclusive: Exclusive,
+    /// The joins of all questions so far.
+    spent: u64,
 }
 
 impl<'e> Learner<'e, '_> {
@@ -329,6 +347,7 @@ impl<'e> Learner<'e, '_> {
             }
         };
         self.interned = sets.into_interned();
+        self.spent += effort - left;
         Ok(answer)
     }
 

@@ -3,7 +3,7 @@
 //!
 //! A system and an error come in, with a choice of invariants
 //! ([`InvariantChoice`](strategy::InvariantChoice)). A proof with its certificate goes out, or the smallest
-//! marking that no invariant excludes. [`kind`] is the table of kinds, [`direct`] the engine,
+//! marking that no invariant excludes. [`kind`] is the table of kinds, [`direct`] the engine, [`pairs`] what states exclude each other,
 //! [`mod@strategy`] the table of attempts that every engine follows, [`outcome`] and [`record`] what an
 //! engine reports, [`summary`] what a subtree shows of collectives.
 //!
@@ -41,6 +41,7 @@ pub mod direct;
 pub mod firing;
 pub mod kind;
 pub mod outcome;
+pub mod pairs;
 pub mod record;
 pub mod strategy;
 pub mod summary;

@@ -21,7 +21,7 @@ pub enum Outcome<P> {
         invariants: Vec<InvariantKind>,
         /// How many interactions were dropped on the way.
         dropped: usize,
-        /// How many pairs of states were left out because they exclude each other.
+        /// How many exclusive views the proof rests on.
         exclusive: usize,
         /// The evidence.
         evidence: P,
@@ -125,6 +125,21 @@ pub enum Unfinished {
 impl From<Stop> for Unfinished {
     fn from(stop: Stop) -> Self {
         Unfinished::Stopped(stop)
+    }
+}
+
+/// Why a fixpoint was given up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Halt {
+    /// The run must end.
+    Stopped(Stop),
+    /// More effort than it may take for now.
+    Effort,
+}
+
+impl From<Stop> for Halt {
+    fn from(stop: Stop) -> Self {
+        Halt::Stopped(stop)
     }
 }
 

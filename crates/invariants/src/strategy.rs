@@ -6,14 +6,16 @@
 //!
 //! The order rests on three observations. What is hard for one set of kinds is often easy for another, so all
 //! get a little effort before one gets much. The error may well be reached in a small instance, so some are
-//! explored before a proof is given more effort. Dead interactions, weighted kinds and exclusive states cost
-//! the most and are needed least, so they come last.
+//! explored before a proof is given more effort. Dead interactions, weighted kinds and pairs cost the
+//! most and are needed least, so they come last. With collectives it is pairs that prove most of what traps and
+//! mutexes leave open, so there they get a little effort right after these.
 
 mod run;
 
 pub use run::{Answer, Findings, Prover, Subject, run};
 
 use crate::kind::InvariantKind;
+use crate::pairs::Precision;
 
 /// States visited in small instances, or in the instance of a candidate, before a proof is given more than
 /// [`MAX_TRY`].
@@ -44,7 +46,7 @@ pub struct InvariantChoice {
     /// Kinds that are added to those of the last stage when all else has failed. Only the direct engine knows
     /// them.
     pub last_resort: Vec<InvariantKind>,
-    /// Whether states that exclude each other are looked for as well, after everything else. Only the direct
+    /// Whether states that exclude each other are looked for as well, by [pairs](crate::pairs). Only the direct
     /// engine knows them.
     pub exclusive: bool,
 }
@@ -94,13 +96,16 @@ impl InvariantChoice {
     }
 
     /// The table for an engine whose effort can be bounded, and which knows all kinds.
-    pub(crate) fn attempts(&self) -> Vec<Attempt> {
+    pub(crate) fn attempts(&self, has_collectives: bool) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let mut table = Vec::new();
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
             table.push(Attempt::Explore { states: QUICK_STATES });
-            table.push(Attempt::Prove { kinds, effort: MAX_FIRST });
+            table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
+            if self.exclusive && has_collectives && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX] {
+                table.extend(pairs(&[Precision::Order, Precision::Relations], &kinds, MAX_FIRST));
+            }
         }
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Prove { kinds, effort: MAX_SECOND });
@@ -116,20 +121,20 @@ impl InvariantChoice {
             table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
         }
         let all = InvariantKind::sorted(all.into_iter().chain(self.last_resort.iter().copied()));
-        // As a last resort exclusive states get no more than that; alone they were chosen by name.
+        // As a last resort pairs get no more than that; alone they were chosen by name.
         let mut effort = u64::MAX;
         if !self.last_resort.is_empty() {
             effort = MAX_LAST;
             table.push(Attempt::LastResort { kinds: all.clone(), effort });
         }
         if self.exclusive {
-            table.push(Attempt::Exclusive { kinds: all, effort });
+            table.extend(pairs(&Precision::ALL, &all, effort));
         }
         table
     }
 
     /// The table for an engine that answers by formulas: its effort can't be bounded, and there are no
-    /// formulas for weighted kinds and exclusive states.
+    /// formulas for weighted kinds and pairs.
     pub fn attempts_by_formulas(&self) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let effort = u64::MAX;
@@ -137,6 +142,10 @@ impl InvariantChoice {
         let dead = self.dead_interactions.then_some(Attempt::DropDead { kinds: all, effort });
         std::iter::once(Attempt::NoInvariant).chain(stages).chain(dead).collect()
     }
+}
+
+fn pairs(precisions: &[Precision], kinds: &[InvariantKind], effort: u64) -> Vec<Attempt> {
+    precisions.iter().map(|&precision| Attempt::Pairs { precision, kinds: kinds.to_vec(), effort }).collect()
 }
 
 /// One row of the table. *Effort* is a number of joins of the direct engine.
@@ -181,16 +190,19 @@ pub enum Attempt {
         effort: u64,
     },
     /// Proves with kinds that cost more; then, if dead interactions are looked for at all, drops those that
-    /// these kinds show to be dead. What was dropped before stays dropped. If the effort is not enough,
-    /// the run ends. Skipped when the kinds have failed.
+    /// these kinds show to be dead. What was dropped before stays dropped. Skipped when the kinds have
+    /// failed.
     LastResort {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// Proves without the markings in which private components are in states that exclude each other.
-    Exclusive {
+    /// Proves without the markings that have an exclusive view. Without sets, if the effort was not enough for
+    /// the last resort.
+    Pairs {
+        /// Which views.
+        precision: Precision,
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.

@@ -145,11 +145,6 @@ impl Prover for Session<'_, '_> {
     fn drop_dead(&mut self, firing: InteractionFiring, (): ()) {
         self.dropped.push(firing);
     }
-
-    /// There is no formula for exclusive states.
-    fn leave_out_exclusive(&mut self) -> Result<bool, Obstacle> {
-        Ok(false)
-    }
 }
 
 fn automata(question: &Question, summaries: &mut Summaries<'_>, built: &[mona::Built]) -> Vec<Automaton> {

@@ -49,7 +49,7 @@ pub(crate) struct EmitArguments {
     #[arg(long = "error", value_name = "ERROR")]
     pub errors: Vec<String>,
 
-    /// The invariants of a question, as in checking, without `dead` and `exclusive` (default: trap,mutex)
+    /// The invariants of a question, as in checking, without `dead` and `pairs` (default: trap,mutex)
     #[arg(long, value_name = "LIST", value_parser = parse_kinds)]
     pub invariants: Option<Kinds>,
 
@@ -114,7 +114,7 @@ fn parse_kinds(text: &str) -> Result<Kinds, String> {
         return Err("`dead` is a search of many questions, and one is written".to_owned());
     }
     if choice.exclusive {
-        return Err("`exclusive` has no formula; only the direct engine knows it".to_owned());
+        return Err("`pairs` has no formula; only the direct engine knows it".to_owned());
     }
     Ok(Kinds(choice.kinds()))
 }

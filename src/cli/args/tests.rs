@@ -23,6 +23,8 @@ fn lists_of_invariants() {
     assert_eq!(choice("linear:2").kinds(), [InvariantKind::Linear(2)]);
     assert!(!choice("trap").dead_interactions);
     assert!(choice("dead,trap").dead_interactions);
+    assert_eq!(choice("pairs"), choice("exclusive"));
+    assert!(choice("pairs").exclusive && choice("pairs").kinds().is_empty());
     let (without, with) = (choice("trap,dead"), choice("exclusive,trap"));
     assert!(!without.exclusive && with.exclusive && !with.dead_interactions);
     assert_eq!(with.kinds(), [InvariantKind::TRAP]);
@@ -39,8 +41,6 @@ fn bad_lists_of_invariants() {
     for bad in [
         "",
         "dead",
-        "exclusive",
-        "dead,exclusive",
         "trap,exclusive:2",
         "all:0",
         "all:101",

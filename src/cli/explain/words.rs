@@ -175,6 +175,8 @@ mod tests {
             "linear:4",
             "modulo:3",
             "exclusive",
+            "pairs",
+            "view",
             "dead",
             "proved",
             "violated",

@@ -114,7 +114,7 @@ impl Lines<'_> {
             parts.push(of_all(explanation.never_fires.len(), explanation.dropped, "dead interaction"));
         }
         if question.exclusive_pairs > 0 {
-            parts.push(of_all(exclusive.len(), question.exclusive_pairs, "exclusive pair"));
+            parts.push(of_all(exclusive.len(), question.exclusive_pairs, "exclusive view"));
         }
         let used =
             if parts.is_empty() { String::new() } else { format!("; used here: {}", parts.join(", ")) };

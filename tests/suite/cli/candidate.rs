@@ -10,13 +10,15 @@ use serde_json::Value;
 use super::json::document_of;
 use super::{HERMAN, MUX, RING, THIEF, file, folder, run, run_with};
 
-/// Open: an item is left behind the end mark. No instance reaches it, and no set of places shows that.
+/// Open without pairs: an item is left behind the end mark. No instance reaches it, and no set of places shows that.
 const PIPE: &str = "tests/cases/open/pipe.rs";
+/// The same, beyond pairs too.
+const FOLDED: &str = "tests/cases/open/folded.rs";
 const QUICK: [&str; 4] = ["--error", "late", "--max-states", "20000"];
 
-/// What is printed about the open question of [`PIPE`], without how far the search came.
+/// What is printed about the open question of [`FOLDED`], without how far the search came.
 fn about_pipe(further: &[&str]) -> String {
-    let output = run(&[&[PIPE], &QUICK[..], further].concat()).output_of(3);
+    let output = run(&[&[FOLDED], &QUICK[..], further].concat()).output_of(3);
     let lines = output.lines().filter(|line| !line.contains("explored:"));
     itertools::join(lines, "\n")
 }
@@ -24,7 +26,10 @@ fn about_pipe(further: &[&str]) -> String {
 /// Writes the candidate of [`PIPE`] into `folder`; its path.
 fn written(folder: &std::path::Path) -> String {
     let path = folder.join("late.json").to_str().unwrap().to_owned();
-    assert_eq!(run(&[&[PIPE, "-q", "--candidate", &path], &QUICK[..]].concat()).code, 3);
+    assert_eq!(
+        run(&[&[PIPE, "-q", "--invariants", "all", "--candidate", &path], &QUICK[..]].concat()).code,
+        3
+    );
     path
 }
 
@@ -37,12 +42,12 @@ fn what_is_said_about_an_open_question() {
     let lines = about_pipe(&["--candidate", &path]).replace(&path, "PATH");
     let commands: Vec<&str> = lines.lines().filter(|line| line.contains("paramcheck ")).collect();
     assert_eq!(
-        commands.last(),
+        commands.get(1),
         Some(
-            &"      draw:      paramcheck draw tests/cases/open/pipe.rs --candidate PATH --output pipe-late.candidate.svg"
+            &"      draw:      paramcheck draw tests/cases/open/folded.rs --candidate PATH --output folded-late.candidate.svg"
         )
     );
-    assert_eq!(commands.len(), 2, "{commands:?}");
+    assert_eq!(commands.len(), 3, "{commands:?}");
     fs::remove_dir_all(folder).unwrap();
 }
 
@@ -188,7 +193,7 @@ fn every_command_below_a_violation_works() {
 #[test]
 fn every_command_that_is_advised_works() {
     let folder = folder("candidate-commands");
-    let model = format!("{}/{PIPE}", env!("CARGO_MANIFEST_DIR"));
+    let model = format!("{}/{FOLDED}", env!("CARGO_MANIFEST_DIR"));
     // Of an error that the model does not have, so that it must be quoted.
     let asked = "left = #done >= 1 & #Cell.item >= 1";
     let stuck = "stuck = deadlock & #Cell.empty >= 15";
@@ -222,6 +227,7 @@ fn every_command_that_is_advised_works() {
         [
             "history-state",
             "draw",
+            "step",
             "default-invariants",
             "draw",
             "more-states",
@@ -234,7 +240,7 @@ fn every_command_that_is_advised_works() {
             "step"
         ]
     );
-    for name in ["pipe-late.candidate.svg", "pipe-left.candidate.svg"] {
+    for name in ["folded-late.candidate.svg", "folded-left.candidate.svg"] {
         assert!(folder.join(name).is_file(), "{name}");
     }
     fs::remove_dir_all(folder).unwrap();

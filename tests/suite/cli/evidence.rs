@@ -21,7 +21,8 @@ fn every_document_in_the_place_of_every_other() {
     let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
     run(&["-q", MUX, "--error", "lost", "--certificate", &path("certificate.json")]).output_of(0);
     run(&["-q", HERMAN, "--error", "one", "--trace", &path("trace.json")]).output_of(1);
-    run(&["-q", PIPE, "--error", "late", "--candidate", &path("candidate.json")]).output_of(3);
+    run(&["-q", PIPE, "--error", "late", "--invariants", "all", "--candidate", &path("candidate.json")])
+        .output_of(3);
     file(&folder, "check.json", printed(&[HERMAN, "--json"]));
     file(&folder, "verify.json", printed(&["verify", PROCESS, "--check", "outcome", "--json"]));
     file(&folder, "explain.json", printed(&["explain", "trap", "--json"]));

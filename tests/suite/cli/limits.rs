@@ -328,7 +328,7 @@ fn ctrl_c_ends_the_wait_for_input() {
 fn small_instances_are_explored_up_to_a_size_or_a_number_of_states() {
     let fifo = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/chains/fifo.rs");
     let explored = |limits: &[&str]| {
-        let call = [&["--json", fifo, "--error", "overtaken"], limits].concat();
+        let call = [&["--json", fifo, "--error", "overtaken", "--invariants", "all"], limits].concat();
         let document: serde_json::Value = serde_json::from_str(&run(&call).output_of(3)).unwrap();
         let result = document["results"][0].clone();
         assert!(result["candidates"].as_array().unwrap().len() > 1, "{result}");

@@ -155,7 +155,7 @@ fn kinds_that_are_not_traps() {
 #[test]
 fn the_last_steps_and_a_candidate() {
     assert_snapshot!("why-violated", run(&["why", HERMAN]).output_of(1));
-    let arguments = ["why", "examples/chains/fifo.rs", "--error", "overtaken", "--max-states", "2000"];
+    let arguments = ["why", "tests/cases/open/folded.rs", "--error", "late", "--max-states", "2000"];
     assert_snapshot!("why-unknown", run(&arguments).output_of(3));
 }
 

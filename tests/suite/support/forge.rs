@@ -73,9 +73,9 @@ pub(crate) enum Edit {
     ChangeWeightInPart(Which, usize, usize, i64),
     /// A part is of another kind.
     ChangePartKind(Which, usize, &'static str),
-    /// Two states no longer exclude each other.
+    /// A view is no longer exclusive.
     RemoveExclusive(usize),
-    /// Another state is excluded as well.
+    /// A view with another first state is exclusive as well, and used.
     ChangeExclusive(usize, String),
     /// A dropped interaction is no longer dropped.
     RemoveDropped(usize),
@@ -122,15 +122,12 @@ pub(crate) fn edits(system: &System, certificate: &Certificate) -> Vec<Edit> {
         edits_of_parts(system, which, proof, &mut edits);
     }
     edits_of_dropped(system, certificate, &mut edits);
-    for (position, pair) in certificate.exclusive.iter().enumerate() {
+    for (position, view) in certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).enumerate() {
         edits.push(Edit::RemoveExclusive(position));
-        for rule in system.rules.iter().filter(|rule| rule.label == pair.rule) {
-            let variable = rule.variables.indices().find(|v| rule.variables[*v].name == pair.first.variable);
-            let types = variable.map(|variable| rule.variables[variable].types.clone());
-            let states = types.into_iter().flatten().flat_map(|id| system.types[id].states.iter());
-            let others = states.filter(|state| state.name != pair.first.state);
-            edits.extend(others.map(|state| Edit::ChangeExclusive(position, state.name.clone())));
-        }
+        let types = system.types.iter().filter(|one| one.name == view.places[0].component);
+        let others =
+            types.flat_map(|one| one.states.iter()).filter(|state| state.name != view.places[0].state);
+        edits.extend(others.map(|state| Edit::ChangeExclusive(position, state.name.clone())));
     }
     edits
 }
@@ -170,7 +167,7 @@ pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certifi
         ("no parts", change(&|proof| proof.parts.clear())),
         ("no claims", change(&|proof| proof.configurations.iter_mut().for_each(|c| c.refuting.clear()))),
         ("all claims", change(&claim_everything)),
-        ("nothing excluded", Certificate { exclusive: Vec::new(), ..certificate.clone() }),
+        ("nothing excluded", Certificate { pairs: None, ..certificate.clone() }),
         ("nothing dropped", Certificate { dropped: Vec::new(), ..certificate.clone() }),
     ]
 }
@@ -214,8 +211,8 @@ pub(crate) fn need(proof: &Proof, position: usize) -> Need {
     if others.peek().is_none() {
         return Need::Needed;
     }
-    let removed = claims(removed);
-    match others.any(|(_, other)| claims(other).is_subset(&removed)) {
+    let (seen, removed) = (&removed.seen, claims(removed));
+    match others.any(|(_, other)| other.seen == *seen && claims(other).is_subset(&removed)) {
         true => Need::Redundant,
         false => Need::Unclear,
     }
@@ -457,12 +454,15 @@ impl Edit {
                 reweigh(kind, &part.states, &mut part.weights);
             }
             Edit::RemoveExclusive(position) => {
-                spoilt.exclusive.remove(position);
+                // Another takes its place, so that configurations still mean the same views.
+                let views = &mut spoilt.pairs.get_or_insert_default().exclusive;
+                views[position] = views[(position + 1) % views.len()].clone();
             }
             Edit::ChangeExclusive(position, state) => {
-                let mut another = spoilt.exclusive[position].clone();
-                another.first.state = state;
-                spoilt.exclusive.push(another);
+                let views = &mut spoilt.pairs.get_or_insert_default().exclusive;
+                let mut another = views[position].clone();
+                (another.places[0].state, another.used) = (state, true);
+                views.push(another);
             }
             Edit::RemoveDropped(index) => {
                 spoilt.dropped.remove(index);

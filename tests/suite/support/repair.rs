@@ -64,6 +64,7 @@ pub(crate) fn repair(
         formula: print_formula(system, &error.formula),
         dropped,
         exclusive: Vec::new(),
+        pairs: None,
         proof: start.clone(),
     };
     for dropped in &mut certificate.dropped {
@@ -128,7 +129,7 @@ fn claiming_everything(
         (least..=most).map(move |marked| Refuting { set, marked })
     });
     let refuting = claims.collect();
-    Configuration { predicate, places, error, refuting }
+    Configuration { predicate, places, error, seen: Vec::new(), refuting }
 }
 
 /// States, and their weights where the kind has some.

@@ -4,8 +4,8 @@
 //! the components it creates, and of guesses for borrowed parameters that no child knows are formed
 //! by joining one [`Table`] per atom. What remains over the head's parameters must be covered.
 //!
-//! Invariant: no combination is lost. A row disappears only where a dropped transition is enabled
-//! (such a marking is not reachable) or where the error cannot come true any more.
+//! Invariant: no combination is lost. A row disappears only where a dropped transition is enabled or an
+//! exclusive view is there (such a marking is not reachable), or where the error cannot come true any more.
 
 mod collective;
 
@@ -13,6 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::collective::{Scale, Summary};
 use super::kind::Kind;
+use super::pairs::Seen;
 use super::premises;
 use super::question::{Followed, Item, Question};
 use super::rejection::{Fault, Nearest, Rejection, Section};
@@ -130,9 +131,11 @@ impl<'a> Closure<'a> {
                 Entry { kind, parts, initial, marked: claim.marked, summary: summaries[claim.set as usize] }
             });
             let entries = store.entry_set(entries);
-            let shown = Shown { places: configuration.places.clone(), error, ready: BLANK };
+            let shown =
+                Shown { places: configuration.places.clone(), error, seen: Seen::default(), ready: BLANK };
             covers.entry((configuration.predicate, shown.clone())).or_default().push(position);
-            let shown = Shown { ready: store.summaries.intern(configuration.ready.clone()), ..shown };
+            let ready = store.summaries.intern(configuration.ready.clone());
+            let shown = Shown { ready, seen: configuration.seen.clone(), ..shown };
             configurations[configuration.predicate].entry(shown).or_default().insert(entries);
         }
         let meter = Meter::new(budget);
@@ -155,8 +158,10 @@ impl<'a> Closure<'a> {
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
         for (shown, entry_sets) in result.rows {
             let ready = self.store.summaries.get(shown.ready);
-            let key = (rule.head, Shown { ready: BLANK, ..shown });
+            let Some(seen) = self.question.exclusive.views.of_node(rule.head, &shown.seen) else { continue };
+            let key = (rule.head, Shown { ready: BLANK, seen: Seen::default(), ..shown });
             let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
+            candidates.retain(|&one| self.resolved.configurations[one].seen.is_within(&seen));
             if let Some(followed) = self.followed {
                 let wants_step = self.question.formula.has_deadlock(false);
                 let listed = |candidate: usize| &self.resolved.configurations[candidate].ready;
@@ -271,6 +276,11 @@ impl<'a> Closure<'a> {
             let is_needed = |variable| is_parameter(variable) || occurrences.is_beside(variable, &[]);
             let plan = Plan::new(&result.variables, &table.variables, items, is_needed);
             result = self.join(rule_id, &result, &table, &plan)?;
+            let views = &self.question.exclusive.views;
+            if views.has_pieces() {
+                // More atoms take no view away.
+                result.rows.retain(|shown, _| views.of_node(rule.head, &shown.seen).is_some());
+            }
         }
         match self.followed {
             Some(followed) => self.finished(followed, rule_id, &result),
@@ -296,7 +306,7 @@ impl<'a> Closure<'a> {
         });
         let entries = self.store.entry_set(entries);
         let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let shown = Shown { places: [].into(), error, ready: BLANK };
+        let shown = Shown { places: [].into(), error, seen: Seen::default(), ready: BLANK };
         let rows = Rows::from_iter([(shown, FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
@@ -304,10 +314,10 @@ impl<'a> Closure<'a> {
     /// One table per atom, and one per borrowed parameter that no atom knows.
     fn atom_tables(&mut self, rule_id: RuleId, rule: &Rule) -> Vec<Table> {
         let mut tables = Vec::new();
-        for atom in &rule.atoms {
+        for (at, atom) in rule.atoms.iter().enumerate() {
             tables.push(match atom {
-                Atom::Instance(instance) => self.instance_table(rule_id, instance),
-                Atom::Predicate(call) => self.predicate_table(rule, call),
+                Atom::Instance(instance) => self.instance_table(rule_id, at, instance),
+                Atom::Predicate(call) => self.predicate_table(rule, at, call),
             });
         }
         let unpassed: Vec<VariableId> = unpassed_parameters(self.question.system, rule).collect();
@@ -318,19 +328,21 @@ impl<'a> Closure<'a> {
     /// The configurations of a predicate, its parameters named as the atom does. Another rule may pass
     /// the predicate a component of a type that this one never has; such configurations don't count.
     /// (That the types of a variable are all that it can have is a premise, see `premises`.)
-    fn predicate_table(&self, rule: &Rule, call: &PredicateAtom) -> Table {
+    fn predicate_table(&self, rule: &Rule, at: usize, call: &PredicateAtom) -> Table {
         let fits = |shown: &Shown| {
             let mut arguments = call.arguments.iter().zip(&shown.places);
             arguments.all(|(variable, (component, _))| rule.variables[*variable].types.contains(component))
         };
         let all = self.configurations[call.predicate].iter();
         let fitting = all.filter(|(shown, _)| fits(shown));
-        let rows = fitting.map(|(shown, entries)| (shown.clone(), entries.clone())).collect();
+        let rows = fitting
+            .map(|(shown, entries)| (Shown { seen: shown.seen.at(at), ..shown.clone() }, entries.clone()))
+            .collect();
         Table { variables: call.arguments.clone(), rows }
     }
 
     /// What a component created here can show: any of its initial states, any current state.
-    fn instance_table(&mut self, rule: RuleId, instance: &InstanceAtom) -> Table {
+    fn instance_table(&mut self, rule: RuleId, at: usize, instance: &InstanceAtom) -> Table {
         let component = instance.component;
         let definition = &self.question.system.types[component];
         let choices = self.choices(rule, instance.variable, component, true);
@@ -352,7 +364,8 @@ impl<'a> Closure<'a> {
                     kind.is_useful(initial, marked).then_some(entry)
                 });
                 let entries = self.store.entry_set(entries);
-                let shown = Shown { places: [(component, state)].into(), error, ready: BLANK };
+                let seen = self.question.exclusive.views.of_component(rule, instance, state).at(at);
+                let shown = Shown { places: [(component, state)].into(), error, seen, ready: BLANK };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
@@ -373,7 +386,12 @@ impl<'a> Closure<'a> {
                 .filter(|entry| entry.kind.is_useful(0, 0));
             let entries = self.store.entry_set(entries);
             for state in system.types[*component].states.indices() {
-                let shown = Shown { places: [(*component, state)].into(), error, ready: BLANK };
+                let shown = Shown {
+                    places: [(*component, state)].into(),
+                    error,
+                    seen: Seen::default(),
+                    ready: BLANK,
+                };
                 rows.entry(shown).or_default().insert(entries);
             }
         }

@@ -1,7 +1,8 @@
 //! Pairs of states that exclude each other: are those of the document closed?
 //!
-//! A variable is *private* to a rule if the rule instantiates it, it is no parameter, and no predicate atom
-//! has it: then its component takes part in the rule's interactions at that node only, and moves by itself. A
+//! A variable is *private* to a rule if the rule instantiates it, it is no parameter, no predicate atom has
+//! it, and no `all` or `some` asks for a port of its type: then its component takes part in the rule's
+//! interactions at that node only, and moves by itself. Certificates of version 1 rest on this. A
 //! list of pairs of private places is accepted if, for each of them,
 //!
 //! - the two components do not start in it, and
@@ -31,7 +32,7 @@ type Private = (VariableId, StateId);
 pub(super) type Pairs = FxHashSet<(Private, Private)>;
 
 /// The pairs of a document, by rule.
-pub(super) type Exclusive = FxHashMap<RuleId, Pairs>;
+pub(super) type ByRule = FxHashMap<RuleId, Pairs>;
 
 /// An interaction with more combinations of private transitions is not looked at, and the list refused.
 const MAX_COMBINATIONS: usize = 100_000;
@@ -46,9 +47,9 @@ pub(super) fn check(
     names: &Names<'_>,
     listed: &[ExclusivePair],
     budget: &Budget,
-) -> Result<Exclusive, Rejection> {
+) -> Result<ByRule, Rejection> {
     let refuse = |index| move |problem| Rejection::Exclusive { index, problem };
-    let mut exclusive = Exclusive::default();
+    let mut exclusive = ByRule::default();
     let mut read = Vec::with_capacity(listed.len());
     for (index, pair) in listed.iter().enumerate() {
         let (rule, one, other) = resolve_pair(system, names, pair).map_err(refuse(index))?;
@@ -105,7 +106,7 @@ fn is_excluded(pairs: &Pairs, moves: &Moves, after: [Private; 2]) -> bool {
 }
 
 /// The type of a private variable.
-fn private(rule: &Rule, variable: VariableId) -> Option<TypeId> {
+fn private(system: &System, rule: &Rule, variable: VariableId) -> Option<TypeId> {
     let mut created = None;
     for atom in &rule.atoms {
         match atom {
@@ -115,7 +116,12 @@ fn private(rule: &Rule, variable: VariableId) -> Option<TypeId> {
             Atom::Predicate(_) => {}
         }
     }
-    created.filter(|_| variable.index() >= rule.parameter_count)
+    let is_asked = |component: TypeId| {
+        let interactions = system.rules.iter().flat_map(|rule| rule.interactions.iter());
+        let mut terms = interactions.flat_map(|interaction| &interaction.quantified);
+        terms.any(|term| system.types[component].transitions_on(term.port).next().is_some())
+    };
+    created.filter(|component| variable.index() >= rule.parameter_count && !is_asked(*component))
 }
 
 /// Whether the component of a private variable may start in a state.
@@ -129,7 +135,7 @@ fn private_transitions(system: &System, rule: &Rule) -> Result<Vec<Moves>, Strin
     for interaction in rule.interactions.iter() {
         let mut combinations: Vec<Moves> = vec![Vec::new()];
         for (port, variable) in &interaction.participants {
-            let Some(component) = private(rule, *variable) else { continue };
+            let Some(component) = private(system, rule, *variable) else { continue };
             let mut longer = Vec::new();
             for moves in &combinations {
                 for (_, transition) in system.types[component].transitions_on(*port) {
@@ -147,7 +153,7 @@ fn private_transitions(system: &System, rule: &Rule) -> Result<Vec<Moves>, Strin
     }
     for position in 0..rule.variables.len() {
         let variable = VariableId::new(position);
-        let Some(component) = private(rule, variable) else { continue };
+        let Some(component) = private(system, rule, variable) else { continue };
         for (_, transition) in system.types[component].internal_transitions() {
             result.push(vec![(variable, transition.from, transition.to)]);
         }
@@ -165,7 +171,7 @@ fn resolve_pair(
     let resolve = |place: &data::PrivatePlace| -> Result<Private, String> {
         let position = rule.variables.iter().position(|variable| variable.name == place.variable);
         let variable = position.map(VariableId::new);
-        let private = variable.and_then(|variable| Some((variable, private(rule, variable)?)));
+        let private = variable.and_then(|variable| Some((variable, private(system, rule, variable)?)));
         let (variable, component) =
             private.ok_or_else(|| format!("`{}` is not private to {}", place.variable, pair.rule))?;
         Ok((variable, resolve::state(system, component, &place.state)?))

@@ -33,6 +33,11 @@ impl<T: Eq + Hash> Interner<T> {
         number
     }
 
+    /// The number of `value`, if it has one.
+    pub(super) fn find(&self, value: &T) -> Option<u32> {
+        self.numbers.get(value).copied()
+    }
+
     /// The value with this number, which must have come from this interner.
     pub(super) fn get(&self, number: u32) -> &T {
         &self.values[number as usize]

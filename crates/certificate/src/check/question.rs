@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::collective::{Collectives, Variant};
-use super::exclusive::Exclusive;
+use super::exclusive::ByRule;
 use super::formula::Formula;
 use super::kind::Kind;
+use super::pairs::Used;
 use super::rejection::Rejection;
 use super::resolve::{Part, Place};
 use crate::data::{Choices, ErrorState};
@@ -65,6 +66,15 @@ impl<'a> Followed<'a> {
     }
 }
 
+/// What no reachable marking has.
+#[derive(Default)]
+pub(super) struct Exclusive {
+    /// Pairs of private places.
+    pub(super) private: ByRule,
+    /// Views.
+    pub(super) views: Used,
+}
+
 /// An error and what was dropped.
 pub(super) struct Question<'a> {
     /// The model.
@@ -111,6 +121,11 @@ pub(super) enum Item {
         /// The states that exclude each other.
         states: FxHashSet<(StateId, StateId)>,
     },
+    /// Have a `bound` view.
+    Bound {
+        /// The places of each such view.
+        places: FxHashSet<Vec<Place>>,
+    },
     /// Make a pattern occur.
     Pattern {
         /// Its bit in error states.
@@ -144,12 +159,13 @@ impl Question<'_> {
             items.push((variables, Item::Interaction { id, ports, dropped }));
         }
         let mut exclusive: BTreeMap<[VariableId; 2], FxHashSet<(StateId, StateId)>> = BTreeMap::new();
-        for ((one, state), (other, at)) in self.exclusive.get(&rule_id).into_iter().flatten() {
+        for ((one, state), (other, at)) in self.exclusive.private.get(&rule_id).into_iter().flatten() {
             // Each is there in both orders.
             if one < other {
                 exclusive.entry([*one, *other]).or_default().insert((*state, *at));
             }
         }
+        items.extend(self.exclusive.views.items(rule_id));
         let exclusive = exclusive.into_iter();
         items.extend(exclusive.map(|(variables, states)| (variables.to_vec(), Item::Exclusive { states })));
         match self.suspect {
@@ -195,6 +211,8 @@ impl Question<'_> {
                 };
                 if places.iter().zip(ports).all(offered) { Effect::Live } else { Effect::Nothing }
             }
+            Item::Bound { places: listed } if listed.contains(places) => Effect::Impossible,
+            Item::Bound { .. } => Effect::Nothing,
             Item::Exclusive { states } => match places {
                 [(_, one), (_, other)] if states.contains(&(*one, *other)) => Effect::Impossible,
                 _ => Effect::Nothing,

@@ -56,6 +56,14 @@ pub enum Rejection {
         /// What is wrong.
         problem: String,
     },
+    /// A view is claimed to be exclusive and that does not follow, or the claim makes no sense.
+    #[error("exclusive view {index}: {problem}")]
+    View {
+        /// Its position in the certificate.
+        index: usize,
+        /// What is wrong.
+        problem: String,
+    },
     /// One of the proofs fails.
     #[error("{section}: {fault}")]
     Proof {

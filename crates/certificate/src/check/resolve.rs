@@ -12,7 +12,8 @@ use super::collective::{Scale, Summary};
 use super::formula::Formula;
 use super::intern::Interner;
 use super::kind::Kind;
-use super::question::Followed;
+use super::pairs::{Seen, Used};
+use super::question::{Followed, Question};
 use super::rejection::Fault;
 use crate::data::{self, ErrorState, Proof};
 use paramcheck_model::component::{StateId, TypeId};
@@ -82,6 +83,8 @@ pub(super) struct Configuration {
     pub(super) places: Box<[Place]>,
     /// The error state, without its readiness.
     pub(super) error: ErrorState,
+    /// The pieces of views.
+    pub(super) seen: Seen,
     /// Its readiness for collectives.
     pub(super) ready: Summary,
     /// The claims that can still be of use.
@@ -125,7 +128,7 @@ impl<'a> Names<'a> {
     }
 
     /// The predicate called `name`.
-    fn predicate(&self, name: &str) -> Result<PredicateId, String> {
+    pub(super) fn predicate(&self, name: &str) -> Result<PredicateId, String> {
         self.predicates.get(name).copied().ok_or_else(|| format!("no predicate is called `{name}`"))
     }
 
@@ -195,21 +198,22 @@ struct Resolver<'a> {
     system: &'a System,
     names: &'a Names<'a>,
     formula: &'a Formula,
+    views: &'a Used,
     followed: Option<&'a Followed<'a>>,
 }
 
-/// Reads `proof`, whose error states are those of `formula`.
+/// Reads `proof`, whose error states are those of `question`.
 ///
 /// # Errors
 /// [`Fault::Malformed`] for the first item that makes no sense.
 pub(super) fn resolve(
-    system: &System,
+    question: &Question<'_>,
     names: &Names<'_>,
-    formula: &Formula,
     followed: Option<&Followed<'_>>,
     proof: &Proof,
 ) -> Result<Resolved, Box<Fault>> {
-    let resolver = Resolver { system, names, formula, followed };
+    let Question { system, formula, exclusive, .. } = question;
+    let resolver = Resolver { system, names, formula, views: &exclusive.views, followed };
     let mut resolved = Resolved {
         parts: Interner::default(),
         sets: Interner::default(),
@@ -359,7 +363,8 @@ impl Resolver<'_> {
         let mut error = configuration.error.clone();
         let (interior, pending) = (std::mem::take(&mut error.interior), std::mem::take(&mut error.pending));
         let ready = self.summary(Scale::Ready, predicate, [&interior, &pending])?;
-        Ok(Configuration { predicate, places: places.into(), error, ready, refuting })
+        let seen = self.views.read(&configuration.seen)?;
+        Ok(Configuration { predicate, places: places.into(), error, seen, ready, refuting })
     }
 
     fn arity(&self, predicate: PredicateId, found: usize) -> Result<(), String> {

@@ -16,6 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::collective::{Scale, Summary};
 use super::intern::Interner;
 use super::kind::Kind;
+use super::pairs::Seen;
 use super::question::{Effect, Item, Question};
 use super::resolve::{Part, PartId, Place};
 use crate::data::ErrorState;
@@ -51,6 +52,8 @@ pub(super) struct Shown {
     pub(super) places: Box<[Place]>,
     /// The number of the error state.
     pub(super) error: u32,
+    /// The pieces of views that the atoms so far have.
+    pub(super) seen: Seen,
     /// The number of its readiness for collectives.
     pub(super) ready: u32,
 }
@@ -338,7 +341,9 @@ impl Joiner<'_, '_> {
                 let Some(error) = self.error_after(plan, &places, sum) else { continue };
                 let places = plan.keep.iter().map(|position| places[*position]).collect();
                 let ready = self.store.times(Scale::Ready, shown.ready, partner.ready);
-                let result = rows.entry(Shown { places, error, ready }).or_default();
+                let result = rows
+                    .entry(Shown { places, error, seen: shown.seen.with(&partner.seen), ready })
+                    .or_default();
                 for left in entries {
                     for right in *partner_entries {
                         self.meter.tick()?;

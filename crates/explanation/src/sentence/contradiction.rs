@@ -61,8 +61,8 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
     }
     if !reason.exclusive.is_empty() {
         sentences.push(match sentences.is_empty() {
-            true => "each error needs two states that exclude each other".to_owned(),
-            false => "others need two states that exclude each other".to_owned(),
+            true => "each error needs states that exclude each other".to_owned(),
+            false => "others need states that exclude each other".to_owned(),
         });
     }
     if !reason.enabled.is_empty() {

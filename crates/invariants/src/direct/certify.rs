@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
+use paramcheck_certificate::data::pairs::Pairs;
 use paramcheck_certificate::data::{
-    Certificate, Configuration, DroppedChoice, DroppedInteraction, ErrorState, ExclusivePair, Move,
-    ParameterSet, Part, Place, PredicateSet, PrivatePlace, Proof, Refuting, VERSION,
+    Certificate, Configuration, DroppedChoice, DroppedInteraction, ErrorState, Move, ParameterSet, Part,
+    Place, PredicateSet, Proof, Refuting, VERSION,
 };
 use paramcheck_model::component::{TransitionId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
@@ -15,7 +16,6 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::exclusive::{self, Exclusive};
 use super::fixpoint::Fixpoint;
 use super::grammar::{Grammar, SymbolId, SymbolKind};
 use super::level;
@@ -27,21 +27,9 @@ pub(crate) fn certificate(
     system: &System,
     error: &NamedError,
     dropped: &[(InteractionFiring, Proof)],
-    exclusive: &Exclusive,
+    pairs: Option<Pairs>,
     proof: Proof,
 ) -> Certificate {
-    let exclusive = exclusive.pairs.iter().map(|&(rule, first, second)| {
-        let rule = &system.rules[rule];
-        let place = |(variable, state): exclusive::PrivatePlace| {
-            let component = rule.instance_atoms().find(|atom| atom.variable == variable);
-            let states = component.map(|atom| &system.types[atom.component].states);
-            PrivatePlace {
-                variable: rule.variables[variable].name.clone(),
-                state: states.map_or_else(String::new, |states| states[state].name.clone()),
-            }
-        };
-        ExclusivePair { rule: rule.label.clone(), first: place(first), second: place(second) }
-    });
     let dropped = dropped
         .iter()
         .map(|(firing, proof)| {
@@ -66,7 +54,8 @@ pub(crate) fn certificate(
         system: system.name().to_owned(),
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
-        exclusive: exclusive.collect(),
+        exclusive: Vec::new(),
+        pairs,
         dropped,
         proof,
     }
@@ -150,6 +139,7 @@ pub(crate) fn proof(
                     interior,
                     pending,
                 },
+                seen: fixpoint.seen_of(symbol, configuration),
                 refuting,
             });
         }

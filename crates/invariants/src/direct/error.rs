@@ -172,6 +172,11 @@ impl ErrorAutomaton {
         })
     }
 
+    /// Whether some sum of the formula counts this state.
+    pub(crate) fn counts(&self, component: TypeId, state: StateId) -> bool {
+        self.compared.iter().flat_map(|sum| &sum.weights).any(|one| (one.0, one.1) == (component, state))
+    }
+
     /// The groups of patterns mentioned; bit i of a pattern mask is group i.
     pub(crate) fn groups(&self) -> &[Group] {
         &self.groups

@@ -1,259 +1,210 @@
-//! Pairs of states that exclude each other: sets that are judged relative to each other.
+//! Recognises the markings that have one of some exclusive views, from the leaves up.
 //!
-//! A component is *private* to a node of the tree if its rule creates it and shows it to no other: it takes
-//! part in interactions of this node only. For two private components and a state of each it may be that they
-//! are never in these states at once. The pairs for which that can be seen are found together: all but the
-//! least set of pairs that contains the initial ones and what transitions make of it, where a transition may
-//! fire if all pairs of its pre-places are in the set, beside a component in a state that forms such pairs
-//! with each of them. That is more than any set of places shows by itself, for every pair may rest on others.
+//! Views come in (from [`pairs`](crate::pairs), chosen by [`by_pairs`](super::by_pairs)). A pair that is bound
+//! together is seen at the slots of a production. Of the others a part of a marking shows which *pieces* it
+//! has: runs of consecutive places of a view. Joins are not in document order, so until a rule is complete
+//! pieces are kept per atom.
 
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::rule::{Rule, RuleId, VariableId};
+use paramcheck_certificate::data::pairs::Piece;
+use paramcheck_model::component::StateId;
+use paramcheck_model::rule::{Atom, PredicateId};
 use paramcheck_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::index::IndexVec;
 
-use super::grammar::{Grammar, Production, ProductionId};
+use super::grammar::{Grammar, Production, ProductionId, SymbolId, SymbolKind};
 use super::place::{PlaceId, Places};
+use crate::pairs::view::{Class, Relation, View};
 
-/// Rules with more pairs of private places, or an interaction with more combinations, are skipped.
-const MAX_PAIRS: usize = 20_000;
+/// The number of what a part of a marking has of the views; 0 is nothing.
+pub(crate) type Seen = u32;
 
-/// A private component in a state.
-pub(crate) type PrivatePlace = (VariableId, StateId);
+/// Atoms, and the numbers of pieces found in them. Leaves and predicates are one atom, 0.
+type Found = BTreeSet<(usize, usize)>;
 
-/// A rule, and two places, the one with the smaller variable first.
-pub(crate) type ExclusivePair = (RuleId, PrivatePlace, PrivatePlace);
-
-/// What excludes what.
+/// The recogniser of some views; by default of none.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Exclusive {
-    /// The pairs of which markings are looked through.
-    pub(crate) pairs: Vec<ExclusivePair>,
-    /// Per production, two slots and the places that exclude each other there.
-    by_production: IndexVec<ProductionId, Vec<Slots>>,
+    joins: IndexVec<ProductionId, Join>,
+    pieces: Vec<Watched>,
+    /// The pieces of one place.
+    single: FxHashMap<(Class, StateId), Vec<usize>>,
+    /// What one piece left of another makes.
+    longer: FxHashMap<(usize, usize), usize>,
+    found: Vec<Found>,
+    numbers: FxHashMap<Found, Seen>,
+    joined: FxHashMap<(ProductionId, Seen, Seen), Option<Seen>>,
 }
 
 #[derive(Clone, Debug)]
-struct Slots {
-    first: usize,
-    second: usize,
-    places: FxHashSet<(PlaceId, PlaceId)>,
+struct Watched {
+    /// As a certificate names it.
+    name: Piece,
+    relation: Relation,
+    is_whole: bool,
+}
+
+/// What a production has to do with views.
+#[derive(Clone, Debug)]
+struct Join {
+    /// Two slots, and the places that exclude each other there.
+    bound: FxHashMap<[usize; 2], FxHashSet<[PlaceId; 2]>>,
+    /// Which atom of the rule each part is, if it is one.
+    atoms: [Option<usize>; 2],
+    /// The predicate, if the rule is complete with it.
+    completes: Option<PredicateId>,
+}
+
+/// The slots at which a production sees a pair that is bound together.
+pub(super) fn slots(production: &Production, view: &View) -> Option<[usize; 2]> {
+    let (Relation::Bound, [(one, _), (other, _)]) = (view.relation, view.places.as_slice()) else {
+        return None;
+    };
+    let slot = |class: &Class| production.variables.iter().position(|&variable| variable == class.variable);
+    if one.rule == production.rule { Some([slot(one)?, slot(other)?]) } else { None }
+}
+
+impl Join {
+    fn new(system: &System, grammar: &Grammar, production: &Production) -> Self {
+        let atoms = &system.rules[production.rule].atoms;
+        let atom = |symbol: Option<SymbolId>, child: Option<usize>| match grammar.symbols[symbol?].kind {
+            SymbolKind::Instance { atom, .. } => {
+                atoms.iter().positions(|one| matches!(one, Atom::Instance(_))).nth(atom)
+            }
+            _ => atoms.iter().positions(|one| matches!(one, Atom::Predicate(_))).nth(child?),
+        };
+        let [left, right] = production.children;
+        let completes = match grammar.symbols[production.result].kind {
+            SymbolKind::Predicate(head) => Some(head),
+            _ => None,
+        };
+        let atoms = [atom(Some(production.left), left), atom(production.right, right)];
+        Join { bound: FxHashMap::default(), atoms, completes }
+    }
 }
 
 impl Exclusive {
-    /// All pairs that show where rules are put together.
-    ///
-    /// # Errors
-    /// `budget` ended.
+    /// The recogniser of those of `views` whose positions are `used`.
     pub(crate) fn new(
         system: &System,
         places: &Places,
         grammar: &Grammar,
-        budget: &Budget,
-    ) -> Result<Self, Stop> {
-        let private: IndexVec<RuleId, Option<Private>> =
-            system.rules.iter().map(|rule| Private::new(system, rule)).collect();
-        let mut visible: IndexVec<RuleId, Visible> =
-            system.rules.iter().map(|_| Visible::default()).collect();
-        for production in grammar.productions.iter() {
-            budget.check()?;
-            let Some(private) = &private[production.rule] else { continue };
-            let variables = production.variables.iter().copied();
-            let variables: Vec<_> = variables.filter(|v| private.types.contains_key(v)).collect();
-            visible[production.rule]
-                .extend(variables.iter().flat_map(|&v| variables.iter().map(move |&w| (v, w))));
-        }
-        let mut by_rule: IndexVec<RuleId, Vec<(PrivatePlace, PrivatePlace)>> = IndexVec::new();
-        for (id, rule) in system.rules.enumerate() {
-            by_rule.push(match &private[id] {
-                Some(private) => of_rule(system, rule, private, &visible[id], budget)?,
-                None => Vec::new(),
-            });
-        }
-        let mut seen = FxHashSet::default();
-        let mut exclusive = Exclusive::default();
-        for production in grammar.productions.iter() {
-            budget.check()?;
-            let Some(private) = &private[production.rule] else {
-                exclusive.by_production.push(Vec::new());
+        views: &[View],
+        used: &BTreeSet<usize>,
+    ) -> Self {
+        let joins = grammar.productions.iter().map(|production| Join::new(system, grammar, production));
+        let mut exclusive = Exclusive { joins: joins.collect(), ..Exclusive::default() };
+        exclusive.number(Found::new());
+        let mut pieces = FxHashMap::default();
+        for &position in used {
+            let view = &views[position];
+            if view.relation != Relation::Bound {
+                let whole = exclusive.watch(
+                    &mut pieces,
+                    view,
+                    Piece { view: position, from: 0, to: view.places.len() },
+                );
+                exclusive.pieces[whole].is_whole = true;
                 continue;
-            };
-            let slots = slots(private, places, production, &by_rule[production.rule], |pair| {
-                if seen.insert((production.rule, pair)) {
-                    exclusive.pairs.push((production.rule, pair.0, pair.1));
+            }
+            let pair = [0, 1].map(|at| places.id(view.places[at].0.component, view.places[at].1));
+            for (id, production) in grammar.productions.enumerate() {
+                if let Some(slots) = slots(production, view) {
+                    exclusive.joins[id].bound.entry(slots).or_default().insert(pair);
                 }
-            });
-            exclusive.by_production.push(slots);
+            }
         }
-        Ok(exclusive)
+        exclusive
     }
 
-    /// Whether nothing excludes anything.
-    pub(crate) fn is_empty(&self) -> bool {
-        self.pairs.is_empty()
+    /// Numbers a piece of `view`, and its own pieces.
+    fn watch(&mut self, known: &mut FxHashMap<View, usize>, view: &View, name: Piece) -> usize {
+        let (relation, places) = (view.relation, &view.places[name.from..name.to]);
+        let piece = *known.entry(View { relation, places: places.to_vec() }).or_insert(self.pieces.len());
+        if piece < self.pieces.len() {
+            return piece;
+        }
+        self.pieces.push(Watched { name, relation, is_whole: false });
+        if let [place] = places {
+            self.single.entry(*place).or_default().push(piece);
+        }
+        for cut in name.from + 1..name.to {
+            let left = self.watch(known, view, Piece { to: cut, ..name });
+            let right = self.watch(known, view, Piece { from: cut, ..name });
+            self.longer.insert((left, right), piece);
+        }
+        piece
+    }
+
+    fn number(&mut self, found: Found) -> Seen {
+        *self.numbers.entry(found).or_insert_with_key(|found| {
+            self.found.push(found.clone());
+            (self.found.len() - 1) as Seen
+        })
     }
 
     /// Whether components bound to the slots of a production are where they are never at once.
     pub(crate) fn forbids(&self, production: ProductionId, bound: &[PlaceId]) -> bool {
-        self.by_production
-            .get(production)
-            .is_some_and(|all| all.iter().any(|s| s.places.contains(&(bound[s.first], bound[s.second]))))
+        let mut pairs = self.joins.get(production).into_iter().flat_map(|join| &join.bound);
+        pairs.any(|(slots, places)| places.contains(&slots.map(|slot| bound[slot])))
     }
-}
 
-/// Where a production sees pairs; each is passed to `note`.
-fn slots(
-    private: &Private,
-    places: &Places,
-    production: &Production,
-    pairs: &[(PrivatePlace, PrivatePlace)],
-    mut note: impl FnMut((PrivatePlace, PrivatePlace)),
-) -> Vec<Slots> {
-    let mut result: Vec<Slots> = Vec::new();
-    let mut known: FxHashMap<(usize, usize), usize> = FxHashMap::default();
-    let mut slot_of: FxHashMap<VariableId, usize> = FxHashMap::default();
-    for (slot, &variable) in production.variables.iter().enumerate() {
-        slot_of.entry(variable).or_insert(slot);
+    /// What a component has where it is created.
+    pub(crate) fn leaf(&mut self, class: Class, state: StateId) -> Seen {
+        let Some(pieces) = self.single.get(&(class, state)) else { return 0 };
+        self.number(pieces.iter().map(|&piece| (0, piece)).collect())
     }
-    for &(one, other) in pairs {
-        let slot = |variable| slot_of.get(&variable).copied();
-        let (Some(first), Some(second)) = (slot(one.0), slot(other.0)) else { continue };
-        let place = |(variable, state)| Some(places.id(*private.types.get(&variable)?, state));
-        let (Some(p), Some(q)) = (place(one), place(other)) else { continue };
-        note((one, other));
-        let position = *known.entry((first, second)).or_insert_with(|| {
-            result.push(Slots { first, second, places: FxHashSet::default() });
-            result.len() - 1
-        });
-        result[position].places.insert((p, q));
+
+    /// What two parts have together; `None` if that is a whole view.
+    pub(crate) fn join(&mut self, production: ProductionId, left: Seen, right: Seen) -> Option<Seen> {
+        if left == 0 && right == 0 {
+            return Some(0);
+        }
+        if let Some(&known) = self.joined.get(&(production, left, right)) {
+            return known;
+        }
+        let seen = self.together(&self.joins[production], [left, right]).map(|found| self.number(found));
+        self.joined.insert((production, left, right), seen);
+        seen
     }
-    result
-}
 
-/// The components that a rule creates and shows to no other rule.
-struct Private {
-    /// Their types.
-    types: FxHashMap<VariableId, TypeId>,
-    /// Each of them in each of its states, ascending.
-    places: Vec<PrivatePlace>,
-}
-
-impl Private {
-    /// Those of `rule`; `None` if there are no two of them, or too many pairs of their places.
-    fn new(system: &System, rule: &Rule) -> Option<Self> {
-        let shown: FxHashSet<VariableId> =
-            rule.predicate_atoms().flat_map(|call| call.arguments.iter().copied()).collect();
-        let atoms = rule
-            .instance_atoms()
-            .filter(|atom| atom.variable.index() >= rule.parameter_count && !shown.contains(&atom.variable));
-        let mut all: Vec<(VariableId, TypeId)> = atoms.map(|atom| (atom.variable, atom.component)).collect();
-        all.sort_unstable();
-        let states = |&(_, component): &(VariableId, TypeId)| system.types[component].states.len();
-        let count = all.iter().map(states).sum::<usize>();
-        if all.len() < 2 || count * count > MAX_PAIRS {
+    fn together(&self, join: &Join, parts: [Seen; 2]) -> Option<Found> {
+        let of_part = |(seen, atom): (Seen, Option<usize>)| {
+            self.found[seen as usize].iter().map(move |&(at, piece)| (atom.unwrap_or(at), piece))
+        };
+        let found: Found = parts.into_iter().zip(join.atoms).flat_map(of_part).collect();
+        // Each piece with the atom in which it ends.
+        let mut ending = Found::new();
+        for &(atom, piece) in &found {
+            let longer = ending.range(..(atom, 0)).filter_map(|&(_, left)| self.longer.get(&(left, piece)));
+            let longer = longer.chain([&piece]).map(|&piece| (atom, piece)).collect_vec();
+            ending.extend(longer);
+        }
+        let is_enclosed = |piece: &Watched| Some(piece.relation) == join.completes.map(Relation::Within);
+        let mut whole = ending.iter().map(|&(_, piece)| &self.pieces[piece]).filter(|piece| piece.is_whole);
+        if whole.any(|piece| piece.relation == Relation::Ordered || is_enclosed(piece)) {
             return None;
         }
-        let places = all.iter().flat_map(|&(variable, component)| {
-            system.types[component].states.indices().map(move |state| (variable, state))
-        });
-        Some(Private { places: places.collect(), types: all.into_iter().collect() })
+        let open = ending.into_iter().filter(|&(_, piece)| !is_enclosed(&self.pieces[piece]));
+        Some(if join.completes.is_some() { open.map(|(_, piece)| (0, piece)).collect() } else { found })
     }
-}
 
-/// Variables that are in sight together when a rule is put together. Nothing is claimed about
-/// other pairs, so what is known of these rests on these alone.
-type Visible = FxHashSet<(VariableId, VariableId)>;
+    /// Whether `other` has all that `one` has: then whatever completes a view with `one` does with `other`.
+    pub(crate) fn is_within(&self, one: Seen, other: Seen) -> bool {
+        one == 0 || one == other || self.found[one as usize].is_subset(&self.found[other as usize])
+    }
 
-/// What a transition does to private components: where each comes from and goes.
-type Moves = Vec<(VariableId, StateId, StateId)>;
-
-/// The pairs of private places of `rule` that exclude each other; none if that is too much work.
-fn of_rule(
-    system: &System,
-    rule: &Rule,
-    private: &Private,
-    visible: &Visible,
-    budget: &Budget,
-) -> Result<Vec<(PrivatePlace, PrivatePlace)>, Stop> {
-    let mut pace = budget.pace();
-    let all = &private.places;
-    let Some(transitions) = transitions(system, rule, private) else { return Ok(Vec::new()) };
-    let mut together = FxHashSet::default();
-    for one in rule.instance_atoms() {
-        for other in rule.instance_atoms().filter(|other| other.variable != one.variable) {
-            for &state in &one.initial {
-                together
-                    .extend(other.initial.iter().map(|&at| ((one.variable, state), (other.variable, at))));
-            }
-        }
+    /// The pieces that a marking of a predicate's subtree has.
+    pub(crate) fn pieces(&self, seen: Seen) -> Vec<Piece> {
+        self.found
+            .get(seen as usize)
+            .into_iter()
+            .flatten()
+            .map(|&(_, piece)| self.pieces[piece].name)
+            .collect()
     }
-    loop {
-        let before = together.len();
-        for moves in &transitions {
-            pace()?;
-            let pre: Vec<PrivatePlace> = moves.iter().map(|&(variable, from, _)| (variable, from)).collect();
-            let post: Vec<PrivatePlace> = moves.iter().map(|&(variable, _, to)| (variable, to)).collect();
-            let fits = |place: PrivatePlace| {
-                pre.iter().all(|&one| {
-                    one.0 == place.0
-                        || !visible.contains(&(one.0, place.0))
-                        || together.contains(&(one, place))
-                })
-            };
-            if !pre.iter().all(|&place| fits(place)) {
-                continue;
-            }
-            let beside = all.iter().copied().filter(|place| pre.iter().all(|one| one.0 != place.0));
-            let beside: Vec<PrivatePlace> = beside.filter(|&place| fits(place)).collect();
-            for (position, &one) in post.iter().enumerate() {
-                for &other in post[..position].iter().chain(&beside) {
-                    together.insert((one, other));
-                    together.insert((other, one));
-                }
-            }
-        }
-        if together.len() == before {
-            break;
-        }
-    }
-    let pairs = all.iter().flat_map(|&one| all.iter().map(move |&other| (one, other)));
-    let is_seen =
-        |pair: &(PrivatePlace, PrivatePlace)| pair.0.0 < pair.1.0 && visible.contains(&(pair.0.0, pair.1.0));
-    Ok(pairs.filter(|pair| is_seen(pair) && !together.contains(pair)).collect())
-}
-
-/// The transitions that move private components, as far as they do; `None` if they are too many.
-fn transitions(system: &System, rule: &Rule, private: &Private) -> Option<Vec<Moves>> {
-    let mut result: Vec<Moves> = Vec::new();
-    for interaction in rule.interactions.iter() {
-        let mut combinations: Vec<Moves> = vec![Vec::new()];
-        for &(port, variable) in &interaction.participants {
-            let Some(&component) = private.types.get(&variable) else { continue };
-            let own: Vec<_> =
-                system.types[component].transitions_on(port).map(|(_, t)| (t.from, t.to)).collect();
-            if combinations.len() * own.len() > MAX_PAIRS {
-                return None;
-            }
-            let longer = |moves: &Moves| {
-                let moves = moves.clone();
-                own.clone().into_iter().map(move |(from, to)| {
-                    let mut longer = moves.clone();
-                    longer.push((variable, from, to));
-                    longer
-                })
-            };
-            combinations = combinations.iter().flat_map(longer).collect();
-        }
-        result.extend(combinations.into_iter().filter(|moves| !moves.is_empty()));
-    }
-    for atom in rule.instance_atoms().filter(|atom| private.types.contains_key(&atom.variable)) {
-        let own = system.types[atom.component].internal_transitions();
-        result.extend(own.map(|(_, transition)| vec![(atom.variable, transition.from, transition.to)]));
-    }
-    result.sort_unstable();
-    result.dedup();
-    (result.len() <= MAX_PAIRS).then_some(result)
 }

@@ -16,6 +16,7 @@ use std::collections::{BTreeSet, BinaryHeap};
 
 use rustc_hash::FxHashMap;
 
+use paramcheck_certificate::data::pairs::Piece;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -25,6 +26,7 @@ use super::grammar::{ProductionId, SymbolId};
 use super::intern::Interner;
 use super::place::PlaceId;
 use super::sets::Sets;
+use crate::outcome::Halt;
 
 /// A configuration of a symbol.
 #[derive(Clone, Debug)]
@@ -107,21 +109,6 @@ struct Joined {
     refuting: u32,
     size: u32,
     origin: Origin,
-}
-
-/// Why a fixpoint was given up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Halt {
-    /// The run must end.
-    Stopped(Stop),
-    /// More joins than it may try for now.
-    Effort,
-}
-
-impl From<Stop> for Halt {
-    fn from(stop: Stop) -> Self {
-        Halt::Stopped(stop)
-    }
 }
 
 /// How many failing configurations of one size are collected before learning from them.
@@ -295,6 +282,11 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     /// The places of a configuration's slots.
     pub(crate) fn places_of(&self, symbol: SymbolId, id: u32) -> &[PlaceId] {
         self.frame.places_of(symbol, self.configuration(symbol, id).cell)
+    }
+
+    /// The pieces of exclusive views that a configuration of a predicate has.
+    pub(crate) fn seen_of(&self, symbol: SymbolId, id: u32) -> Vec<Piece> {
+        self.frame.seen_of(symbol, self.configuration(symbol, id).cell)
     }
 
     /// The error state of a configuration.

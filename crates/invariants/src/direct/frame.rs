@@ -10,8 +10,10 @@
 use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
+use crate::pairs::view::Class;
 use crate::summary::Member;
 use paramcheck_certificate::data::Values;
+use paramcheck_certificate::data::pairs::Piece;
 use paramcheck_model::rule::{Combination, Parameter, PredicateId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -19,7 +21,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
 use super::error::{ErrorAutomaton, ErrorState, ErrorStateId, Group};
-use super::exclusive::Exclusive;
+use super::exclusive::{Exclusive, Seen};
 use super::grammar::{Grammar, Production, ProductionId, SlotInteraction, SymbolId, SymbolKind};
 use super::intern::Interner;
 use super::place::{PlaceId, Places};
@@ -58,10 +60,10 @@ struct SymbolFrame {
     cells: Vec<(u32, ErrorStateId)>,
     /// The first cell with these places and this error state: the *kin* of all that have them.
     ids: FxHashMap<(u32, ErrorStateId), CellId>,
-    /// Per cell its kin and its readiness.
-    ready: Vec<(CellId, SummaryId)>,
+    /// Per cell its kin, its readiness, and what it has of exclusive views.
+    ready: Vec<(CellId, SummaryId, Seen)>,
     /// The cells that are not the first of their kin.
-    further: FxHashMap<(CellId, SummaryId), CellId>,
+    further: FxHashMap<(CellId, SummaryId, Seen), CellId>,
     /// Per cell and production in which the symbol is a part (as left, then as right), the key of what must
     /// agree with the other part.
     keys: Vec<u32>,
@@ -156,6 +158,11 @@ impl<'a> Frame<'a> {
         std::mem::replace(&mut self.error, ErrorAutomaton::suspect())
     }
 
+    /// The error's automaton.
+    pub(crate) fn error(&self) -> &ErrorAutomaton {
+        &self.error
+    }
+
     /// The grammar.
     pub(crate) fn grammar(&self) -> &'a Grammar {
         self.grammar
@@ -190,16 +197,27 @@ impl<'a> Frame<'a> {
         error.is_some_and(|error| self.error.is_error(error))
     }
 
-    /// The first cell that differs from `cell` in nothing but readiness.
+    /// The first cell that differs from `cell` in nothing but readiness and pieces of views.
     pub(crate) fn kin(&self, symbol: SymbolId, cell: CellId) -> CellId {
         self.symbols[symbol].ready[cell as usize].0
     }
 
     /// Of two cells of one kin: whether every context that makes an error of `other` makes one of `one`.
     pub(crate) fn is_nearer(&self, symbol: SymbolId, one: CellId, other: CellId) -> bool {
-        let ready = |cell: CellId| self.symbols[symbol].ready[cell as usize].1;
-        one == other
-            || self.readiness.as_ref().is_some_and(|all| all.is_nearer(symbol, ready(one), ready(other)))
+        if one == other {
+            return true;
+        }
+        let [(_, ready, seen), other] = [one, other].map(|cell| self.symbols[symbol].ready[cell as usize]);
+        self.exclusive.is_within(seen, other.2)
+            && self
+                .readiness
+                .as_ref()
+                .is_none_or(|all| ready == other.1 || all.is_nearer(symbol, ready, other.1))
+    }
+
+    /// The pieces of exclusive views that a cell of a predicate has.
+    pub(crate) fn seen_of(&self, symbol: SymbolId, cell: CellId) -> Vec<Piece> {
+        self.exclusive.pieces(self.symbols[symbol].ready[cell as usize].2)
     }
 
     /// The interior and the pending readiness of a cell of a predicate, as a certificate has them.
@@ -254,9 +272,12 @@ impl<'a> Frame<'a> {
         };
         let Joint::Fits { places, live, patterns } = joint else { return None };
         let error = self.error.mark(error, live, patterns);
+        let seen = |symbol: SymbolId, cell: CellId| self.symbols[symbol].ready[cell as usize].2;
+        let other = production.right.map_or(0, |symbol| seen(symbol, right));
+        let seen = self.exclusive.join(id, seen(production.left, left), other)?;
         let (ready, enabled) = self.collectives(id, left, right).unwrap_or_default();
         let error = self.enabling(error, enabled)?;
-        (!self.error.is_hopeless(error)).then(|| self.cell(production.result, places, error, ready))
+        (!self.error.is_hopeless(error)).then(|| self.cell(production.result, places, error, (ready, seen)))
     }
 
     /// The readiness that two cells make, and what finishes enabled; `None` if no collective matters.
@@ -279,18 +300,24 @@ impl<'a> Frame<'a> {
         (!enabled.dropped).then(|| self.error.mark(error, enabled.step, u64::from(enabled.suspect)))
     }
 
-    /// The cell of places, an error state and a readiness.
-    fn cell(&mut self, symbol: SymbolId, places: u32, error: ErrorStateId, ready: SummaryId) -> CellId {
+    /// The cell of places, an error state, a readiness and pieces of views.
+    fn cell(
+        &mut self,
+        symbol: SymbolId,
+        places: u32,
+        error: ErrorStateId,
+        (ready, seen): (SummaryId, Seen),
+    ) -> CellId {
         let state = &mut self.symbols[symbol];
         let cell = state.cells.len() as CellId;
         let kin = *state.ids.entry((places, error)).or_insert(cell);
-        let is_first = kin == cell || state.ready[kin as usize].1 == ready;
-        let known = if is_first { kin } else { *state.further.entry((kin, ready)).or_insert(cell) };
+        let is_first = kin == cell || state.ready[kin as usize] == (kin, ready, seen);
+        let known = if is_first { kin } else { *state.further.entry((kin, ready, seen)).or_insert(cell) };
         if known != cell {
             return known;
         }
         state.cells.push((places, error));
-        state.ready.push((kin, ready));
+        state.ready.push((kin, ready, seen));
         let definition = &self.grammar.symbols[symbol];
         let places = state.places.get(places);
         let as_left = definition.as_left.iter().map(|&production| (production, true));
@@ -321,7 +348,8 @@ impl<'a> Frame<'a> {
                             let error = self.error.component(system, instance.component, state);
                             let start = self.places.id(instance.component, initial);
                             let place = self.places.id(instance.component, state);
-                            self.leaf(symbol, place, Some((start, position as u32)), error);
+                            let seen = self.exclusive.leaf(Class::of(rule, instance), state);
+                            self.leaf(symbol, place, Some((start, position as u32)), (error, seen));
                         }
                     }
                 }
@@ -329,7 +357,7 @@ impl<'a> Frame<'a> {
                     for &component in &system.rules[rule].variables[variable].types {
                         for state in system.types[component].states.indices() {
                             let error = self.error.nothing();
-                            self.leaf(symbol, self.places.id(component, state), None, error);
+                            self.leaf(symbol, self.places.id(component, state), None, (error, 0));
                         }
                     }
                 }
@@ -338,12 +366,18 @@ impl<'a> Frame<'a> {
         }
     }
 
-    fn leaf(&mut self, symbol: SymbolId, place: PlaceId, start: Option<(PlaceId, u32)>, error: ErrorStateId) {
+    fn leaf(
+        &mut self,
+        symbol: SymbolId,
+        place: PlaceId,
+        start: Option<(PlaceId, u32)>,
+        (error, seen): (ErrorStateId, Seen),
+    ) {
         if self.error.is_hopeless(error) {
             return;
         }
         let places = self.symbols[symbol].places.intern(&[place]);
-        let cell = self.cell(symbol, places, error, NOTHING);
+        let cell = self.cell(symbol, places, error, (NOTHING, seen));
         self.leaves.push(Leaf { symbol, place, start, cell });
     }
 

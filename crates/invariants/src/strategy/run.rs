@@ -12,6 +12,7 @@ use super::{Attempt, QUICK_STATES};
 use crate::firing::{InteractionFiring, suspects};
 use crate::kind::InvariantKind;
 use crate::outcome::{Outcome, Scout, Unfinished};
+use crate::pairs::Precision;
 
 /// Which markings a question is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,11 +56,20 @@ pub trait Prover {
     /// Drops an interaction that was proved never to fire, from every later question.
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
 
-    /// Leaves markings with exclusive states out of every later question; false if there are none.
+    /// As [`Prover::ask`] about the error, for markings without an exclusive view. `known` is a candidate that
+    /// these kinds leave. An engine that knows no pairs is exhausted at once.
     ///
     /// # Errors
     /// The run can't go on.
-    fn leave_out_exclusive(&mut self) -> Result<bool, Self::Failure>;
+    fn ask_with_pairs(
+        &mut self,
+        _precision: Precision,
+        _kinds: &[InvariantKind],
+        _effort: u64,
+        _known: Option<&(RewritingTree, TreeMarking)>,
+    ) -> Result<Answer<Self::Proof>, Self::Failure> {
+        Ok(Answer::Exhausted)
+    }
 }
 
 /// What was found on the way.
@@ -92,6 +102,11 @@ impl Findings {
         Outcome::Stopped { reason, candidate: self.candidate, tried, dropped }
     }
 
+    /// A candidate that was found without pairs.
+    fn note(&mut self, tree: RewritingTree, marking: TreeMarking) {
+        (self.candidate, self.exclusive) = (Some((tree, marking)), false);
+    }
+
     fn tried(&self) -> Vec<InvariantKind> {
         InvariantKind::sorted(self.failed.iter().flatten().copied())
     }
@@ -114,7 +129,16 @@ pub fn run<P: Prover>(
     scout: &mut dyn Scout,
 ) -> (Result<Option<Proved<P>>, P::Failure>, Findings) {
     let findings = Findings::default();
-    let mut run = Run { prover, system, scout, findings, explored: 0, suspects: None, is_exhausted: false };
+    let mut run = Run {
+        prover,
+        system,
+        scout,
+        findings,
+        explored: 0,
+        suspects: None,
+        is_exhausted: false,
+        is_beyond_sets: false,
+    };
     let result = run.all(attempts);
     (result, run.findings)
 }
@@ -133,6 +157,8 @@ struct Run<'r, P> {
     suspects: Option<Vec<InteractionFiring>>,
     /// Whether the effort was not enough for a question of the last [`Attempt::DropDead`].
     is_exhausted: bool,
+    /// Whether the effort was not enough for the kinds of the last resort.
+    is_beyond_sets: bool,
 }
 
 impl<P: Prover> Run<'_, P> {
@@ -157,7 +183,7 @@ impl<P: Prover> Run<'_, P> {
             }
             Attempt::Explore { states } => self.explored < *states && self.is_due(later),
             Attempt::DropDead { .. } => self.suspects.is_none() || self.is_exhausted,
-            Attempt::NoInvariant | Attempt::Confirm { .. } | Attempt::Exclusive { .. } => true,
+            Attempt::NoInvariant | Attempt::Confirm { .. } | Attempt::Pairs { .. } => true,
         }
     }
 
@@ -183,7 +209,7 @@ impl<P: Prover> Run<'_, P> {
                 self.drop_dead(suspects, kinds, *effort)
             }
             Attempt::LastResort { kinds, effort } => self.last_resort(kinds, *effort),
-            Attempt::Exclusive { kinds, effort } => self.exclusive(kinds, *effort),
+            Attempt::Pairs { precision, kinds, effort } => self.pairs(*precision, kinds, *effort),
         }
     }
 
@@ -199,7 +225,7 @@ impl<P: Prover> Run<'_, P> {
             Answer::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
             Answer::Candidate(tree, marking) => {
                 let is_reached = self.scout.confirms(&tree, &marking, QUICK_STATES);
-                self.findings.candidate = Some((tree, marking));
+                self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
                 end_if(is_reached)
             }
@@ -235,7 +261,7 @@ impl<P: Prover> Run<'_, P> {
             suspects = open;
             match self.prover.ask(&Subject::Error, kinds, effort)? {
                 Answer::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-                Answer::Candidate(tree, marking) => self.findings.candidate = Some((tree, marking)),
+                Answer::Candidate(tree, marking) => self.findings.note(tree, marking),
                 Answer::Exhausted => self.is_exhausted = true,
             }
         }
@@ -245,10 +271,13 @@ impl<P: Prover> Run<'_, P> {
         match self.prover.ask(&Subject::Error, kinds, effort)? {
             Answer::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
             Answer::Candidate(tree, marking) => {
-                self.findings.candidate = Some((tree, marking));
+                self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
             }
-            Answer::Exhausted => return Ok(Break(None)),
+            Answer::Exhausted => {
+                self.is_beyond_sets = true;
+                return Ok(Continue(()));
+            }
         }
         match self.suspects.take() {
             Some(suspects) => self.drop_dead(suspects, kinds, effort),
@@ -256,20 +285,24 @@ impl<P: Prover> Run<'_, P> {
         }
     }
 
-    fn exclusive(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        if !self.prover.leave_out_exclusive()? {
-            self.findings.exclusive = true;
-            return Ok(Continue(()));
-        }
-        Ok(match self.prover.ask(&Subject::Error, kinds, effort)? {
-            Answer::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
+    fn pairs(&mut self, precision: Precision, kinds: &[InvariantKind], effort: u64) -> Step<P> {
+        let used = if self.is_beyond_sets { &[] } else { kinds };
+        let known = self.findings.candidate.as_ref().filter(|_| self.findings.have_failed(used));
+        match self.prover.ask_with_pairs(precision, used, effort, known)? {
+            Answer::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
             Answer::Candidate(tree, marking) => {
-                self.findings.candidate = Some((tree, marking));
-                self.findings.exclusive = true;
-                Continue(())
+                let found = (tree, marking);
+                // The candidate that is reported is in all kinds that were tried.
+                if used == kinds || known == Some(&found) {
+                    let is_reached =
+                        known != Some(&found) && self.scout.confirms(&found.0, &found.1, QUICK_STATES);
+                    (self.findings.candidate, self.findings.exclusive) = (Some(found), true);
+                    return Ok(end_if(is_reached));
+                }
             }
-            Answer::Exhausted => Continue(()),
-        })
+            Answer::Exhausted => {}
+        }
+        Ok(Continue(()))
     }
 }
 

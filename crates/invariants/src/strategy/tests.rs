@@ -24,7 +24,9 @@ fn print(table: &[Attempt]) -> String {
             format!("drop dead interactions by {}", question(kinds, *effort))
         }
         Attempt::LastResort { kinds, effort } => format!("last resort: {}", question(kinds, *effort)),
-        Attempt::Exclusive { kinds, effort } => format!("exclusive states: {}", question(kinds, *effort)),
+        Attempt::Pairs { precision, kinds, effort } => {
+            format!("pairs, {precision:?}: {}", question(kinds, *effort))
+        }
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -40,7 +42,7 @@ fn question(kinds: &[InvariantKind], effort: u64) -> String {
 
 #[test]
 fn the_default_table() {
-    assert_snapshot!(print(&InvariantChoice::default().attempts()), @r"
+    assert_snapshot!(print(&InvariantChoice::default().attempts(false)), @r"
     try trap; 60000 joins
     explore small instances, 5000 states
     prove with trap; 100000 joins
@@ -82,13 +84,17 @@ fn the_default_table() {
     explore small instances, 100000 states
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
     last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    exclusive states: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    pairs, Order: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     ");
 }
 
 #[test]
 fn the_table_up_to_a_bound() {
-    let (default, up_to_3) = (InvariantChoice::default().attempts(), InvariantChoice::up_to(3).attempts());
+    let (default, up_to_3) =
+        (InvariantChoice::default().attempts(false), InvariantChoice::up_to(3).attempts(false));
     assert_eq!(default.len(), up_to_3.len());
     let differ: Vec<Attempt> =
         up_to_3.into_iter().zip(default).filter(|(one, other)| one != other).map(|(one, _)| one).collect();
@@ -100,14 +106,27 @@ fn the_table_up_to_a_bound() {
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 100000 joins
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; any effort
     last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    exclusive states: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    pairs, Order: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    ");
+}
+
+#[test]
+fn with_collectives_pairs_come_right_after_traps_and_mutexes() {
+    assert_snapshot!(print(&InvariantChoice::default().attempts(true)[11..15]), @r"
+    prove with trap, mutex; 100000 joins
+    pairs, Order: trap, mutex; 100000 joins
+    pairs, Relations: trap, mutex; 100000 joins
+    try trap, mutex, siphon, at-most-one; 60000 joins
     ");
 }
 
 #[test]
 fn the_table_of_chosen_kinds() {
     let only = InvariantChoice::only([InvariantKind::MUTEX, InvariantKind::TRAP]);
-    assert_snapshot!(print(&only.attempts()), @r"
+    assert_snapshot!(print(&only.attempts(false)), @r"
     try trap, mutex; 60000 joins
     explore small instances, 5000 states
     prove with trap, mutex; 100000 joins
@@ -116,9 +135,12 @@ fn the_table_of_chosen_kinds() {
     prove with trap, mutex; any effort
     ");
     let exclusive = InvariantChoice { exclusive: true, ..only };
-    assert_snapshot!(print(&exclusive.attempts()[5..]), @r"
+    assert_snapshot!(print(&exclusive.attempts(false)[5..]), @r"
     prove with trap, mutex; any effort
-    exclusive states: trap, mutex; any effort
+    pairs, Order: trap, mutex; any effort
+    pairs, Relations: trap, mutex; any effort
+    pairs, Bystanders: trap, mutex; any effort
+    pairs, Triples: trap, mutex; any effort
     ");
 }
 
@@ -161,9 +183,15 @@ impl Prover for Script {
 
     fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
 
-    fn leave_out_exclusive(&mut self) -> Result<bool, ()> {
-        self.log.borrow_mut().push("leave out exclusive states".to_owned());
-        Ok(true)
+    fn ask_with_pairs(
+        &mut self,
+        precision: Precision,
+        kinds: &[InvariantKind],
+        effort: u64,
+        _: Option<&(RewritingTree, TreeMarking)>,
+    ) -> Result<Answer<()>, ()> {
+        self.log.borrow_mut().push(format!("pairs, {precision:?}: {}", question(kinds, effort)));
+        Ok((self.answer)())
     }
 }
 
@@ -189,7 +217,7 @@ fn log(answer: fn() -> Answer<()>) -> String {
     };
     let log = Rc::new(RefCell::new(Vec::new()));
     let mut prover = Script { answer, log: Rc::clone(&log) };
-    let (result, _) = run(&mut prover, &system, &choice.attempts(), &mut Listener(Rc::clone(&log)));
+    let (result, _) = run(&mut prover, &system, &choice.attempts(false), &mut Listener(Rc::clone(&log)));
     assert_eq!(result.map(|proved| proved.is_some()), Ok(matches!(answer(), Answer::Proved(()))));
     log.take().join("\n")
 }
@@ -214,8 +242,10 @@ fn each_set_of_kinds_leaves_one_candidate_and_nothing_small_is_explored() {
     trap, mutex; 100000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
-    leave out exclusive states
-    trap, mutex, linear:4, modulo:3; 2000000 joins
+    pairs, Order: trap, mutex, linear:4, modulo:3; 2000000 joins
+    pairs, Relations: trap, mutex, linear:4, modulo:3; 2000000 joins
+    pairs, Bystanders: trap, mutex, linear:4, modulo:3; 2000000 joins
+    pairs, Triples: trap, mutex, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -234,5 +264,9 @@ fn small_instances_are_explored_before_effort_grows() {
     trap, mutex; 100000 joins
     trap, mutex; any effort
     trap, mutex, linear:4, modulo:3; 2000000 joins
+    pairs, Order: ; 2000000 joins
+    pairs, Relations: ; 2000000 joins
+    pairs, Bystanders: ; 2000000 joins
+    pairs, Triples: ; 2000000 joins
     ");
 }

@@ -28,7 +28,7 @@ fn pair(rule: &str, first: (&str, &str), second: (&str, &str)) -> ExclusivePair 
     ExclusivePair { rule: rule.to_owned(), first: place(first.0, first.1), second: place(second.0, second.1) }
 }
 
-fn verdict(system: &System, listed: &[ExclusivePair]) -> Result<Exclusive, Rejection> {
+fn verdict(system: &System, listed: &[ExclusivePair]) -> Result<ByRule, Rejection> {
     check(system, &Names::of(system), listed, &Budget::unlimited())
 }
 
@@ -39,7 +39,7 @@ fn all_pairs(system: &System) -> Vec<ExclusivePair> {
         let places: Vec<(&str, &str)> = rule
             .variables
             .indices()
-            .filter_map(|variable| Some((variable, private(rule, variable)?)))
+            .filter_map(|variable| Some((variable, private(system, rule, variable)?)))
             .flat_map(|(variable, component)| {
                 let states = system.types[component].states.iter();
                 states.map(move |state| (rule.variables[variable].name.as_str(), state.name.as_str()))

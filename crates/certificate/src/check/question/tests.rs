@@ -1,7 +1,6 @@
 //! The condition on transitions against listing them all.
 
-use super::{Combination, Question, offers};
-use crate::check::exclusive::Exclusive;
+use super::{Combination, Exclusive, Question, offers};
 use crate::check::formula::Formula;
 use crate::check::kind::Kind;
 use crate::check::resolve::Part;

@@ -1,0 +1,245 @@
+//! The induction on steps: no instance starts with a listed view, and no step makes the first one.
+//!
+//! For every excerpt of a whole instance, all moves of its components are tried whose sources have no listed
+//! view; their targets must have none. Components that are not in the excerpt are ignored, which only adds steps.
+
+use std::collections::BTreeSet;
+
+use rustc_hash::FxHashMap;
+
+use super::excerpt::{Excerpt, Finder, Link, Name, Standing, alike};
+use super::{Class, MAX_WIDTH, Relation, View};
+use crate::check::rejection::Rejection;
+use crate::check::table::Meter;
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::component::{PortId, StateId};
+use paramcheck_model::rule::Interaction;
+use paramcheck_model::system::System;
+
+/// The states of a view, filled up.
+type States = [Option<StateId>; MAX_WIDTH];
+
+/// Listed views that differ in their states only, with their positions in the list.
+type Group = FxHashMap<States, usize>;
+
+/// Source and target.
+type Move = (StateId, StateId);
+
+fn filled(mut states: impl Iterator<Item = StateId>) -> States {
+    std::array::from_fn(|_| states.next())
+}
+
+/// Checks that no reachable marking has one of `views`.
+pub(super) fn check(
+    system: &System,
+    views: &[View],
+    has_bystanders: bool,
+    meter: &mut Meter<'_>,
+) -> Result<(), Rejection> {
+    let mut groups: FxHashMap<_, Group> = FxHashMap::default();
+    for (index, View { relation, places }) in views.iter().enumerate() {
+        let group = groups.entry((*relation, places.iter().map(|place| place.0).collect())).or_default();
+        group.insert(filled(places.iter().map(|place| place.1)), index);
+    }
+    let finder = Finder::new(system, views, has_bystanders);
+    for excerpt in &finder.all(meter)? {
+        if excerpt.interaction.is_none() && excerpt.chosen > finder.width {
+            continue;
+        }
+        let mut case = Case { system, groups: &groups, excerpt, tuples: Vec::new() };
+        case.find_tuples(finder.width, meter)?;
+        let Some((rule, first)) = excerpt.interaction else {
+            case.check_alone(meter)?;
+            continue;
+        };
+        let rule = &system.rules[rule];
+        for (position, interaction) in rule.interactions.iter().enumerate() {
+            if alike(interaction, &rule.interactions[first])
+                && let Some(index) = case.made_by(interaction, meter)?
+            {
+                let problem =
+                    format!("interaction {position} of {} leads there, and no view excludes it", rule.label);
+                return Err(Rejection::View { index, problem });
+            }
+        }
+    }
+    Ok(())
+}
+
+/// One excerpt of a whole instance. It has no parameters, so all its names are positions.
+struct Case<'a> {
+    system: &'a System,
+    groups: &'a FxHashMap<(Relation, Vec<Class>), Group>,
+    excerpt: &'a Excerpt,
+    /// Components that stand as the views of a group say, by the last of them.
+    tuples: Vec<Vec<(Vec<usize>, &'a Group)>>,
+}
+
+impl Case<'_> {
+    fn find_tuples(&mut self, width: usize, meter: &mut Meter<'_>) -> Result<(), Rejection> {
+        let Excerpt { listed, links, .. } = self.excerpt;
+        let class = |at: &usize| listed[*at].standing.class;
+        self.tuples = vec![Vec::new(); listed.len()];
+        let mut note = |relation, classes: Vec<Class>, tuple: &[usize]| {
+            if let (Some(group), Some(last)) = (self.groups.get(&(relation, classes)), tuple.iter().max()) {
+                self.tuples[*last].push((tuple.to_vec(), group));
+            }
+        };
+        let mut clusters = BTreeSet::new();
+        for link in links {
+            if let (Link::Variables(rule, v, w), Name::Position(a), Name::Position(b)) = *link {
+                note(Relation::Bound, vec![(rule, v, class(&a).2), (rule, w, class(&b).2)], &[a, b]);
+            } else if let Link::Cluster(predicate) = link.0 {
+                clusters.insert(predicate);
+            }
+        }
+        let mut open: Vec<Vec<usize>> = vec![Vec::new()];
+        while let Some(tuple) = open.pop() {
+            meter.tick()?;
+            note(Relation::Ordered, tuple.iter().map(class).collect(), &tuple);
+            for predicate in &clusters {
+                let link = |two: &[usize]| {
+                    (Link::Cluster(*predicate), Name::Position(two[0]), Name::Position(two[1]))
+                };
+                if tuple.windows(2).all(|two| links.contains(&link(two))) {
+                    note(Relation::Within(*predicate), tuple.iter().map(class).collect(), &tuple);
+                }
+            }
+            if tuple.len() < width {
+                let later = tuple.last().map_or(0, |last| last + 1)..listed.len();
+                open.extend(later.map(|next| [&tuple[..], &[next]].concat()));
+            }
+        }
+        Ok(())
+    }
+
+    /// The start, and internal transitions.
+    fn check_alone(&self, meter: &mut Meter<'_>) -> Result<(), Rejection> {
+        let listed = &self.excerpt.listed;
+        let starts = |(at, state): (&usize, &StateId)| {
+            let (rule, variable, _) = listed[*at].standing.class;
+            self.system.rules[rule]
+                .instance_atoms()
+                .any(|it| it.variable == variable && it.initial.contains(state))
+        };
+        let refuse = |index, problem: &str| Err(Rejection::View { index, problem: problem.to_owned() });
+        for (tuple, group) in self.tuples.iter().flatten() {
+            let initial =
+                group.iter().filter(|(states, _)| tuple.iter().zip(states.iter().flatten()).all(starts));
+            if let Some(index) = initial.map(|(_, index)| *index).min() {
+                return refuse(index, "the components may start there");
+            }
+        }
+        for (at, mover) in listed.iter().enumerate() {
+            let mut moves: Vec<_> = listed.iter().map(|one| self.unnamed(&one.standing, None)).collect();
+            let internal = self.system.types[mover.standing.class.2].internal_transitions();
+            moves[at] = internal.map(|(_, transition)| (transition.from, transition.to)).collect();
+            if let Some(index) = self.made(&moves, None, meter)? {
+                return refuse(index, "an internal transition leads there, and no view excludes it");
+            }
+        }
+        Ok(())
+    }
+
+    /// A view that the interaction makes, whoever of the listed is picked.
+    fn made_by(&self, interaction: &Interaction, meter: &mut Meter<'_>) -> Result<Option<usize>, Rejection> {
+        let Excerpt { listed, named, .. } = self.excerpt;
+        let port_of =
+            |at| Some(interaction.participants[named.iter().position(|it| *it == Name::Position(at))?].0);
+        // Per way to pick, the port of each who is named or picked.
+        let mut ways: Vec<Vec<Option<PortId>>> = vec![(0..listed.len()).map(port_of).collect()];
+        let terms = interaction.quantified.iter().enumerate();
+        for (term, some) in terms.filter(|(_, term)| term.quantifier == Quantifier::Some) {
+            for ports in std::mem::take(&mut ways) {
+                meter.tick()?;
+                for (at, one) in listed.iter().enumerate() {
+                    if ports[at].is_none() && one.standing.regions.contains(&term) {
+                        ways.push([&ports[..at], &[Some(some.port)], &ports[at + 1..]].concat());
+                    }
+                }
+            }
+        }
+        for ports in ways {
+            let moves = listed.iter().zip(ports).map(|(one, port)| match port {
+                Some(port) => self.on_port(&one.standing, port),
+                None => self.unnamed(&one.standing, Some(interaction)),
+            });
+            if let Some(index) = self.made(&moves.collect::<Vec<_>>(), Some(interaction), meter)? {
+                return Ok(Some(index));
+            }
+        }
+        Ok(None)
+    }
+
+    fn on_port(&self, one: &Standing, port: PortId) -> Vec<Move> {
+        self.system.types[one.class.2].transitions_on(port).map(|(_, it)| (it.from, it.to)).collect()
+    }
+
+    /// The moves of one who is neither named nor picked: those that an `all` asks for, or else to stay.
+    fn unnamed(&self, one: &Standing, interaction: Option<&Interaction>) -> Vec<Move> {
+        let terms = one.regions.iter().filter_map(|term| interaction?.quantified.get(*term));
+        let asking = terms.filter(|term| term.quantifier == Quantifier::All);
+        let mut moves: Vec<Move> = asking.flat_map(|term| self.on_port(one, term.port)).collect();
+        if moves.is_empty() {
+            moves.extend(self.system.types[one.class.2].states.indices().map(|state| (state, state)));
+        }
+        moves
+    }
+
+    /// A view that is there after one of its `moves` for each component, where none was before.
+    fn made(
+        &self,
+        moves: &[Vec<Move>],
+        interaction: Option<&Interaction>,
+        meter: &mut Meter<'_>,
+    ) -> Result<Option<usize>, Rejection> {
+        if moves.iter().any(Vec::is_empty) {
+            return Ok(None);
+        }
+        let mut step: Vec<Move> = Vec::new();
+        let mut open: Vec<(usize, Move)> = moves.iter().take(1).flatten().map(|one| (0, *one)).collect();
+        while let Some((last, one)) = open.pop() {
+            meter.tick()?;
+            step.truncate(last);
+            step.push(one);
+            if self.view_up_to(last, |at| step[at].0).is_some() {
+                continue;
+            }
+            if let Some(next) = moves.get(last + 1) {
+                open.extend(next.iter().map(|one| (last + 1, *one)));
+            } else if let Some(index) = (0..=last).find_map(|last| self.view_up_to(last, |at| step[at].1))
+                && self.excerpt.bystanders.iter().all(|one| self.can_stand_by(one, &step, interaction))
+            {
+                return Ok(Some(index));
+            }
+        }
+        Ok(None)
+    }
+
+    /// A listed view of the component `last` and some before it.
+    fn view_up_to(&self, last: usize, state: impl Fn(usize) -> StateId) -> Option<usize> {
+        let mut tuples = self.tuples[last].iter();
+        tuples.find_map(|(tuple, group)| group.get(&filled(tuple.iter().map(|at| state(*at)))).copied())
+    }
+
+    /// Whether a bystander has a move whose source is no listed view, alone or with one source of `step`.
+    fn can_stand_by(
+        &self,
+        (left, one): &(usize, Standing),
+        step: &[Move],
+        interaction: Option<&Interaction>,
+    ) -> bool {
+        let is_listed = |places: &[(Class, StateId)]| {
+            let group = self.groups.get(&(Relation::Ordered, places.iter().map(|place| place.0).collect()));
+            group.is_some_and(|group| group.contains_key(&filled(places.iter().map(|place| place.1))))
+        };
+        self.unnamed(one, interaction).into_iter().any(|(source, _)| {
+            let own = (one.class, source);
+            let others =
+                self.excerpt.listed.iter().zip(step).map(|(other, step)| (other.standing.class, step.0));
+            let mut pairs =
+                others.enumerate().map(|(at, other)| if at < *left { [other, own] } else { [own, other] });
+            !is_listed(&[own]) && !pairs.any(|pair| is_listed(&pair))
+        })
+    }
+}

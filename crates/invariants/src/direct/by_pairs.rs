@@ -1,0 +1,165 @@
+//! Proofs by pairs: the question is put again and again, each time without an exclusive view of the last candidate.
+//!
+//! Every place that the [recogniser](super::exclusive) watches may double the number of cells, so of the views
+//! that [`pairs`](crate::pairs) finds only those are used that a candidate asks for, and those that cost nothing
+//! more. Each table is tried alone first, then with sets.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use rustc_hash::FxHashSet;
+
+use paramcheck_certificate::data::{Proof, pairs::Pairs};
+use paramcheck_model::component::StateId;
+use paramcheck_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_text::limits::Stop;
+
+use super::error::ErrorAutomaton;
+use super::exclusive::{Exclusive, slots};
+use super::{Direct, Session};
+use crate::kind::InvariantKind;
+use crate::pairs::view::{Class, Layout, Relation, View};
+use crate::pairs::{self, Precision};
+use crate::strategy::Answer;
+
+/// How many looks at a table take about as long as a join.
+const LOOKS_PER_JOIN: u64 = 10;
+/// The effort for a table, however little or much is given to the question.
+const MIN_LOOKS: u64 = 3_000_000;
+const MAX_LOOKS: u64 = 100_000_000;
+/// How many joins a table may take alone, if there are sets to try it with.
+const MAX_ALONE: u64 = 100_000;
+
+/// An instance and a marking of it.
+type Candidate = (RewritingTree, TreeMarking);
+
+impl Session<'_, '_> {
+    /// See [`Prover::ask_with_pairs`](crate::strategy::Prover::ask_with_pairs).
+    pub(super) fn by_pairs(
+        &mut self,
+        precision: Precision,
+        kinds: &[InvariantKind],
+        effort: u64,
+        known: Option<&Candidate>,
+    ) -> Result<Answer<Proof>, Stop> {
+        let engine = self.learner.engine;
+        let effort = effort.min(engine.max_effort);
+        let Some(views) = self.table(precision, effort)? else { return Ok(Answer::Exhausted) };
+        let fresh =
+            || Selection { engine, views: &views, used: BTreeSet::new(), watched: FxHashSet::default() };
+        if let Some((tree, marking)) =
+            known.filter(|(tree, marking)| fresh().had_by(tree, marking).is_empty())
+        {
+            return Ok(Answer::Candidate(tree.clone(), marking.clone()));
+        }
+        let mut selection = fresh();
+        let mut answer =
+            self.refine(&mut selection, &[], if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) })?;
+        if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
+            selection = fresh();
+            answer = self.refine(&mut selection, kinds, effort)?;
+        }
+        if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
+            let named = views
+                .iter()
+                .enumerate()
+                .map(|(at, view)| view.named(engine.system, selection.used.contains(&at)));
+            self.pairs =
+                Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
+        }
+        // Later questions do without pairs.
+        self.learner.exclusive = Exclusive::default();
+        self.is_stale = true;
+        Ok(answer)
+    }
+
+    /// The exclusive views, if they are found with an effort like that of so many joins.
+    fn table(&mut self, precision: Precision, joins: u64) -> Result<Option<Rc<[View]>>, Stop> {
+        if !self.tables.contains_key(&precision) {
+            let looks = joins.saturating_mul(LOOKS_PER_JOIN).clamp(MIN_LOOKS, MAX_LOOKS);
+            let views = pairs::exclusive(self.learner.engine.system, precision, looks, self.learner.budget)?;
+            self.tables.extend(views.map(|views| (precision, views.into())));
+        }
+        Ok(self.tables.get(&precision).cloned())
+    }
+
+    /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
+    fn refine(
+        &mut self,
+        selection: &mut Selection<'_>,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<Proof>, Stop> {
+        let Session { learner, question, .. } = self;
+        let Direct { system, places, grammar, .. } = learner.engine;
+        let end = learner.spent.saturating_add(effort);
+        loop {
+            learner.exclusive = Exclusive::new(system, places, grammar, selection.views, &selection.used);
+            *question = learner.question(None, question.frame.take_error());
+            match learner.settle(question, kinds, end - learner.spent)? {
+                Answer::Proved(proof) => {
+                    return Ok(Answer::Proved(learner.minimise_kinds(question, kinds, proof)));
+                }
+                Answer::Candidate(tree, marking)
+                    if selection.exclude(&tree, &marking, question.frame.error()) => {}
+                open => return Ok(open),
+            }
+        }
+    }
+}
+
+/// Which of the exclusive views are used.
+struct Selection<'a> {
+    engine: &'a Direct<'a>,
+    views: &'a [View],
+    used: BTreeSet<usize>,
+    /// The places that cells remember for them.
+    watched: FxHashSet<(Relation, (Class, StateId))>,
+}
+
+impl Selection<'_> {
+    /// The positions of the views that a marking has, and that could be used as well.
+    fn had_by(&self, tree: &RewritingTree, marking: &TreeMarking) -> Vec<usize> {
+        let layout = Layout::new(self.engine.system, tree);
+        let is_in = |(node, atom): (usize, usize), state| marking[node][atom] == state;
+        let is_had = |view| layout.occurrences(view, is_in).next().is_some() && self.is_in_sight(view);
+        (0..self.views.len()).filter(|at| !self.used.contains(at) && is_had(&self.views[*at])).collect()
+    }
+
+    /// Whether the recogniser can see a view: two variables of a rule need not meet in any join.
+    fn is_in_sight(&self, view: &View) -> bool {
+        let mut productions = self.engine.grammar.productions.iter();
+        view.relation != Relation::Bound || productions.any(|production| slots(production, view).is_some())
+    }
+
+    /// The places that cells would have to remember for a view, and do not yet.
+    fn unwatched(&self, view: &View) -> Vec<(Class, StateId)> {
+        if view.relation == Relation::Bound || view.places.len() == 1 {
+            return Vec::new();
+        }
+        view.places.iter().copied().filter(|&place| !self.watched.contains(&(view.relation, place))).collect()
+    }
+
+    /// Uses the cheapest view that a marking has, and all that are free then; false if it has none.
+    fn exclude(&mut self, tree: &RewritingTree, marking: &TreeMarking, error: &ErrorAutomaton) -> bool {
+        // What the error counts is remembered anyway, and is likely to be what all candidates have.
+        let cost = |&at: &usize| {
+            let new = self.unwatched(&self.views[at]);
+            let foreign = new.iter().filter(|(class, state)| !error.counts(class.component, *state)).count();
+            (foreign, self.views[at].places.len(), new.len())
+        };
+        let Some(best) = self.had_by(tree, marking).into_iter().min_by_key(cost) else { return false };
+        let chosen = &self.views[best];
+        self.watched.extend(self.unwatched(chosen).into_iter().map(|place| (chosen.relation, place)));
+        for (at, view) in self.views.iter().enumerate() {
+            let is_free = match view.relation {
+                Relation::Bound => chosen.relation == Relation::Bound && self.is_in_sight(view),
+                _ => view.places.len() < 3 && self.unwatched(view).is_empty(),
+            };
+            if is_free || at == best {
+                self.used.insert(at);
+            }
+        }
+        true
+    }
+}

@@ -1,0 +1,87 @@
+//! Pairs: which states two components, or three, are never in at once, in any instance.
+//!
+//! This is view abstraction (Abdulla, Haziza and Holík, *All for the price of few*, 2013) over rewriting trees.
+//! The *table* is the least set of [views](View) that has the initial ones and is closed under steps, where a
+//! step may be taken whenever all views of its participants and of those who look on are in the table. What
+//! is not in the table is *exclusive*: no reachable marking has it.
+//!
+//! A system comes in, its exclusive views go out. First `constellation` finds, without states, how a few
+//! components can stand to each other and to an interaction in any tree; then `table` saturates states over
+//! these. No error is known here: [`direct`](crate::direct) leaves out the markings that have an exclusive view.
+
+mod constellation;
+mod table;
+pub mod view;
+
+use paramcheck_model::system::System;
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::outcome::Halt;
+use view::View;
+
+/// How much the table tells apart. Each costs more than the one before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Precision {
+    /// Pairs by their classes, and who is left of whom.
+    Order,
+    /// Also pairs in one cluster, and pairs bound together by a rule.
+    Relations,
+    /// As `Relations`; a step also needs a fitting state for every other component of the instance.
+    Bystanders,
+    /// As `Relations`, and triples.
+    Triples,
+}
+
+impl Precision {
+    /// All, the cheapest first.
+    pub const ALL: [Self; 4] = [Self::Order, Self::Relations, Self::Bystanders, Self::Triples];
+
+    /// How many components a view has at most.
+    fn width(self) -> usize {
+        if self == Self::Triples { 3 } else { 2 }
+    }
+}
+
+/// The exclusive views of `system`, ascending, without those that follow from a shorter or more general one.
+/// `None` if that takes more than `effort`, counted in looks at the table.
+///
+/// # Errors
+/// `budget` ended.
+pub fn exclusive(
+    system: &System,
+    precision: Precision,
+    effort: u64,
+    budget: &Budget,
+) -> Result<Option<Vec<View>>, Stop> {
+    let mut meter = Meter { left: effort, unchecked: 0, budget };
+    let sites = constellation::sites(system);
+    let found = constellation::all(system, &sites, precision, &mut meter)
+        .and_then(|all| table::exclusive(system, &sites, &all, precision.width(), &mut meter));
+    match found {
+        Ok(views) => Ok(Some(views)),
+        Err(Halt::Effort) => Ok(None),
+        Err(Halt::Stopped(stop)) => Err(stop),
+    }
+}
+
+/// How much effort is spent between two looks at the budget: about a millisecond.
+const EFFORT_PER_CHECK: u64 = 50_000;
+
+/// Counts effort down.
+struct Meter<'a> {
+    left: u64,
+    unchecked: u64,
+    budget: &'a Budget,
+}
+
+impl Meter<'_> {
+    fn spend(&mut self, effort: usize) -> Result<(), Halt> {
+        self.left = self.left.checked_sub(effort as u64).ok_or(Halt::Effort)?;
+        self.unchecked += effort as u64;
+        if self.unchecked >= EFFORT_PER_CHECK {
+            self.unchecked = 0;
+            self.budget.check()?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,373 @@
+//! Constellations: how a few components stand to each other and to one interaction, over all trees.
+//!
+//! A constellation of a subtree keeps some of its components, the *members*: those of the parameters, those that
+//! the interaction names (if its node is in the subtree), and a bounded number of *extras*, who will be picked
+//! or look on. A rule writes the constellations of its atoms side by side, and forgets the components of its own
+//! variables, but for the named and new extras. There are finitely many, found from the leaves up. Those of
+//! the root go out. No states are here.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use itertools::Itertools;
+use rustc_hash::FxHashMap;
+
+use paramcheck_model::collective::{Beyond, Quantifier, Region};
+use paramcheck_model::rule::{Atom, Interaction, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
+use paramcheck_model::system::System;
+use paramcheck_text::index::{Idx, IndexVec};
+
+use super::view::Class;
+use super::{Meter, Precision};
+use crate::outcome::Halt;
+
+/// How many quantified participants, and how many predicates of clusters, a mask tells apart.
+const MAX_BITS: usize = u64::BITS as usize;
+/// The effort of making a constellation, beside that for its size.
+const MAKING: usize = 40;
+
+/// Interactions of one rule that differ in their ports only: they have the same constellations.
+pub(super) type Site<'a> = Vec<&'a Interaction>;
+
+/// The sites of each rule.
+pub(super) type Sites<'a> = IndexVec<RuleId, Vec<Site<'a>>>;
+
+pub(super) fn sites(system: &System) -> Sites<'_> {
+    fn of_rule(rule: &Rule) -> Vec<Site<'_>> {
+        let keyed = rule.interactions.iter().map(|one| {
+            let named = one.participants.iter().map(|&(_, variable)| variable).collect_vec();
+            ((named, one.quantified.iter().map(|term| (term.quantifier, &term.region)).collect_vec()), one)
+        });
+        keyed.into_group_map().into_iter().sorted_by(|a, b| a.0.cmp(&b.0)).map(|(_, site)| site).collect()
+    }
+    system.rules.iter().map(of_rule).collect()
+}
+
+/// A component: the number of a variable that is bound to it, or else the number of variables plus its position
+/// among the members. The root has no variables, so there it is the position.
+type Who = usize;
+
+/// A component that is kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Member {
+    who: Who,
+    pub class: Class,
+    /// The quantified participants in whose regions it is.
+    pub regions: u64,
+    /// The predicates of clusters that have a node above it.
+    enclosed: u64,
+}
+
+/// A component that is forgotten: all that is known is that there is one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Bystander {
+    /// How many members are left of it.
+    pub gap: usize,
+    pub class: Class,
+    pub regions: u64,
+}
+
+/// What relates two components beside their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Tie {
+    /// The same nearest node of this predicate; the left one comes first.
+    Within(PredicateId),
+    /// These variables of one node, ascending.
+    Bound(RuleId, [VariableId; 2]),
+}
+
+/// A site at one node.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Event {
+    pub rule: RuleId,
+    pub site: usize,
+    pub named: Vec<Who>,
+    /// Per quantified participant how its region goes on.
+    beyond: Vec<Option<Beyond>>,
+}
+
+/// A constellation without its bystanders.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Core {
+    /// In document order.
+    pub members: Vec<Member>,
+    /// Ascending.
+    pub ties: Vec<(Tie, [Who; 2])>,
+    pub event: Option<Event>,
+    extras: usize,
+}
+
+/// See the module's text.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Constellation {
+    pub core: Core,
+    /// Ascending; none unless the precision asks for them.
+    pub bystanders: Vec<Bystander>,
+}
+
+/// The constellations of whole instances.
+pub(super) fn all(
+    system: &System,
+    sites: &Sites<'_>,
+    precision: Precision,
+    meter: &mut Meter<'_>,
+) -> Result<Vec<Rc<Constellation>>, Halt> {
+    let interactions = || system.rules.iter().flat_map(|rule| rule.interactions.iter());
+    if interactions().any(|interaction| interaction.quantified.len() > MAX_BITS) {
+        return Err(Halt::Effort);
+    }
+    let mut search = Search {
+        system,
+        sites,
+        precision,
+        clusters: if precision == Precision::Order { Vec::new() } else { clusters(system) },
+        most_extras: interactions().map(|one| extras(one, precision)).fold(precision.width(), usize::max),
+        known: FxHashMap::default(),
+        waiting: VecDeque::new(),
+        meter,
+    };
+    let mut uses: IndexVec<PredicateId, Vec<_>> = system.predicates.iter().map(|_| Vec::new()).collect();
+    for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
+        rule.predicate_atoms().enumerate().for_each(|(at, call)| uses[call.predicate].push((id, at)));
+        if rule.predicate_atoms().next().is_none() {
+            search.apply(id, &[])?;
+        }
+    }
+    let mut done: Done = system.predicates.iter().map(|_| Vec::new()).collect();
+    while let Some((predicate, new)) = search.waiting.pop_front() {
+        done[predicate].push(Rc::clone(&new));
+        for &(rule, at) in &uses[predicate] {
+            for children in search.families(rule, (at, &new), &done)? {
+                search.apply(rule, &children)?;
+            }
+        }
+    }
+    Ok(std::mem::take(&mut done[system.root]))
+}
+
+/// How many extras an interaction needs: the picked, and a view. Without `all` a view changes only if it has a
+/// participant.
+fn extras(interaction: &Interaction, precision: Precision) -> usize {
+    let has_all = interaction.quantified.iter().any(|term| term.quantifier == Quantifier::All);
+    interaction.picked().count() + precision.width() - usize::from(!has_all)
+}
+
+/// The predicates whose nodes count as clusters: those after `within`, and those that do not call themselves.
+fn clusters(system: &System) -> Vec<PredicateId> {
+    let terms = system.rules.iter().flat_map(|rule| rule.interactions.iter()).flat_map(|one| &one.quantified);
+    let named = terms.filter_map(|term| match term.region {
+        Region::Around { within, .. } => within,
+        Region::In(_) => None,
+    });
+    let plain = system.predicates.indices().filter(|&id| {
+        let mut calls =
+            system.predicates[id].rules.iter().flat_map(|&rule| system.rules[rule].predicate_atoms());
+        id != system.root && calls.all(|call| call.predicate != id)
+    });
+    named.chain(plain).unique().take(MAX_BITS).collect()
+}
+
+/// Per predicate the constellations that rules were applied to.
+type Done = IndexVec<PredicateId, Vec<Rc<Constellation>>>;
+
+struct Search<'a, 'm> {
+    system: &'a System,
+    sites: &'a Sites<'a>,
+    precision: Precision,
+    clusters: Vec<PredicateId>,
+    most_extras: usize,
+    /// With which bystanders each core was found. More of them allow no more steps.
+    known: FxHashMap<(PredicateId, Core), Vec<Vec<Bystander>>>,
+    waiting: VecDeque<(PredicateId, Rc<Constellation>)>,
+    meter: &'a mut Meter<'m>,
+}
+
+impl Search<'_, '_> {
+    fn allowed_extras(&self, event: Option<&Event>) -> usize {
+        event.map_or(self.most_extras, |event| extras(self.sites[event.rule][event.site][0], self.precision))
+    }
+
+    /// Constellations for all predicate atoms of a rule, `new` for the one `at`: with one event at most, and
+    /// not too many extras.
+    fn families<'d>(
+        &mut self,
+        rule: RuleId,
+        (at, new): (usize, &'d Constellation),
+        done: &'d Done,
+    ) -> Result<Vec<Vec<&'d Constellation>>, Halt> {
+        let mut families = vec![(Vec::new(), new.core.event.as_ref(), new.core.extras)];
+        for (position, call) in self.system.rules[rule].predicate_atoms().enumerate() {
+            if position == at {
+                families.iter_mut().for_each(|family| family.0.push(new));
+                continue;
+            }
+            for (begun, event, extras) in std::mem::take(&mut families) {
+                self.meter.spend(1 + done[call.predicate].len() / 4)?;
+                for next in
+                    done[call.predicate].iter().filter(|next| event.is_none() || next.core.event.is_none())
+                {
+                    let (event, extras) = (event.or(next.core.event.as_ref()), extras + next.core.extras);
+                    if extras <= self.allowed_extras(event) {
+                        self.meter.spend(MAKING + position)?;
+                        families.push(([begun.as_slice(), &[&**next]].concat(), event, extras));
+                    }
+                }
+            }
+        }
+        Ok(families.into_iter().map(|family| family.0).collect())
+    }
+
+    /// Adds what a rule makes of its children: with their event or none, and with each site of its own.
+    fn apply(&mut self, id: RuleId, children: &[&Constellation]) -> Result<(), Halt> {
+        let rule = &self.system.rules[id];
+        let calls = rule.atoms.iter().positions(|atom| matches!(atom, Atom::Predicate(_)));
+        if let Some((from, event)) =
+            calls.zip(children).find_map(|(at, one)| Some((at, one.core.event.as_ref()?)))
+        {
+            let regions =
+                |atom| mask(event.beyond.iter().map(|on| on.is_some_and(|on| on.covers(atom, from))));
+            return self.forget(id, &side_by_side(id, rule, children, regions));
+        }
+        let idle = side_by_side(id, rule, children, |_| 0);
+        self.forget(id, &idle)?;
+        for (site, interactions) in self.sites[id].iter().enumerate() {
+            let Interaction { participants, quantified } = interactions[0];
+            if idle.core.extras > extras(interactions[0], self.precision) {
+                continue;
+            }
+            let regions = |atom| mask(quantified.iter().map(|term| term.region.covers(atom)));
+            let mut whole = side_by_side(id, rule, children, regions);
+            let named = participants.iter().map(|(_, variable)| variable.index()).collect();
+            let beyond = quantified.iter().map(|term| term.region.beyond(rule.head)).collect();
+            whole.core.event = Some(Event { rule: id, site, named, beyond });
+            self.forget(id, &whole)?;
+        }
+        Ok(())
+    }
+
+    /// Adds what is left of a constellation over all variables of a rule, for each choice of new extras.
+    fn forget(&mut self, id: RuleId, whole: &Constellation) -> Result<(), Halt> {
+        let rule = &self.system.rules[id];
+        let Core { members, ties, event, extras } = &whole.core;
+        let local = rule.parameter_count..rule.variables.len();
+        let mut needed = (0..local.end + members.len()).map(|who| !local.contains(&who)).collect_vec();
+        event.iter().flat_map(|event| &event.named).for_each(|&who| needed[who] = true);
+        let room = self.allowed_extras(event.as_ref()) - extras;
+        for chosen in local.filter(|&who| !needed[who]).powerset().take_while(|chosen| chosen.len() <= room) {
+            let mut part = whole.keeping(|who| needed[who] || chosen.contains(&who), self.precision);
+            part.core.extras += chosen.len();
+            let kept = part.core.members.len() + rule.parameter_count;
+            self.meter
+                .spend(MAKING + needed.len() + kept * kept + 4 * (ties.len() + part.bystanders.len()))?;
+            if self.precision != Precision::Order {
+                part.core.tie(id, rule, self.clusters.iter().position(|&cluster| cluster == rule.head));
+            }
+            part.core.renumber(rule.parameter_count, needed.len());
+            let known = self.known.entry((rule.head, part.core.clone())).or_default();
+            self.meter.spend(known.len())?;
+            if !known.iter().any(|fewer| fewer.iter().all(|one| part.bystanders.binary_search(one).is_ok())) {
+                known.push(part.bystanders.clone());
+                self.waiting.push_back((rule.head, Rc::new(part)));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn mask(bits: impl Iterator<Item = bool>) -> u64 {
+    bits.enumerate().map(|(bit, is_set)| u64::from(is_set) << bit).sum()
+}
+
+/// The atoms of a rule one after the other, over all its variables. Each atom is in the `regions` given for it.
+fn side_by_side(
+    id: RuleId,
+    rule: &Rule,
+    children: &[&Constellation],
+    regions: impl Fn(usize) -> u64,
+) -> Constellation {
+    let mut whole = Constellation::default();
+    let mut called = 0;
+    for (at, atom) in rule.atoms.iter().enumerate() {
+        match atom {
+            Atom::Instance(atom) => {
+                let (who, class) = (atom.variable.index(), Class::of(id, atom));
+                whole.core.members.push(Member { who, class, regions: regions(at), enclosed: 0 });
+            }
+            Atom::Predicate(call) => {
+                whole.append(rule, call, children[called], regions(at));
+                called += 1;
+            }
+        }
+    }
+    whole
+}
+
+impl Constellation {
+    fn append(&mut self, rule: &Rule, call: &PredicateAtom, child: &Constellation, regions: u64) {
+        let before = self.core.members.len();
+        let here = |who: Who| match call.arguments.get(who) {
+            Some(variable) => variable.index(),
+            None => rule.variables.len() + before + who - call.arguments.len(),
+        };
+        let member = |one: &Member| Member { who: here(one.who), regions: one.regions | regions, ..*one };
+        let bystander =
+            |one: &Bystander| Bystander { gap: before + one.gap, regions: one.regions | regions, ..*one };
+        self.core.members.extend(child.core.members.iter().map(member));
+        self.bystanders.extend(child.bystanders.iter().map(bystander));
+        self.core.ties.extend(child.core.ties.iter().map(|&(tie, ends)| (tie, ends.map(here))));
+        self.core.extras += child.core.extras;
+        if let Some(event) = &child.core.event {
+            let named = event.named.iter().map(|&who| here(who)).collect();
+            let beyond = event.beyond.iter().map(|on| on.and_then(|on| on.above(rule.head))).collect();
+            self.core.event = Some(Event { named, beyond, ..*event });
+        }
+    }
+
+    /// With fewer members.
+    fn keeping(&self, is_kept: impl Fn(Who) -> bool, precision: Precision) -> Constellation {
+        let mut core = self.core.clone();
+        core.members.retain(|member| is_kept(member.who));
+        core.ties.retain(|(_, ends)| ends.iter().all(|&who| is_kept(who)));
+        let mut bystanders = Vec::new();
+        if precision == Precision::Bystanders {
+            let mut gaps = vec![0];
+            for (at, &Member { who, class, regions, .. }) in self.core.members.iter().enumerate() {
+                bystanders.extend((!is_kept(who)).then_some(Bystander { gap: gaps[at], class, regions }));
+                gaps.push(gaps[at] + usize::from(is_kept(who)));
+            }
+            bystanders.extend(self.bystanders.iter().map(|one| Bystander { gap: gaps[one.gap], ..*one }));
+            bystanders.sort_unstable();
+            bystanders.dedup();
+        }
+        Constellation { core, bystanders }
+    }
+}
+
+impl Core {
+    /// Adds the ties that a node with this rule makes; `cluster` is the bit of its predicate, if that has one.
+    fn tie(&mut self, id: RuleId, rule: &Rule, cluster: Option<usize>) {
+        let created = self.members.iter().map(|member| member.who).filter(|&who| who < rule.variables.len());
+        let bound = created.chain(0..rule.parameter_count).sorted_unstable().dedup();
+        self.ties
+            .extend(bound.array_combinations().map(|ends| (Tie::Bound(id, ends.map(VariableId::new)), ends)));
+        let Some(bit) = cluster else { return };
+        let inside =
+            self.members.iter().filter(|member| member.enclosed >> bit & 1 == 0).map(|member| member.who);
+        self.ties.extend(inside.array_combinations().map(|ends| (Tie::Within(rule.head), ends)));
+        self.members.iter_mut().for_each(|member| member.enclosed |= 1 << bit);
+    }
+
+    /// Numbers the components, now all below `count`, for a context that knows the parameters only.
+    fn renumber(&mut self, parameters: usize, count: usize) {
+        let mut numbers = (0..count).collect_vec();
+        for (at, member) in self.members.iter_mut().enumerate().filter(|(_, member)| member.who >= parameters)
+        {
+            numbers[member.who] = parameters + at;
+            member.who = parameters + at;
+        }
+        let named = self.event.iter_mut().flat_map(|event| &mut event.named);
+        named.chain(self.ties.iter_mut().flat_map(|(_, ends)| ends)).for_each(|who| *who = numbers[*who]);
+        self.ties.sort_unstable();
+        self.ties.dedup();
+    }
+}

@@ -1,0 +1,319 @@
+//! The table of views, saturated over the constellations of whole instances.
+//!
+//! A constellation becomes a [`Scene`]: which of its members form views, and what each member may do in a step.
+//! Scenes are played until the table grows no more. What it lacks then goes out. No trees are here.
+
+use std::rc::Rc;
+
+use itertools::Itertools;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use paramcheck_model::collective::Quantifier;
+use paramcheck_model::component::{PortId, StateId};
+use paramcheck_model::rule::Interaction;
+use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
+
+use super::Meter;
+use super::constellation::{Bystander, Constellation, Core, Sites, Tie};
+use super::view::{Class, Relation, View};
+use crate::outcome::Halt;
+
+/// The effort of making a window, a menu, or a view.
+const MAKING: usize = 16;
+
+/// The views that no reachable marking has; see [`super::exclusive`].
+pub(super) fn exclusive(
+    system: &System,
+    sites: &Sites<'_>,
+    constellations: &[Rc<Constellation>],
+    width: usize,
+    meter: &mut Meter<'_>,
+) -> Result<Vec<View>, Halt> {
+    let mut table = Table { system, width, ids: FxHashMap::default(), sheets: Vec::new(), clock: 1, meter };
+    let mut scenes = Vec::new();
+    for constellation in constellations {
+        let Core { members, event, .. } = &constellation.core;
+        if !members.is_empty() && (event.is_some() || members.len() <= width) {
+            scenes.push(table.scene(sites, constellation)?);
+        }
+    }
+    loop {
+        let before = table.clock;
+        for scene in &mut scenes {
+            table.play(scene)?;
+        }
+        if table.clock == before {
+            return table.lacking();
+        }
+    }
+}
+
+/// The views of one relation and one list of classes.
+struct Sheet {
+    /// Per list of states, the last one counting fastest, whether the table has it.
+    has: Vec<bool>,
+    /// The clock when it last grew.
+    grown: u64,
+}
+
+/// Components of a scene that form a view: its sheet, and their positions with their numbers of states.
+struct Window {
+    sheet: usize,
+    members: Vec<(usize, usize)>,
+}
+
+impl Window {
+    fn entry(&self, states: &[StateId]) -> usize {
+        self.members.iter().fold(0, |entry, &(at, count)| entry * count + states[at].index())
+    }
+}
+
+/// What a component may do in a step: from where to where.
+type Menu = Vec<(StateId, StateId)>;
+
+/// A constellation, ready for states. Its components are the members, then the bystanders.
+struct Scene {
+    members: usize,
+    /// Per component its views with members before it.
+    windows: Vec<Vec<Window>>,
+    /// Per step and component.
+    steps: Vec<Vec<Menu>>,
+    /// The clock when it was last played.
+    played: u64,
+}
+
+struct Table<'a, 'm> {
+    system: &'a System,
+    width: usize,
+    ids: FxHashMap<(Relation, Vec<Class>), usize>,
+    sheets: Vec<Sheet>,
+    /// Goes on with every view that is added.
+    clock: u64,
+    meter: &'a mut Meter<'m>,
+}
+
+impl Table<'_, '_> {
+    /// The scene of a constellation. One without an event stands for internal transitions, and for the start.
+    fn scene(&mut self, sites: &Sites<'_>, constellation: &Constellation) -> Result<Scene, Halt> {
+        let (system, Constellation { core, bystanders }) = (self.system, constellation);
+        let members = core.members.len();
+        let mut scene = Scene { members, windows: self.windows(core)?, steps: Vec::new(), played: 0 };
+        for bystander in bystanders {
+            scene.windows.push(self.windows_beside(core, bystander, scene.windows.len())?);
+        }
+        let cast = core.members.iter().map(|one| (one.class, one.regions));
+        let cast = cast.chain(bystanders.iter().map(|one| (one.class, one.regions))).collect_vec();
+        if let Some(event) = &core.event {
+            let extras = (0..members).filter(|at| !event.named.contains(at)).collect_vec();
+            for interaction in &sites[event.rule][event.site] {
+                for picked in extras.iter().copied().permutations(interaction.picked().count()) {
+                    self.meter.spend(MAKING * cast.len())?;
+                    scene.steps.extend(step(system, interaction, &cast, &event.named, &picked));
+                }
+            }
+        } else {
+            for (at, member) in core.members.iter().enumerate() {
+                let mut menus = cast.iter().map(|&(class, _)| staying(system, class)).collect_vec();
+                menus[at] = moving(system, member.class, None);
+                scene.steps.push(menus);
+            }
+            for states in core.members.iter().map(|one| initial(system, one.class)).multi_cartesian_product()
+            {
+                self.add(&scene, &states)?;
+            }
+        }
+        scene.steps.retain(|menus| menus.iter().all(|menu| !menu.is_empty()));
+        Ok(scene)
+    }
+
+    fn windows(&mut self, core: &Core) -> Result<Vec<Vec<Window>>, Halt> {
+        let mut windows = core.members.iter().map(|_| Vec::new()).collect_vec();
+        let mut clusters = Vec::new();
+        for &(tie, ends) in &core.ties {
+            match tie {
+                Tie::Within(cluster) => clusters.push(cluster),
+                Tie::Bound(rule, variables) => {
+                    let seat =
+                        |(at, variable): (usize, _)| (at, Class { rule, variable, ..core.members[at].class });
+                    let seats = ends.into_iter().zip(variables).map(seat).collect_vec();
+                    windows[ends[0].max(ends[1])].push(self.window(Relation::Bound, &seats)?);
+                }
+            }
+        }
+        clusters.dedup();
+        let all = core.members.iter().map(|member| member.class).enumerate();
+        for seats in (1..=self.width).flat_map(|size| all.clone().combinations(size)) {
+            let own = &mut windows[seats[seats.len() - 1].0];
+            own.push(self.window(Relation::Ordered, &seats)?);
+            for &cluster in &clusters {
+                let is_tied = |at| core.ties.binary_search(&(Tie::Within(cluster), [seats[0].0, at])).is_ok();
+                if seats.len() > 1 && seats[1..].iter().all(|&(at, _)| is_tied(at)) {
+                    own.push(self.window(Relation::Within(cluster), &seats)?);
+                }
+            }
+        }
+        Ok(windows)
+    }
+
+    /// The views of a bystander, the component `at` of its scene: alone, and with each member.
+    fn windows_beside(&mut self, core: &Core, bystander: &Bystander, at: usize) -> Result<Vec<Window>, Halt> {
+        let own = (at, bystander.class);
+        let mut windows = vec![self.window(Relation::Ordered, &[own])?];
+        for other in core.members.iter().map(|member| member.class).enumerate() {
+            let seats = if other.0 < bystander.gap { [other, own] } else { [own, other] };
+            windows.push(self.window(Relation::Ordered, &seats)?);
+        }
+        Ok(windows)
+    }
+
+    fn window(&mut self, relation: Relation, seats: &[(usize, Class)]) -> Result<Window, Halt> {
+        self.meter.spend(MAKING)?;
+        let members = seats.iter().map(|&(at, class)| (at, self.system.types[class.component].states.len()));
+        let members = members.collect_vec();
+        let classes = seats.iter().map(|&(_, class)| class).collect();
+        let sheet = *self.ids.entry((relation, classes)).or_insert(self.sheets.len());
+        if sheet == self.sheets.len() {
+            let size = members.iter().map(|&(_, count)| count).fold(1, usize::saturating_mul);
+            self.meter.spend(size.saturating_mul(MAKING))?;
+            self.sheets.push(Sheet { has: vec![false; size], grown: 0 });
+        }
+        Ok(Window { sheet, members })
+    }
+
+    /// Takes all steps of a scene, unless nothing that it looks at has changed.
+    fn play(&mut self, scene: &mut Scene) -> Result<(), Halt> {
+        self.meter.spend(scene.windows.len())?;
+        if scene.windows.iter().flatten().all(|window| self.sheets[window.sheet].grown <= scene.played) {
+            return Ok(());
+        }
+        scene.played = self.clock;
+        scene.steps.iter().try_for_each(|menus| self.take(scene, menus))
+    }
+
+    /// Adds what a step leads to from all states whose views the table has, by backtracking.
+    fn take(&mut self, scene: &Scene, menus: &[Menu]) -> Result<(), Halt> {
+        let mut before = vec![StateId::new(0); menus.len()];
+        let mut after = before.clone();
+        let mut untried = vec![menus[0].iter()];
+        while let Some(at) = untried.len().checked_sub(1) {
+            let Some(&chosen) = untried[at].next() else {
+                untried.pop();
+                continue;
+            };
+            (before[at], after[at]) = chosen;
+            if !self.has(&scene.windows[at], &before)? {
+                continue;
+            }
+            if at + 1 < scene.members {
+                untried.push(menus[at + 1].iter());
+            } else if self.bystanders_fit(scene, menus, &mut before)? {
+                self.add(scene, &after)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn bystanders_fit(
+        &mut self,
+        scene: &Scene,
+        menus: &[Menu],
+        states: &mut [StateId],
+    ) -> Result<bool, Halt> {
+        'bystanders: for (at, menu) in menus.iter().enumerate().skip(scene.members) {
+            for &(from, _) in menu {
+                states[at] = from;
+                if self.has(&scene.windows[at], states)? {
+                    continue 'bystanders;
+                }
+            }
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    fn has(&mut self, windows: &[Window], states: &[StateId]) -> Result<bool, Halt> {
+        let lacking = windows.iter().position(|window| !self.sheets[window.sheet].has[window.entry(states)]);
+        self.meter.spend(lacking.map_or(windows.len(), |at| at + 1))?;
+        Ok(lacking.is_none())
+    }
+
+    /// Adds all views of the members in these states.
+    fn add(&mut self, scene: &Scene, states: &[StateId]) -> Result<(), Halt> {
+        for windows in &scene.windows[..scene.members] {
+            self.meter.spend(windows.len())?;
+            for window in windows {
+                let sheet = &mut self.sheets[window.sheet];
+                if !std::mem::replace(&mut sheet.has[window.entry(states)], true) {
+                    self.clock += 1;
+                    sheet.grown = self.clock;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn lacking(&mut self) -> Result<Vec<View>, Halt> {
+        let mut lacking = FxHashSet::default();
+        for ((relation, classes), &sheet) in &self.ids {
+            let has = &self.sheets[sheet].has;
+            self.meter.spend(has.len() * MAKING)?;
+            let places = |&class: &Class| {
+                self.system.types[class.component].states.indices().map(|state| (class, state)).collect_vec()
+            };
+            let all = classes.iter().map(places).multi_cartesian_product().zip(has);
+            lacking.extend(
+                all.filter(|(_, has)| !**has).map(|(places, _)| View { relation: *relation, places }),
+            );
+        }
+        let follows = |view: &View| {
+            let parts =
+                view.places.iter().copied().powerset().cartesian_product([Relation::Ordered, view.relation]);
+            let mut parts = parts.map(|(places, relation)| View { relation, places });
+            view.relation != Relation::Bound && parts.any(|part| part != *view && lacking.contains(&part))
+        };
+        Ok(lacking.iter().filter(|view| !follows(view)).cloned().sorted().collect())
+    }
+}
+
+/// What each component of `cast` (class and regions) may do in an interaction; `None` if somebody is picked
+/// outside of the region.
+fn step(
+    system: &System,
+    interaction: &Interaction,
+    cast: &[(Class, u64)],
+    named: &[usize],
+    picked: &[usize],
+) -> Option<Vec<Menu>> {
+    let terms =
+        |wanted| interaction.quantified.iter().enumerate().filter(move |(_, term)| term.quantifier == wanted);
+    let unnamed = |&(class, regions): &(Class, u64)| {
+        let covering = terms(Quantifier::All).filter(|(bit, _)| regions >> bit & 1 == 1);
+        let mut menus = covering.map(|(_, term)| moving(system, class, Some(term.port)));
+        menus.find(|menu| !menu.is_empty()).unwrap_or_else(|| staying(system, class))
+    };
+    let mut menus = cast.iter().map(unnamed).collect_vec();
+    for (&(port, _), &at) in interaction.participants.iter().zip(named) {
+        menus[at] = moving(system, cast[at].0, Some(port));
+    }
+    for ((bit, term), &at) in terms(Quantifier::Some).zip(picked) {
+        let (class, regions) = cast[at];
+        menus[at] = (regions >> bit & 1 == 1).then(|| moving(system, class, Some(term.port)))?;
+    }
+    Some(menus)
+}
+
+/// The transitions on a port, or the internal ones.
+fn moving(system: &System, class: Class, port: Option<PortId>) -> Menu {
+    let transitions = system.types[class.component].transitions.iter();
+    transitions.filter(|one| one.port == port).map(|one| (one.from, one.to)).collect()
+}
+
+fn staying(system: &System, class: Class) -> Menu {
+    system.types[class.component].states.indices().map(|state| (state, state)).collect()
+}
+
+fn initial(system: &System, class: Class) -> Vec<StateId> {
+    let atom = system.rules[class.rule].instance_atoms().find(|atom| atom.variable == class.variable);
+    atom.map(|atom| atom.initial.clone()).unwrap_or_default()
+}

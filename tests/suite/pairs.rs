@@ -1,0 +1,257 @@
+//! Pairs: exclusive views against exploration, the engine's table against the checker's induction, and proofs
+//! by them.
+
+mod precision;
+
+use std::collections::BTreeSet;
+
+use paramcheck_certificate::check::{Rejection, check};
+use paramcheck_certificate::data::pairs::{Pairs, Piece};
+use paramcheck_certificate::data::{Certificate, ExclusivePair, PrivatePlace};
+use paramcheck_invariants::direct::{Direct, Outcome};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_invariants::pairs::view::{Class, Layout, Relation, View};
+use paramcheck_invariants::pairs::{self, Precision};
+use paramcheck_model::error::NamedError;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::enumerate::trees;
+use paramcheck_nets::instance::marking::ErrorCheck;
+use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::InvariantChoice;
+
+use itertools::Itertools;
+
+use super::support::{self, NoScout, random, reaches};
+
+fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<View>> {
+    pairs::exclusive(system, precision, effort, &Budget::unlimited()).expect("no limit")
+}
+
+/// Random systems without collectives and with them, each with what a failure should say.
+fn random_systems(count: u64) -> impl Iterator<Item = (String, System)> {
+    support::seeds(count, count).flat_map(|seed| {
+        let both = random::system(seed).into_iter().chain([random::collective::system(seed)]);
+        both.map(move |(text, system)| (format!("seed {seed}\n{text}"), system))
+    })
+}
+
+fn small_trees(system: &System) -> impl Iterator<Item = RewritingTree> {
+    (1..=6).flat_map(|size| trees(system, size).take(8))
+}
+
+/// What the checker says of a certificate that claims nothing but what `add` puts in.
+fn judge(system: &System, add: impl FnOnce(&mut Certificate)) -> Result<(), Rejection> {
+    let budget = Budget::unlimited();
+    let (error, mut certificate) =
+        Direct::new(system).never_fire(vec![], &[], &budget).expect("nothing to prove");
+    add(&mut certificate);
+    check(system, &error, &certificate, &budget)
+}
+
+fn judge_views(system: &System, views: &[View], precision: Precision) -> Result<(), Rejection> {
+    let exclusive = views.iter().map(|view| view.named(system, false)).collect();
+    judge(system, |it| it.pairs = Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive }))
+}
+
+/// A proof by pairs and these kinds, which the checker has accepted.
+fn prove(system: &System, error: &NamedError, kinds: &[InvariantKind]) -> Option<Certificate> {
+    let choice = InvariantChoice { exclusive: true, ..InvariantChoice::only(kinds.iter().copied()) };
+    let outcome =
+        Direct::new(system).with_effort(300_000).decide(error, &choice, &mut NoScout, &Budget::unlimited());
+    let Outcome::Proved { evidence, .. } = outcome else { return None };
+    assert_eq!(check(system, error, &evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
+    Some(*evidence)
+}
+
+/// Whether exploration meets one of the views.
+fn is_met(system: &System, views: &[View]) -> bool {
+    small_trees(system).any(|tree| {
+        let (net, layout) = (unfold(system, &tree), Layout::new(system, &tree));
+        let mut all = BTreeSet::new();
+        for view in views {
+            for owners in layout.occurrences(view, |_, _| true) {
+                let ids =
+                    owners.iter().map(|&(node, atom)| net.component_at(node, atom).expect("a component"));
+                all.insert(ids.zip(view.places.iter().map(|place| place.1)).collect_vec());
+            }
+        }
+        reaches(&net, 500, |marking| {
+            all.iter().any(|places| places.iter().all(|&(id, state)| marking[id] == state))
+        })
+    })
+}
+
+/// The views that differ from `view` in one state.
+fn neighbours(system: &System, view: &View) -> Vec<View> {
+    let places = view.places.iter().enumerate();
+    let changes = places.flat_map(|(at, (class, _))| {
+        system.types[class.component].states.indices().map(move |state| (at, state))
+    });
+    let changed = changes.map(|(at, state)| {
+        let mut other = view.clone();
+        other.places[at].1 = state;
+        other
+    });
+    changed.collect()
+}
+
+/// No small instance reaches an exclusive view. The checker accepts them, and not one more: the table is the
+/// least that is closed, so a step that either side overlooks shows.
+#[test]
+fn table_checker_and_exploration_agree() {
+    let (mut tables, mut refused) = (0, 0);
+    for (name, system) in random_systems(25) {
+        for precision in Precision::ALL {
+            let Some(views) = exclusive(&system, precision, 1_000_000) else { continue };
+            tables += usize::from(!views.is_empty());
+            assert!(!is_met(&system, &views), "{precision:?}, {name}");
+            assert_eq!(judge_views(&system, &views, precision), Ok(()), "{precision:?}, {name}");
+            let follows = |view: &View| {
+                let parts = view
+                    .places
+                    .iter()
+                    .copied()
+                    .powerset()
+                    .cartesian_product([view.relation, Relation::Ordered]);
+                parts
+                    .map(|(places, relation)| View { relation, places })
+                    .any(|part| views.binary_search(&part).is_ok())
+            };
+            let more = views.iter().flat_map(|view| neighbours(&system, view)).filter(|view| !follows(view));
+            let more = more.collect_vec();
+            for view in more.iter().step_by(more.len() / 4 + 1) {
+                let verdict = judge_views(&system, &[&views, std::slice::from_ref(view)].concat(), precision);
+                assert!(matches!(verdict, Err(Rejection::View { .. })), "{view:?}, {precision:?}, {name}");
+                refused += 1;
+            }
+        }
+    }
+    assert!(tables > 50 && refused > 100, "{tables} and {refused}: too few to mean much");
+}
+
+#[test]
+fn proofs_and_exploration_agree() {
+    let mut proved = 0;
+    for (at, (name, system)) in random_systems(15).enumerate() {
+        let kinds = if at % 3 == 0 { vec![InvariantKind::Parity] } else { vec![] };
+        for error in support::errors(&system) {
+            let Some(certificate) = prove(&system, &error, &kinds) else { continue };
+            proved += usize::from(certificate.pairs.is_some());
+            for net in small_trees(&system).map(|tree| unfold(&system, &tree)) {
+                let check = ErrorCheck::new(&system, &net, &error.formula);
+                assert!(
+                    !reaches(&net, 500, |marking| check.holds(&net, marking) == Some(true)),
+                    "{}, {name}",
+                    error.name
+                );
+            }
+        }
+    }
+    assert!(proved > 5, "{proved}: too few to mean much");
+}
+
+/// The longest list of private pairs that the checker accepts as `exclusive`, as views.
+fn private_pairs(system: &System) -> Vec<View> {
+    let mut views = Vec::new();
+    for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
+        let classes = rule.instance_atoms().map(|atom| Class::of(id, atom)).sorted();
+        let places = classes.flat_map(|class| {
+            system.types[class.component].states.indices().map(move |state| (class, state))
+        });
+        views.extend(places.combinations(2).map(|places| View { relation: Relation::Bound, places }));
+    }
+    let named = |view: &View| {
+        let places = view.named(system, true).places;
+        let place = |at: usize| PrivatePlace {
+            variable: places[at].variable.clone(),
+            state: places[at].state.clone(),
+        };
+        ExclusivePair { rule: places[0].rule.clone(), first: place(0), second: place(1) }
+    };
+    loop {
+        match judge(system, |it| (it.version, it.exclusive) = (1, views.iter().map(named).collect())) {
+            Ok(()) => return views,
+            Err(Rejection::Exclusive { index, .. }) => views.remove(index),
+            Err(other) => panic!("{other}"),
+        };
+    }
+}
+
+/// With collectives too: so what the checker takes for private is right.
+#[test]
+fn pairs_agree_with_all_that_version_1_can_call_exclusive() {
+    let mut found = 0;
+    for (name, system) in
+        random_systems(30).chain([("abp".to_owned(), support::case("classic/abp-chain.rs"))])
+    {
+        let private = private_pairs(&system);
+        if !private.is_empty()
+            && let Some(views) = exclusive(&system, Precision::Relations, 20_000_000)
+        {
+            assert!(private.iter().all(|pair| views.contains(pair)), "{name}");
+            found += private.len();
+        }
+    }
+    assert!(found > 30, "{found}: too few to mean much");
+}
+
+#[test]
+fn whom_a_collective_asks_is_not_private() {
+    let with = |interaction: &str| {
+        private_pairs(&support::system(&format!(
+            "component A {{ states a, b; init a; a -go-> b; }} component H {{ states h; init h; h -call-> h; }}
+             S() <- new h . <{interaction}> (H(h), Two());
+             Two() <- new x, y . <go(x) go(y)> (A(x), A(y));"
+        )))
+    };
+    assert_eq!([with("call(h)").len(), with("call(h) some go").len()], [2, 0]);
+}
+
+#[test]
+fn what_the_corpus_says_pairs_prove() {
+    let mut proved = 0;
+    for (model, error, entry) in support::expected("collectives") {
+        if entry["by"] == "pairs" || entry["alone"]["pairs"] == true {
+            let system = support::case(&model);
+            let named = system.error_named(&error).expect("the error is defined");
+            assert!(prove(&system, &named, &[]).is_some(), "{model} {error}");
+            proved += 1;
+        }
+    }
+    assert!(proved > 50, "{proved}");
+}
+
+#[test]
+fn spoilt_proofs_by_pairs_are_refused() {
+    let system = support::case("collectives/szymanski.rs");
+    let error = system.error_named("critical").expect("the error is defined");
+    let certificate = prove(&system, &error, &[]).expect("a proof");
+    let refusal = |spoil: &dyn Fn(&mut Certificate)| {
+        let mut spoilt = certificate.clone();
+        spoil(&mut spoilt);
+        check(&system, &error, &spoilt, &Budget::unlimited()).expect_err("it is spoilt").to_string()
+    };
+    let of_views = |spoil: fn(&mut Pairs)| refusal(&|it| it.pairs.iter_mut().for_each(spoil));
+    let of_seen = |spoil: &dyn Fn(&mut Vec<Piece>)| {
+        refusal(&|it| it.proof.configurations.iter_mut().for_each(|one| spoil(&mut one.seen)))
+    };
+    let all = certificate.proof.configurations.iter().flat_map(|one| one.seen.clone()).collect_vec();
+    for (said, wanted) in [
+        (refusal(&|it| it.pairs = None), "no piece of a used view"),
+        (of_views(|it| it.exclusive.retain(|view| view.used)), "leads there"),
+        (of_views(|it| it.exclusive.iter_mut().for_each(|view| view.places.reverse())), "leads there"),
+        (
+            of_views(|it| it.exclusive.iter_mut().for_each(|view| view.used = false)),
+            "no piece of a used view",
+        ),
+        (of_views(|it| it.exclusive[0].places.clear()), "has 0 places"),
+        (of_views(|it| it.exclusive[0].places[0].variable.push('z')), "has no `Proc(xz)`"),
+        (of_seen(&Vec::clear), "not closed"),
+        (of_seen(&|seen| seen.extend(&all)), "not closed"),
+        (of_seen(&|seen| seen.push(Piece { from: 2, to: 1, ..all[0] })), "no piece of a used view"),
+    ] {
+        assert!(said.contains(wanted), "`{said}` lacks `{wanted}`");
+    }
+}
