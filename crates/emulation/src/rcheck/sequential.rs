@@ -290,6 +290,7 @@ impl<'e, 'a> Builder<'e, 'a> {
         assignments.retain(|(variable, value)| *value != Expression::Variable(*variable));
         let action = Action::Step(structure.labels.push(label));
         structure.triples.push(Triple {
+            cases: Vec::new(),
             entry: vec![(Idx::new(0), from.offer())],
             guard,
             action,

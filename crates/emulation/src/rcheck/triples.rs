@@ -57,6 +57,7 @@ fn structure(system: &System, text: &str) -> Structure {
             let written = text.get(command.span.start..command.span.end).unwrap_or_default();
             let label = structure.labels.push(written.split_whitespace().join(" "));
             structure.triples.push(Triple {
+                cases: Vec::new(),
                 entry: vec![(counter, offer(position))],
                 guard: Expression::TRUE,
                 action: Action::Step(label),
