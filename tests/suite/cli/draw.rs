@@ -286,6 +286,7 @@ fn the_pictures_in_the_docs_are_those_that_are_drawn() {
         ("crash", &["draw", lights, "--trace", crash]),
         ("long-ring", &["draw", "examples/hierarchies/star-ring.rs", "--size", "41"]),
         ("peterson", &["draw", peterson]),
+        ("collectives", &["draw", "tests/cases/collectives/burns.rs", "--size", "3"]),
     ] {
         let path = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
         // Not shown line by line: look at the picture, and write it anew.
