@@ -5,8 +5,7 @@
 
 use crate::report::{Component, Instance, Node};
 use paramcheck_model::collective::Quantifier;
-use paramcheck_model::collective::print::print_quantified;
-use paramcheck_model::rule::{Interaction, Rule};
+pub use paramcheck_model::collective::print::print_interaction as interaction;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
@@ -46,16 +45,6 @@ pub fn instance(system: &System, tree: &RewritingTree, net: &Net) -> Instance {
         components: components.collect(),
         tree: nodes.collect(),
     }
-}
-
-/// An interaction as in the model: `out(x1) in(y)`. Quantified participants come last.
-pub fn interaction(system: &System, rule: &Rule, interaction: &Interaction) -> String {
-    let atoms = interaction
-        .participants
-        .iter()
-        .map(|&(port, variable)| format!("{}({})", system.ports[port], rule.variables[variable].name));
-    let quantified = interaction.quantified.iter().map(|one| print_quantified(system, rule, one));
-    itertools::join(atoms.chain(quantified), " ")
 }
 
 /// How somebody takes part in a collective: `write` if named, or `all kill`.

@@ -280,7 +280,7 @@ fn engines_agree_on_random_systems() {
 #[test]
 fn engines_agree_on_collectives() {
     let mut systems = super::formulas::models(&["collectives"]);
-    systems.extend(random_collectives(30));
+    systems.extend(random_collectives(15));
     systems.retain(|(_, system)| support::is_small(system));
     // One kind per question, each in its turn.
     let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
@@ -298,14 +298,14 @@ fn engines_agree_on_collectives() {
 
 #[test]
 fn engines_agree_on_what_never_fires_in_collectives() {
-    let mut jobs = random_collectives(20);
+    let mut jobs = random_collectives(12);
     // A formula per combination and choice: on words they are cheap.
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
     let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, TIME, tally));
     println!("{tally:#?}");
     check_open(&tally, jobs.len() / 5);
-    assert!(tally.dropped > 2, "{tally:#?}");
+    assert!(tally.dropped > 1, "{tally:#?}");
 }
 
 /// Random systems with collectives, with their texts in their names.

@@ -11,7 +11,7 @@ use super::naive::DeadSet;
 pub(crate) const MAX_PLACES: usize = 16;
 
 /// Every invariant of `kinds` of the net, as sets of places (a bit for each), by trying all. The
-/// transitions in `dead` don't count.
+/// transitions in `dead` don't count; all choices of collectives do.
 pub(crate) fn all_invariants(
     net: &Net,
     kinds: &[InvariantKind],
@@ -28,9 +28,10 @@ pub(crate) fn all_invariants(
                 locals.map(|m| (net.components()[m.component].component_type, m.transition)).collect();
             !transition.interaction.is_some_and(|id| dead.contains(&(transition.rule, id, locals)))
         })
-        .map(|transition| {
-            let moves = transition.moves.iter();
-            moves.fold((0, 0), |(pre, post), m| {
+        .map(|transition| transition.moves.clone())
+        .chain(net.collectives().iter().flat_map(|collective| collective.choices()))
+        .map(|moves| {
+            moves.iter().fold((0, 0), |(pre, post), m| {
                 (pre | 1 << net.place(m.component, m.from), post | 1 << net.place(m.component, m.to))
             })
         })
