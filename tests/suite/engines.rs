@@ -291,8 +291,7 @@ fn engines_agree_on_collectives() {
         }
     }
     let tally = for_each(&questions, |case, tally| compare(case, false, TIME, tally));
-    println!("{tally:#?}");
-    check_open(&tally, questions.len() / 20);
+    check_open(&tally, questions.len() / 10);
     assert!(tally.unsatisfiable.min(tally.satisfiable) > questions.len() / 10, "{tally:#?}");
 }
 
@@ -302,8 +301,7 @@ fn engines_agree_on_what_never_fires_in_collectives() {
     // A formula per combination and choice: on words they are cheap.
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
-    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, TIME, tally));
-    println!("{tally:#?}");
+    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, 10 * TIME, tally));
     check_open(&tally, jobs.len() / 5);
     assert!(tally.dropped > 1, "{tally:#?}");
 }

@@ -200,8 +200,7 @@ fn formulas_agree_with_expanded_nets() {
         compared += compare(&text, &system, seed);
         asked += 3;
     }
-    println!("{compared} of {asked} compared");
-    assert!(compared > asked / 2);
+    assert!(compared > asked / 2, "{compared} of {asked}");
 }
 
 #[test]

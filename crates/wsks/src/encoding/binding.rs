@@ -30,7 +30,7 @@ pub(super) enum Property {
     /// One of these places is its own and in the tuple. Ascending.
     IsIn(Places, Vec<(TypeId, StateId)>),
     /// It is in the group, whose members are of these types, ascending.
-    IsAmong(Group, Vec<TypeId>),
+    BelongsTo(Group, Vec<TypeId>),
 }
 
 impl Property {
@@ -51,7 +51,7 @@ impl Property {
     /// The types that can have it, ascending.
     fn types(&self) -> Vec<TypeId> {
         match self {
-            Property::IsOf(types) | Property::IsAmong(_, types) => types.clone(),
+            Property::IsOf(types) | Property::BelongsTo(_, types) => types.clone(),
             Property::IsIn(_, places) => {
                 let mut types: Vec<TypeId> = places.iter().map(|place| place.0).collect();
                 types.dedup();
@@ -276,7 +276,7 @@ impl Encoder<'_> {
     fn property_text(&self, property: &Property) -> (String, String) {
         let system = self.system;
         match property {
-            Property::IsAmong(..) => ("named".to_owned(), "is the one in P".to_owned()),
+            Property::BelongsTo(..) => ("named".to_owned(), "is the one in P".to_owned()),
             Property::IsOf(types) => {
                 let names: Vec<&str> =
                     types.iter().map(|&component| system.types[component].name.as_str()).collect();
@@ -296,7 +296,7 @@ impl Encoder<'_> {
         match property {
             Property::IsOf(types) if types.contains(&component) => self.store.truth(),
             Property::IsOf(_) => self.store.falsity(),
-            Property::IsAmong(group, _) => self.is_among(group, j),
+            Property::BelongsTo(group, _) => self.is_among(group, j),
             Property::IsIn(places, wanted) => {
                 let tracks: Vec<SetVariable> = wanted
                     .iter()

@@ -149,7 +149,7 @@ impl Encoder<'_> {
         let name = format!("P_{}", self.rule(site.rule).variables[variable].name);
         let group = self.group(&name, atoms.into_iter().map(|(_, j)| j));
         let mut needed = Needed::default();
-        let property = Property::IsAmong(group.clone(), types.iter().copied().collect());
+        let property = Property::BelongsTo(group.clone(), types.iter().copied().collect());
         let is_bound = self.property_of(&property, site.rule, variable, &mut needed);
         let here = self.store.and([site.is_here, is_bound]);
         let parts = [self.is_single(&group), self.somewhere(here)];
