@@ -31,7 +31,10 @@ pub(super) fn assert_plain(system: &System, explained: &Explained, what: &str, l
         assert_each_matters(set, what);
         assert_nothing_twice(set, what);
         assert_none_is_free(system, &set.pattern, what);
-        assert_one_list(set, what);
+        // A crowd names its components itself, whichever nodes make them.
+        if !set.says.starts_with("for any ") {
+            assert_one_list(set, what);
+        }
         assert_conditions_are_told(set, what);
         assert_alternatives_are_told_apart(set, what);
         let count = set.nodes.len() + set.places.len();
