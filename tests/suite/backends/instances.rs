@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use paramcheck_emulation::backend::{Backend, nusmv, spin};
+use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
 use paramcheck_emulation::instance::encode;
 use paramcheck_emulation::question::Question;
 use paramcheck_model::error::NamedError;
@@ -76,6 +76,14 @@ fn check_folder(backend: &dyn Backend, folder: &str) {
         }
     }
     assert!(count > 5, "{count}");
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs Z3: PARAMCHECK_LONG=1")]
+fn z3_reads_clauses_about_a_single_state() {
+    let system = system("component A { states a; init a; a -p-> a; } S() <- new x . <p(x)> A(x);");
+    let net = unfold_within(&system, &trees(&system, 1).next().unwrap(), 10).unwrap();
+    check(&z3::Z3, "one state", &system, &net, &errors(&system), &[false]);
 }
 
 folders! {

@@ -49,7 +49,9 @@ impl Writer<'_> {
     /// `(reach …)` of some cells.
     fn reach<'c>(cells: impl IntoIterator<Item = &'c Cell>) -> String {
         let names = cells.into_iter().flat_map(|cell| cell.variables().0);
-        format!("(reach {})", itertools::join(names, " "))
+        let names = itertools::join(names, " ");
+        // Where every counter has one location there is no argument, and SMT-LIB then has no parentheses.
+        if names.is_empty() { "reach".to_owned() } else { format!("(reach {names})") }
     }
 
     /// Writes the clause that `body` implies `head`, for all values of some cells.

@@ -38,7 +38,7 @@ fn search(
         return NetExploration::nothing(End::Stopped(budget.check().unwrap_err()), 1);
     };
     let found = explore(&system, &goals, &options, budget);
-    of_net(&layout, &found, 1, |goal| found.trace_to_goal(&system, goal, 1))
+    of_net(net, &layout, &found, 1, |goal| found.trace_to_goal(&system, goal, 1))
 }
 
 /// The trace to the goal of [`search`].
