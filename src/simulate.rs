@@ -84,6 +84,10 @@ pub trait World {
     fn arrival(&self, _step: Option<&Self::Step>) -> String {
         String::new()
     }
+    /// The most enabled steps that are listed at all.
+    fn most_listed(&self) -> usize {
+        MAX_LISTED_IN_FULL
+    }
     /// The most steps of a way.
     fn most_steps(&self) -> usize {
         usize::MAX
@@ -204,7 +208,7 @@ impl<W: World> Walk<W> {
                 self.random = Random::new(self.seed);
                 show(self.position() + &self.situation())
             }
-            Ok(Command::List) => show(self.enabled(MAX_LISTED_IN_FULL)),
+            Ok(Command::List) => show(self.enabled(self.world.most_listed())),
             Ok(Command::Marking) => show(self.world.standing()),
             Ok(Command::Errors) => show(self.world.answers()),
             Ok(Command::Help) => show(self.world.help().to_owned()),
@@ -238,7 +242,7 @@ impl<W: World> Walk<W> {
 
     /// Where the simulator stands.
     pub fn end(&self) -> WalkEnd<W::Document, W::Shown> {
-        let enabled = self.world.steps(MAX_LISTED_IN_FULL);
+        let enabled = self.world.steps(self.world.most_listed());
         let enabled = enabled.iter().map(|step| self.world.shown(step)).collect();
         WalkEnd { trace: self.document(), enabled }
     }
@@ -404,9 +408,10 @@ impl<W: World> Walk<W> {
                 "  nothing is enabled: every component is in a final state\n".to_owned()
             }
             0 => "  nothing is enabled\n".to_owned(),
+            usize::MAX => text + "  … and more than can be counted; `random` chooses among the first 2^64\n",
             all if all <= most => text + self.world.remark(),
             all => {
-                let how = if most < MAX_LISTED_IN_FULL { "; `list` shows all" } else { "" };
+                let how = if most < self.world.most_listed() { "; `list` shows all" } else { "" };
                 format!("{text}  … and {} more{how}\n{}", all - most, self.world.remark())
             }
         }

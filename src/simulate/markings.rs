@@ -121,6 +121,12 @@ impl World for Markings<'_> {
         self.net.steps(&self.marking).take(most).map(Cow::into_owned).collect()
     }
 
+    fn most_listed(&self) -> usize {
+        // A step of a collective may move every component.
+        let width = if self.net.collectives().is_empty() { 1 } else { self.net.components().len() };
+        (super::MAX_LISTED_IN_FULL / width).max(super::MAX_LISTED)
+    }
+
     fn shown(&self, step: &NetTransition) -> Step {
         self.reported(step)
     }

@@ -35,6 +35,7 @@ use std::time::Instant;
 
 use paramcheck_certificate::data::{Certificate, DroppedInteraction};
 use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -307,6 +308,7 @@ fn explained(
     let too_large = writer.large.as_ref().map(|_| goal::MAX_MARKINGS);
     let (tree, net) =
         writer.large.or_else(|| writer.instances.into_iter().next()).ok_or(NotExplained::TooLarge)?;
+    let views = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive);
     let explanation = Explanation {
         instance: print_term(system, &tree),
         size: tree.size(),
@@ -323,6 +325,10 @@ fn explained(
         reason: main.renumbered(&order),
         never_fires,
         dropped: certificate.dropped.len(),
+        facts: sentence::facts(
+            system,
+            &views.filter_map(|view| View::resolve(system, view)).collect::<Vec<_>>(),
+        ),
         instead: None,
     };
     Ok(Explained { explanation, tree, net, derivations })

@@ -5,6 +5,7 @@
 
 mod contradiction;
 mod crowd;
+mod facts;
 mod nodes;
 mod places;
 mod subject;
@@ -22,6 +23,7 @@ pub(crate) use view::view;
 pub use contradiction::letter;
 pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error, without_error};
 pub(crate) use crowd::as_crowd;
+pub(crate) use facts::facts;
 pub(crate) use places::{Words, length, words};
 pub use sums::term;
 pub(crate) use sums::{Sides, Steps};

@@ -47,6 +47,8 @@ pub struct Explanation {
     pub never_fires: Vec<NeverFires>,
     /// How many interactions the certificate shows never to fire, the needed ones included.
     pub dropped: usize,
+    /// Of a proof by pairs: all that is proved together, in sentences.
+    pub facts: Vec<String>,
     /// Where this is not the proof that was found first, but one that is easier to follow: by which kinds of sets.
     pub instead: Option<String>,
 }

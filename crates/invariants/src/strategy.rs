@@ -34,6 +34,9 @@ const MAX_SECOND: u64 = 2_000_000;
 /// How many joins a question to the kinds of the last resort may take.
 const MAX_LAST: u64 = 2_000_000;
 
+/// How many joins pairs may take before dead interactions are looked for, in a system with collectives.
+const MAX_PAIRS: u64 = 10_000_000;
+
 /// Which invariants may be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvariantChoice {
@@ -116,6 +119,10 @@ impl InvariantChoice {
         }
         if self.dead_interactions {
             table.push(Attempt::Confirm { states: THOROUGH_STATES });
+            // Components with many states have hundreds of choices to suspect: even a large table is cheaper.
+            if self.exclusive && has_collectives {
+                table.extend(pairs(&[Precision::Order, Precision::Relations], &all, MAX_PAIRS));
+            }
             table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });
             table.push(Attempt::Explore { states: THOROUGH_STATES });
             table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });

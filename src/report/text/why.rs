@@ -24,6 +24,8 @@ const MAX_NEVER: usize = 3;
 const MAX_SETS: usize = 3;
 /// No more families of the same states are said.
 const MAX_ALIKE: usize = 3;
+/// The most exclusive views, and the most sentences about all of them.
+const MAX_FACTS: usize = 10;
 
 impl Lines<'_> {
     /// What `paramcheck why` says of a question.
@@ -158,13 +160,22 @@ impl Lines<'_> {
             self.instance_of(set, explanation);
         }
         self.left_out(more, "more set");
-        for (position, pair) in reason.exclusive.iter().enumerate() {
-            self.fact("exclusive", &pair.says);
-            if reason.exclusive.get(position + 1).is_none_or(|next| next.because != pair.because) {
-                self.more(&format!("because {}", pair.because));
-            }
-        }
+        self.exclusive(reason, &explanation.facts);
         self.so(reason);
+    }
+
+    /// The exclusive views that the error has, and all `facts` that they are proved with.
+    fn exclusive(&mut self, reason: &Reason, facts: &[String]) {
+        let Some(first) = reason.exclusive.first() else { return };
+        let most = self.at_most(MAX_FACTS);
+        reason.exclusive.iter().take(most).for_each(|pair| self.fact("exclusive", &pair.says));
+        self.more(&format!("because {}", first.because));
+        self.left_out(reason.exclusive.len().saturating_sub(most), "more exclusive view");
+        if facts.len() > 1 {
+            self.fact("together", "these facts, in short:");
+            facts.iter().take(most).for_each(|fact| self.wrapped(" ".repeat(19), &format!("- {fact}")));
+            self.left_out(facts.len().saturating_sub(most), "more fact");
+        }
     }
 
     /// A set with its places; of a sum, what stands in brackets is told if `has_legend`.

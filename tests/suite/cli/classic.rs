@@ -3,7 +3,7 @@
 use insta::assert_snapshot;
 use itertools::Itertools;
 
-use super::run;
+use super::{file, folder, run, run_with};
 use crate::suite::support;
 
 /// The row of a case, from the lines of its answers.
@@ -34,8 +34,31 @@ fn the_table_says_what_decides_each_case() {
 }
 
 #[test]
-fn sets_are_said_without_the_tree() {
+fn sets_and_pairs_are_said_without_the_tree() {
     let why =
         |model, error| run(&["why", &format!("examples/classic/{model}.rs"), "--error", error]).output_of(0);
     assert_snapshot!("why-crowds", why("mesi", "stale") + &why("bakery", "critical"));
+    assert_snapshot!("why-facts", why("szymanski", "critical") + &why("illinois", "stale"));
+}
+
+/// Any number of coins, of which one throws itself and `others`.
+fn coins(name: &str, others: &str) -> String {
+    let text = format!(
+        "component Coin {{ states head, tail; init head; * -throw-> head; * -throw-> tail; }}
+         link coin(x) = <throw(x) {others}>;
+         Coins() <- new x . <coin(x)> (Coin(x), Coins()) | new x . <coin(x)> Coin(x);"
+    );
+    file(&folder(name), "coins.rws", text)
+}
+
+#[test]
+fn steps_beyond_counting_are_not_counted() {
+    let said = run_with(&["step", &coins("many-choices", "all throw"), "--size", "70"], "").output_of(0);
+    assert!(said.contains("more than can be counted") && !said.contains("1844674407"), "{said}");
+}
+
+#[test]
+fn an_instance_with_too_many_ways_to_pick_is_not_made() {
+    let model = coins("many-picks", &"some throw ".repeat(5));
+    assert!(run_with(&["step", &model, "--size", "1000"], "").errors_of(2).contains("transitions"));
 }

@@ -109,7 +109,15 @@ impl Table<'_, '_> {
             for interaction in &sites[event.rule][event.site] {
                 for picked in extras.iter().copied().permutations(interaction.picked().count()) {
                     self.meter.spend(MAKING * cast.len())?;
-                    scene.steps.extend(step(system, interaction, &cast, &event.named, &picked));
+                    // A scene with a whole view of onlookers is there for that view; smaller ones have all others.
+                    let onlookers = extras.iter().filter(|at| !picked.contains(at)).collect_vec();
+                    let matters = |menus: &Vec<Menu>| {
+                        onlookers.len() < self.width
+                            || onlookers.iter().any(|at| menus[**at].iter().any(|(from, to)| from != to))
+                    };
+                    scene
+                        .steps
+                        .extend(step(system, interaction, &cast, &event.named, &picked).filter(matters));
                 }
             }
         } else {

@@ -35,7 +35,8 @@ pub(super) fn collectives<E>(
     Ok((collectives, document.map_or_else(Vec::new, |document| document.order)))
 }
 
-/// How many components all collectives name or have in their regions, saturating.
+/// How many components all collectives name or have in their regions, saturating. Each counts once for
+/// every two sets of `some` that may be picked before it: that is the work of numbering the choices.
 pub(super) fn size<E>(
     system: &System,
     tree: &RewritingTree,
@@ -51,7 +52,9 @@ pub(super) fn size<E>(
             let regions =
                 interaction.quantified.iter().flat_map(|one| document.region(position, &one.region));
             let covered: usize = regions.map(|interval| interval.len()).sum();
-            size = size.saturating_add(interaction.participants.len() + covered);
+            size = size.saturating_add(
+                (interaction.participants.len() + covered) << interaction.picked().count().saturating_sub(1),
+            );
         }
     }
     Ok(size)
