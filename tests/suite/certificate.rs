@@ -348,7 +348,7 @@ fn refusals_say_what_is_wrong() {
         verdict(&system, &spoilt).expect_err("the proof is spoilt").to_string()
     };
     let texts = [
-        (Edit::Header("version"), "the certificate's version is `2`, but it should be `1`"),
+        (Edit::Header("version"), "the certificate's version is `3`, but it should be `2`"),
         (Edit::Header("error"), "the certificate's error is `deadlockx`, but it should be `deadlock`"),
         (Edit::Header("formula"), "the certificate's formula is `deadlockx`, but it should be `deadlock`"),
         (
@@ -384,8 +384,8 @@ fn malformed_documents_are_clean_errors() {
     let read = |text: &str| serde_json::from_str::<Certificate>(text);
     assert_eq!(read(&json).expect("and read again"), ring_deadlock());
     for (from, to) in [
-        ("\"version\":1", "\"version\":-1"),
-        ("\"version\":1", "\"version\":1,\"extra\":1"),
+        ("\"version\":2", "\"version\":-1"),
+        ("\"version\":2", "\"version\":2,\"extra\":1"),
         ("\"marked\":0", "\"marked\":0.5"),
         ("\"set\":0", "\"set\":99999999999999999999"),
         ("\"dropped\":[],", ""),

@@ -134,6 +134,11 @@ fn chains() {
 }
 
 #[test]
+fn classic_examples() {
+    examples("examples/classic");
+}
+
+#[test]
 fn hierarchies() {
     examples("examples/hierarchies");
 }
@@ -181,6 +186,12 @@ fn more() {
 #[test]
 fn classic() {
     cases("classic", &EngineChoice::Direct);
+}
+
+#[test]
+fn collectives() {
+    // Their answers were explored further than the states here go.
+    examples("tests/cases/collectives");
 }
 
 /// The verdicts of both engines, and of either.
@@ -316,7 +327,16 @@ fn no_folder_of_examples_is_left_out() {
         .map(|entry| entry.file_name().into_string().unwrap())
         .collect();
     folders.sort();
-    let checked =
-        ["chains", "hierarchies", "modelling", "philosophers", "rings", "stars", "trees", "unknown"];
+    let checked = [
+        "chains",
+        "classic",
+        "hierarchies",
+        "modelling",
+        "philosophers",
+        "rings",
+        "stars",
+        "trees",
+        "unknown",
+    ];
     assert_eq!(folders, checked);
 }

@@ -112,7 +112,7 @@ fn spin_agrees() {
 #[test]
 #[cfg_attr(not(long_tests), ignore = "runs NuSMV: PARAMCHECK_LONG=1")]
 fn nusmv_agrees() {
-    let count = known(&Tool { backend: &nusmv::NuSmv, patience: Duration::from_secs(20) }, 100);
+    let count = known(&Tool { backend: &nusmv::NuSmv, patience: Duration::from_secs(4) }, 100);
     assert!(count.proved > 10 && count.violated > 20, "{count:?}");
 }
 
@@ -128,7 +128,7 @@ fn z3_agrees() {
 #[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
 fn esbmc_agrees_on_bounded_runs() {
     const STEPS: usize = 2;
-    let tool = Tool { backend: &esbmc::Esbmc, patience: Duration::from_secs(20) };
+    let tool = Tool { backend: &esbmc::Esbmc, patience: Duration::from_secs(4) };
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {

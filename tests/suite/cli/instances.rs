@@ -223,7 +223,8 @@ fn two_choices_of_an_instance_are_refused() {
     ];
     let mut refused = 0;
     for (command, has) in commands {
-        for other in others {
+        // To `verify`, `--trace` says where a run is written: it chooses nothing.
+        for other in others.into_iter().filter(|other| (command[0], other[0]) != ("verify", "--trace")) {
             // With a size or without: a number alone chooses nothing.
             for first in [&number[..], &number[2..], &number[..2]] {
                 let errors = run(&[command, first, other].concat()).errors_of(2);

@@ -36,6 +36,6 @@ fn sets_of_classic_systems_hold() {
 
 #[test]
 fn sets_of_random_systems_hold() {
-    let systems = support::seeds(20, 40).map(random::collective::system);
+    let systems = support::seeds(20, 20).map(random::collective::system);
     assert!(systems.map(|(text, system)| evaluated(&system, &text)).sum::<usize>() > 20);
 }

@@ -24,6 +24,8 @@ use crate::suite::support::{case, errors, system};
 
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 6;
+/// The same where everybody takes part: programs grow with the square of the size.
+const MAX_WITH_COLLECTIVES: usize = 3;
 /// The number of instances of a size on which ESBMC is queried.
 const MAX_TREES: usize = 3;
 /// What is further away than that, only errors are looked for.
@@ -48,8 +50,9 @@ pub(super) fn explored(most_trees: usize) -> Vec<Explored> {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
         let model = system(&fs::read_to_string(path).unwrap());
         let smallest = (1..).find(|size| trees(&model, *size).next().is_some()).unwrap();
+        let most = if model.has_collectives() { MAX_WITH_COLLECTIVES } else { MAX_COMPONENTS };
         // Where all are larger, the smallest.
-        for size in smallest..=MAX_COMPONENTS.max(smallest) {
+        for size in smallest..=most.max(smallest) {
             for (number, tree) in trees(&model, size).take(most_trees).enumerate() {
                 let net = unfold_within(&model, &tree, 20_000).unwrap();
                 all.push(Explored::new(format!("{file}, size {size}, tree {number}"), &model, &net));
