@@ -324,7 +324,7 @@ fn the_marking_gives_colours_and_nothing_else() {
 fn walk(net: &Net, count: usize) -> Vec<NetTransition> {
     let mut marking = net.initial();
     let mut steps = Vec::new();
-    while let Some(step) = net.steps(&marking).last().filter(|_| steps.len() < count) {
+    while let Some(step) = net.steps(&marking).take(1_000).last().filter(|_| steps.len() < count) {
         step.apply(&mut marking);
         steps.push(step.into_owned());
     }

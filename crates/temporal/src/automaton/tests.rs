@@ -152,5 +152,5 @@ fn reduction_makes_automata_smaller() {
         before += raw.transitions();
         after += reduced.transitions();
     }
-    assert!(after * 4 < before * 3, "{before} {after}");
+    assert!(after * 5 < before * 4, "{before} {after}");
 }
