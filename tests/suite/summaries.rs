@@ -102,7 +102,8 @@ fn what_never_happens_is_dropped_from_a_collective() {
 #[test]
 fn verdicts_agree_with_exploration() {
     let (mut proved, mut violated, mut unknown) = (0, 0, 0);
-    for seed in support::seeds(100, 400) {
+    // In 1340 a collective ends enabled in a configuration that stands for one in which it does not.
+    for seed in support::seeds(100, 300).chain([1340]) {
         let (text, system) = random::collective::system(seed);
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(50_000);

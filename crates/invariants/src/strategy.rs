@@ -117,25 +117,25 @@ impl InvariantChoice {
             table.push(Attempt::Explore { states: THOROUGH_STATES });
             table.push(Attempt::Prove { kinds, effort: u64::MAX });
         }
+        let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
         if self.dead_interactions {
             table.push(Attempt::Confirm { states: THOROUGH_STATES });
             // Components with many states have hundreds of choices to suspect: even a large table is cheaper.
             if self.exclusive && has_collectives {
-                table.extend(pairs(&[Precision::Order, Precision::Relations], &all, MAX_PAIRS));
+                table.extend(pairs(&Precision::ALL, &with_weights, MAX_PAIRS));
             }
             table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });
             table.push(Attempt::Explore { states: THOROUGH_STATES });
             table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
         }
-        let all = InvariantKind::sorted(all.into_iter().chain(self.last_resort.iter().copied()));
         // As a last resort pairs get no more than that; alone they were chosen by name.
         let mut effort = u64::MAX;
         if !self.last_resort.is_empty() {
             effort = MAX_LAST;
-            table.push(Attempt::LastResort { kinds: all.clone(), effort });
+            table.push(Attempt::LastResort { kinds: with_weights.clone(), effort });
         }
         if self.exclusive {
-            table.extend(pairs(&Precision::ALL, &all, effort));
+            table.extend(pairs(&Precision::ALL, &with_weights, effort));
         }
         table
     }

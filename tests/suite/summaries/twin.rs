@@ -141,6 +141,8 @@ fn engine_agrees_with_all_choices_and_all_sets() {
             errors[errors.len() - 1].formula.clone(),
         ];
         errors.push(NamedError { name: "goes_on".to_owned(), formula: ErrorFormula::And(goes_on) });
+        let either = ErrorFormula::Or(vec![ErrorFormula::Deadlock, errors[1].formula.clone()]);
+        errors.push(NamedError { name: "either".to_owned(), formula: either });
         for (turn, error) in (seed as usize..).zip(&errors) {
             for (kind, dead) in [(kinds[turn % kinds.len()], false), (kinds[turn % 3], turn % 2 == 0)] {
                 let answer = compare(&system, error, kind, dead);

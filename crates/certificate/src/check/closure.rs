@@ -157,17 +157,19 @@ impl<'a> Closure<'a> {
         }
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
         for (shown, entry_sets) in result.rows {
-            let ready = self.store.summaries.get(shown.ready);
+            let ready = shown.ready;
             let Some(seen) = self.question.exclusive.views.of_node(rule.head, &shown.seen) else { continue };
             let key = (rule.head, Shown { ready: BLANK, seen: Seen::default(), ..shown });
             let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
-            candidates.retain(|&one| self.resolved.configurations[one].seen.is_within(&seen));
             if let Some(followed) = self.followed {
-                let wants_step = self.question.formula.has_deadlock(false);
+                candidates.extend(self.with_nearer_error(&key));
+                let (ready, wants_step) =
+                    (self.store.summaries.get(ready), self.question.formula.has_deadlock(false));
                 let listed = |candidate: usize| &self.resolved.configurations[candidate].ready;
                 candidates
                     .retain(|&one| followed.ready.stands_for(rule.head, listed(one), ready, wants_step));
             }
+            candidates.retain(|&one| self.resolved.configurations[one].seen.is_within(&seen));
             for entries in entry_sets {
                 self.meter.tick()?;
                 let available =

@@ -9,7 +9,7 @@ use super::Closure;
 use crate::check::collective::{Bound, Scale};
 use crate::check::question::Followed;
 use crate::check::table::{Entry, EntrySetId, Rows, Shown, Table};
-use paramcheck_model::rule::RuleId;
+use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_text::limits::Stop;
 
 impl Closure<'_> {
@@ -74,6 +74,20 @@ impl Closure<'_> {
             hits.is_empty().then(|| Entry { summary: summaries.intern(summary), ..entry })
         };
         self.mapped(table, of_row, of_entry)
+    }
+
+    /// The configurations that show the same, but are nearer to the error in what has ended already: they have the
+    /// suspect enabled, or no step. This is the order of readiness, for collectives that are pending no more.
+    pub(super) fn with_nearer_error(&mut self, (predicate, shown): &(PredicateId, Shown)) -> Vec<usize> {
+        let mut nearer = self.store.errors.get(shown.error).clone();
+        if self.question.suspect.is_some() {
+            nearer.patterns.fill(true);
+        } else if !self.question.formula.has_deadlock(false) {
+            nearer.live = false;
+        }
+        let error = self.store.errors.number(self.question, nearer);
+        let found = self.covers.get(&(*predicate, Shown { error, ..shown.clone() }));
+        found.filter(|_| error != shown.error).cloned().unwrap_or_default()
     }
 
     /// A table with each row and each entry replaced or left out.
