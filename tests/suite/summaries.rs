@@ -8,6 +8,7 @@ use paramcheck_certificate::check::check;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_invariants::summary::Plan;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::sweep::Sweep;
@@ -66,6 +67,17 @@ fn traps_and_mutexes_prove_what_they_are_known_to() {
         }
     }
     assert!(compared > 250, "{compared}");
+}
+
+/// Without a plan no summary is ever computed.
+#[test]
+fn models_without_collectives_pay_for_none() {
+    for (model, has_plan) in
+        [("table1/star.rs", false), ("collectives/mutex-scan.rs", false), ("collectives/mesi.rs", true)]
+    {
+        let system = support::case(model);
+        assert_eq!(Plan::of_steps(&system, &[], &Budget::unlimited()).expect("no limit").is_some(), has_plan);
+    }
 }
 
 /// A token that would be doubled by one transition in a broadcast, or by a partner, if anybody were ever `odd`.
