@@ -8,6 +8,7 @@ pub use crate::syntax::ast::Comparison;
 use paramcheck_text::define_index;
 
 pub mod print;
+pub mod structure;
 pub mod wsks;
 
 use wsks::ComponentFormula;

@@ -1,0 +1,81 @@
+//! Formulas that speak of structure: `wsks { … }` with a relation or a predicate in it, and the patterns
+//! `some S left of some S`, resolved.
+//!
+//! Such a formula is about an instance *of a rewriting tree*: two trees with the same net may differ in it.
+//! It is closed and in negation normal form. `next`, `first` and `last` are written out; `right` and `below`
+//! are `left` and `above` the other way round. Formulas that know components by their states alone are in
+//! [`wsks`](super::wsks): they are decided by counting.
+
+use paramcheck_text::define_index;
+use paramcheck_text::index::IndexVec;
+
+use super::wsks::{Quantifier, Variable};
+use crate::component::{PortId, StateId, TypeId};
+use crate::rule::PredicateId;
+
+define_index! {
+    /// A subformula of a structural formula.
+    pub struct SubformulaId;
+}
+
+/// A closed formula over the components of an instance and the relations between them.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct StructuralFormula {
+    /// Parts before wholes; equal ones are one.
+    pub subformulas: IndexVec<SubformulaId, Subformula>,
+    /// The whole.
+    pub whole: SubformulaId,
+    /// How it is printed, as an operand of an error. Read again, it means the same.
+    pub text: String,
+}
+
+/// A formula in negation normal form.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Subformula {
+    /// An atom (`true`), or its negation (`false`).
+    Literal(Atom, bool),
+    /// φ₁ ∧ … ∧ φₙ; of none: true.
+    And(Vec<SubformulaId>),
+    /// φ₁ ∨ … ∨ φₙ; of none: false.
+    Or(Vec<SubformulaId>),
+    /// A quantifier, what it binds, and its scope.
+    Quantified(Quantifier, Variable, SubformulaId),
+}
+
+/// What is said of components and sets. The two variables of an atom may be the same.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Atom {
+    /// x ∈ X
+    In(Variable, Set),
+    /// x = y
+    Same(Variable, Variable),
+    /// X ⊆ Y; `X = Y` is two of these.
+    Subset(Set, Set),
+    /// x R y
+    Related(Variable, Relation, Variable),
+}
+
+/// A set of components.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Set {
+    /// That of a variable.
+    Variable(Variable),
+    /// Those in one of these states; ascending.
+    States(Vec<(TypeId, StateId)>),
+    /// Those that the instance atoms of the rules of a predicate create.
+    CreatedBy(PredicateId),
+}
+
+/// A relation that the rewriting tree gives to two components, x and y. No marking changes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Relation {
+    /// The atom of x stands before that of y when all rules are written out.
+    Left,
+    /// The node that creates x is a proper ancestor of the one that creates y.
+    Above,
+    /// Both have a nearest node with a rule of this predicate, their own included, and it is the same.
+    Within(PredicateId),
+    /// They differ, and an interaction of the instance names x by the first port and y by the second.
+    /// `None` is any port.
+    Meets(Option<PortId>, Option<PortId>),
+}
