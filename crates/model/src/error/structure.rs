@@ -13,6 +13,8 @@ use super::wsks::{Quantifier, Variable};
 use crate::component::{PortId, StateId, TypeId};
 use crate::rule::PredicateId;
 
+pub mod terms;
+
 define_index! {
     /// A subformula of a structural formula.
     pub struct SubformulaId;

@@ -1,0 +1,218 @@
+//! What a part of a marked tree shows of one atom of a formula: its value, or where its components are.
+//!
+//! All that the automaton knows of the meaning of relations is here. Negations, connectives and quantifiers
+//! are in [`terms`](super).
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use paramcheck_text::index::Idx;
+
+use crate::component::{PortId, StateId, TypeId};
+use crate::error::structure::{Atom, Relation, Set};
+use crate::error::wsks::Variable;
+use crate::rule::{Ownership, PredicateId, VariableId};
+
+/// Where a component is, as far as a relation cares.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Position {
+    /// Somewhere in the subtree. For `within P`: with no node of P around it.
+    Below,
+    /// For `above`: created by the rule that is being joined.
+    Node,
+    /// For `left`: in the run of atoms of that rule that begins with this one.
+    Atom(usize),
+    /// For `meets`: bound to this variable of that rule, or to this parameter.
+    Bound(VariableId),
+    /// For `meets`: no further interaction names it.
+    Hidden,
+}
+
+/// An interaction names these two, by the ports of x and of y. `None` is x (or y) itself; a variable stands
+/// for a component that may yet turn out to be it.
+pub type Tie = [Option<VariableId>; 2];
+
+/// An atom that is not decided yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Open {
+    /// Where x and y of a relation are; `None`: elsewhere.
+    pub positions: [Option<Position>; 2],
+    /// For `meets`: the ties so far.
+    pub ties: BTreeSet<Tie>,
+}
+
+/// What is known of an atom.
+pub(super) enum Value {
+    Decided(bool),
+    Open(Open),
+}
+
+/// What a formula can tell of one component.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Component {
+    pub(super) creator: PredicateId,
+    pub(super) place: (TypeId, StateId),
+}
+
+/// What happens to a part beside joins.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Change {
+    /// A subtree or a component becomes this atom of a rule.
+    Enter { atom: usize, arguments: Vec<VariableId> },
+    /// An interaction has these participants.
+    Tie(Vec<(PortId, VariableId)>),
+    /// The atoms of `run` are all joined, and the rule has no more use for the `hidden`.
+    Forget { run: Range<usize>, hidden: Vec<VariableId> },
+    /// The rule is complete.
+    End { head: PredicateId, parameters: Vec<Ownership> },
+}
+
+fn bit(variable: &Variable) -> u64 {
+    1 << variable.index()
+}
+
+/// The variables of an atom, as bits.
+pub(super) fn variables(atom: &Atom) -> u64 {
+    let of_set = |set: &Set| if let Set::Variable(variable) = set { bit(variable) } else { 0 };
+    match atom {
+        Atom::In(x, set) => bit(x) | of_set(set),
+        Atom::Same(x, y) | Atom::Related(x, _, y) => bit(x) | bit(y),
+        Atom::Subset(small, large) => of_set(small) | of_set(large),
+    }
+}
+
+/// Whether interactions matter to an atom.
+pub(super) fn has_ties(atom: &Atom) -> bool {
+    matches!(atom, Atom::Related(_, Relation::Meets(..), _))
+}
+
+/// The value of an atom that is still open at the root: an inclusion had no exception, a relation no reason.
+pub(super) fn holds_if_open(atom: &Atom) -> bool {
+    matches!(atom, Atom::Subset(..))
+}
+
+/// What one component, or none, shows. The `chosen` variables are this component, or contain it.
+pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Value {
+    let Some(component) = component else { return Value::Open(Open::default()) };
+    let is_here = |variable| chosen & bit(variable) != 0;
+    let is_in = |set: &Set| match set {
+        Set::Variable(variable) => chosen & bit(variable) != 0,
+        Set::States(places) => places.contains(&component.place),
+        Set::CreatedBy(predicate) => *predicate == component.creator,
+    };
+    match atom {
+        Atom::In(x, set) if is_here(x) => Value::Decided(is_in(set)),
+        Atom::Same(x, y) if is_here(x) || is_here(y) => Value::Decided(is_here(x) && is_here(y)),
+        Atom::Subset(small, large) if is_in(small) && !is_in(large) => Value::Decided(false),
+        Atom::In(..) | Atom::Same(..) | Atom::Subset(..) => Value::Open(Open::default()),
+        Atom::Related(x, relation, y) => {
+            let position = match relation {
+                Relation::Within(_) => Position::Below,
+                _ if is_here(x) && is_here(y) => return Value::Decided(false),
+                Relation::Left => Position::Below,
+                Relation::Above => Position::Node,
+                Relation::Meets(..) => Position::Bound(VariableId::new(0)),
+            };
+            Value::Open(Open {
+                positions: [x, y].map(|one| is_here(one).then_some(position)),
+                ties: BTreeSet::new(),
+            })
+        }
+    }
+}
+
+impl Open {
+    /// If so, the atom comes true with `other` wherever it does with this.
+    pub(super) fn is_below(&self, other: &Open) -> bool {
+        let mut both = self.positions.iter().zip(&other.positions);
+        both.all(|(low, high)| low == high || (*low == Some(Position::Hidden) && high.is_some()))
+            && self.ties.is_subset(&other.ties)
+    }
+
+    /// What two groups of atoms of one rule show together.
+    pub(super) fn join(&self, other: &Open, atom: &Atom) -> Value {
+        let positions = [0, 1].map(|side| self.positions[side].or(other.positions[side]));
+        match (atom, positions) {
+            (_, [Some(Position::Atom(x)), Some(Position::Atom(y))]) => Value::Decided(x < y),
+            (Atom::Related(_, Relation::Above, _), [Some(_), Some(y)]) => {
+                Value::Decided(y == Position::Below)
+            }
+            _ => tied(positions, self.ties.union(&other.ties).copied()),
+        }
+    }
+
+    /// What it shows after `change`.
+    pub(super) fn changed(&self, atom: &Atom, change: &Change) -> Value {
+        let Atom::Related(_, relation, _) = atom else { return Value::Open(self.clone()) };
+        let [x, y] = self.positions.map(|position| position.is_some());
+        let positions = match (*relation, change) {
+            (Relation::Meets(p, q), _) => return self.meeting([p, q], change),
+            (Relation::Left, Change::Enter { atom, .. }) => self.moved(|_| Position::Atom(*atom)),
+            (Relation::Left, Change::Forget { run, .. }) => self.moved(|position| match position {
+                Position::Atom(atom) if run.contains(&atom) => Position::Atom(run.start),
+                other => other,
+            }),
+            (Relation::Above, Change::End { .. }) if x => return Value::Decided(false),
+            (Relation::Within(around), Change::End { head, .. }) if around == *head && (x || y) => {
+                return Value::Decided(x && y);
+            }
+            (_, Change::End { .. }) => self.moved(|_| Position::Below),
+            _ => self.positions,
+        };
+        Value::Open(Open { positions, ties: BTreeSet::new() })
+    }
+
+    /// The same for `meets` with these ports.
+    fn meeting(&self, ports: [Option<PortId>; 2], change: &Change) -> Value {
+        let ties = self.ties.iter().copied();
+        match change {
+            Change::Enter { arguments, .. } => {
+                let argument = |parameter: VariableId| arguments[parameter.index()];
+                let positions = self.moved(|position| match position {
+                    Position::Bound(parameter) => Position::Bound(argument(parameter)),
+                    other => other,
+                });
+                tied(positions, ties.map(|tie| tie.map(|end| end.map(argument))))
+            }
+            Change::Tie(participants) => {
+                let [xs, ys] = ports.map(|wanted| {
+                    participants.iter().filter(move |(port, _)| wanted.is_none_or(|wanted| wanted == *port))
+                });
+                let new = itertools::iproduct!(xs, ys).filter(|(x, y)| x.1 != y.1);
+                tied(self.positions, ties.chain(new.map(|(x, y)| [Some(x.1), Some(y.1)])))
+            }
+            Change::Forget { hidden, .. } => {
+                let positions = self.moved(|position| match position {
+                    Position::Bound(variable) if hidden.contains(&variable) => Position::Hidden,
+                    other => other,
+                });
+                tied(positions, ties.filter(|tie| !tie.iter().flatten().any(|end| hidden.contains(end))))
+            }
+            // A component that is created here, and is not x by now, never will be.
+            Change::End { parameters, .. } => {
+                let is_borrowed = |end: &VariableId| parameters[end.index()] == Ownership::Borrowed;
+                tied(self.positions, ties.filter(|tie| tie.iter().flatten().all(is_borrowed)))
+            }
+        }
+    }
+
+    fn moved(&self, to: impl Fn(Position) -> Position) -> [Option<Position>; 2] {
+        self.positions.map(|position| position.map(&to))
+    }
+}
+
+/// Keeps the ties that can be between x and y, and decides if they allow it.
+fn tied(positions: [Option<Position>; 2], ties: impl Iterator<Item = Tie>) -> Value {
+    let end = |tie: Tie, side: usize| match (tie[side], positions[side]) {
+        (Some(variable), Some(position)) => (position == Position::Bound(variable)).then_some(None),
+        (end, _) => Some(end),
+    };
+    let ties: BTreeSet<Tie> = ties.filter_map(|tie| Some([end(tie, 0)?, end(tie, 1)?])).collect();
+    if ties.contains(&[None, None]) {
+        Value::Decided(true)
+    } else if ties.is_empty() && positions.contains(&Some(Position::Hidden)) {
+        Value::Decided(false)
+    } else {
+        Value::Open(Open { positions, ties })
+    }
+}
