@@ -45,7 +45,7 @@ pub fn involved(
             }
         }
         // Which components a formula's variables stand for is not known: it is evaluated by numbers alone.
-        ErrorFormula::Components(_) | ErrorFormula::Not(_) => {}
+        ErrorFormula::Components(_) | ErrorFormula::Structure(_) | ErrorFormula::Not(_) => {}
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
             for part in parts {
                 found.extend(involved(system, net, part, marking).into_iter().flatten());

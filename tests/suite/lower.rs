@@ -14,6 +14,7 @@ use proptest::test_runner::FileFailurePersistence;
 
 mod collectives;
 mod invariants;
+mod structure;
 
 /// The model files of a folder of the corpus, by name.
 fn models(folder: &str) -> Vec<(PathBuf, String)> {
@@ -160,6 +161,10 @@ fn example(explanation: &str, heading: &str) -> String {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     for code in codes::model::errors::ALL.iter().chain(codes::model::warnings::ALL) {
+        // No model gives it, only a call: see `structure`.
+        if code.id == "E0239" {
+            continue;
+        }
         let (wrong, right) = (example(code.explanation, "Wrong:"), example(code.explanation, "Right:"));
         let found = codes_of(&wrong);
         // The parser is faster with this one.

@@ -274,7 +274,7 @@ impl<'a> Search<'a> {
                 }
                 self.any(&found)
             }
-            ErrorFormula::Components(_) => return None,
+            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
             ErrorFormula::Not(inner) => !self.formula(inner)?,
             ErrorFormula::And(all) => {
                 let all = parts(self, all)?;

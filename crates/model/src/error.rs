@@ -1,5 +1,6 @@
 //! Error sets: which markings of an instance are errors.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::component::{StateId, TypeId};
@@ -11,6 +12,7 @@ pub mod print;
 pub mod structure;
 pub mod wsks;
 
+use structure::{Relation, StructuralFormula};
 use wsks::ComponentFormula;
 
 define_index! {
@@ -38,12 +40,54 @@ pub enum ErrorFormula {
     Pattern(PatternGroupId),
     /// A formula over components and sets of components (`wsks { … }`).
     Components(Arc<ComponentFormula>),
+    /// A formula that speaks of structure. Lowering puts none below a `Not`: see [`Self::negated`].
+    Structure(Arc<StructuralFormula>),
     /// Complement.
     Not(Box<ErrorFormula>),
     /// Intersection (of none: every marking).
     And(Vec<ErrorFormula>),
     /// Union (of none: no marking).
     Or(Vec<ErrorFormula>),
+}
+
+impl ErrorFormula {
+    /// Its formulas that speak of structure, from left to right; one may come several times.
+    pub fn structural_formulas(&self) -> impl Iterator<Item = &Arc<StructuralFormula>> {
+        let mut open = vec![self];
+        std::iter::from_fn(move || {
+            loop {
+                match open.pop()? {
+                    Self::Structure(formula) => return Some(formula),
+                    Self::Not(inner) => open.push(inner),
+                    Self::And(parts) | Self::Or(parts) => open.extend(parts.iter().rev()),
+                    Self::Deadlock | Self::Count(_) | Self::Pattern(_) | Self::Components(_) => {}
+                }
+            }
+        })
+    }
+
+    /// Whether it speaks of structure.
+    pub fn has_structure(&self) -> bool {
+        self.structural_formulas().next().is_some()
+    }
+
+    /// The relations that it speaks of.
+    pub fn relations(&self) -> BTreeSet<Relation> {
+        self.structural_formulas().flat_map(|formula| formula.relations()).collect()
+    }
+
+    /// Its complement. The negation moves into the formulas that speak of structure, since their automata
+    /// keep only what is needed to find out that they hold.
+    #[must_use]
+    pub fn negated(self) -> ErrorFormula {
+        let all = |parts: Vec<Self>| parts.into_iter().map(Self::negated).collect();
+        match (self.has_structure(), self) {
+            (_, Self::Structure(formula)) => Self::Structure(Arc::new(formula.negated())),
+            (true, Self::And(parts)) => Self::Or(all(parts)),
+            (true, Self::Or(parts)) => Self::And(all(parts)),
+            (_, other) => Self::Not(Box::new(other)),
+        }
+    }
 }
 
 /// `#a + #T.b >= 2`: the number of components, each counted by its weight.

@@ -210,7 +210,7 @@ impl Split {
         };
         Some(match formula {
             ErrorFormula::Deadlock | ErrorFormula::Pattern(_) => formula.clone(),
-            ErrorFormula::Components(_) => return None,
+            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
             ErrorFormula::Not(inner) => ErrorFormula::Not(Box::new(self.formula(inner)?)),
             ErrorFormula::And(parts) => ErrorFormula::And(all(parts)?),
             ErrorFormula::Or(parts) => ErrorFormula::Or(all(parts)?),

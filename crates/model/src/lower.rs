@@ -8,6 +8,7 @@
 //! complain of its consequences. Only without any error a system is made (`finish`), and only then
 //! merely `unused` things are looked for, and what `never` happens. `exclusion`: errors in which no marking
 //! is. `wsks`: formulas over components, for `error`. `collective`: the regions of `all` and `some`.
+//! `structure`: relations that hold of nobody.
 //!
 //! All steps but the last take time near-linear in the text and in the result, and none recurses over what
 //! the user wrote, except over an error's formula, whose depth is bounded.
@@ -32,6 +33,7 @@ mod property;
 mod resolve;
 mod root;
 mod rule;
+mod structure;
 mod types;
 mod unused;
 mod wsks;
@@ -69,7 +71,8 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let errors = error::lower_errors(model, &draft, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
     let system = finish::finish(&findings, errors, &mut report);
-    if system.is_some() {
+    if let Some(system) = &system {
+        structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);
         collective::warn(&draft, derivable, &mut report);
         never::warn(&draft, derivable, types, &mut report);

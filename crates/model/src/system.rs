@@ -23,6 +23,9 @@ pub struct System {
     pub pattern_groups: IndexVec<PatternGroupId, String>,
     /// The errors of the file in source order: `error`s, `critical`, groups of patterns.
     pub errors: IndexVec<ErrorId, NamedError>,
+    /// The label of a rule that was left out as a duplicate though its atoms stand in another order. Where
+    /// there is one, nothing may be asked about order.
+    pub reordered_duplicate: Option<String>,
 }
 
 impl System {

@@ -92,7 +92,10 @@ fn has_pattern(formula: &ErrorFormula) -> bool {
         ErrorFormula::Pattern(_) => true,
         ErrorFormula::Not(inner) => has_pattern(inner),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(has_pattern),
-        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Components(_) => false,
+        ErrorFormula::Deadlock
+        | ErrorFormula::Count(_)
+        | ErrorFormula::Components(_)
+        | ErrorFormula::Structure(_) => false,
     }
 }
 

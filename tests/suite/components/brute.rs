@@ -31,6 +31,7 @@ impl Naive<'_> {
     fn holds<'f>(&self, formula: &'f WsksFormula, scope: &mut Scope<'f>) -> bool {
         match formula {
             WsksFormula::Constant(value, _) => *value,
+            WsksFormula::Structural(atom) => panic!("`{atom}` is not about states"),
             WsksFormula::Atom(atom) => {
                 let (left, right) = (self.value(&atom.left, scope), self.value(&atom.right, scope));
                 match (atom.relation, left, right) {

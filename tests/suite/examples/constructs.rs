@@ -252,6 +252,7 @@ impl Found {
                 self.note(true, construct);
             }
             ErrorExpression::Wsks(wsks) => self.wsks(&wsks.formula),
+            ErrorExpression::Arrangement(_) => self.note(true, "error: arrangement"),
             ErrorExpression::Not(inner, _) => {
                 self.note(true, "error: !");
                 self.formula(inner);
@@ -270,6 +271,7 @@ impl Found {
     fn wsks(&mut self, formula: &WsksFormula) {
         match formula {
             WsksFormula::Constant(..) => {}
+            WsksFormula::Structural(atom) => self.note(true, atom.position.word()),
             WsksFormula::Atom(atom) => {
                 self.note(
                     true,
@@ -340,7 +342,10 @@ impl Found {
                     ErrorExpression::Name(_) => self.note(true, "error: name of a pattern group"),
                     ErrorExpression::Not(inner, _) => open.push(inner),
                     ErrorExpression::And(parts) | ErrorExpression::Or(parts) => open.extend(parts),
-                    ErrorExpression::Deadlock(_) | ErrorExpression::Count(_) | ErrorExpression::Wsks(_) => {}
+                    ErrorExpression::Deadlock(_)
+                    | ErrorExpression::Count(_)
+                    | ErrorExpression::Wsks(_)
+                    | ErrorExpression::Arrangement(_) => {}
                 }
             }
         }

@@ -249,6 +249,7 @@ fn check_types(system: &System) {
 fn check_formula(system: &System, formula: &ErrorFormula) {
     match formula {
         ErrorFormula::Deadlock => {}
+        ErrorFormula::Structure(formula) => assert_eq!(formula.negated().negated(), **formula),
         ErrorFormula::Components(formula) => {
             let mut places: Vec<_> = formula.colours().iter().flatten().copied().collect();
             let count = places.len();

@@ -3,6 +3,7 @@
 //! All places are empty: only what the printer shows matters here.
 
 use paramcheck_model::collective::{self, Side};
+use paramcheck_model::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
     Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
     ErrorExpression, Forbid, Guard, Interaction, Item, Link, Model, PortAtom, Quantified, Quantifier, Region,
@@ -122,6 +123,7 @@ fn expression() -> impl Strategy<Value = ErrorExpression> {
         1 => Just(ErrorExpression::Name(identifier("critical"))),
         2 => name().prop_map(ErrorExpression::Name),
         3 => count,
+        1 => arrangement().prop_map(ErrorExpression::Arrangement),
         2 => wsks_formula().prop_map(|formula| ErrorExpression::Wsks(Wsks { formula, span: NOWHERE })),
     ];
     leaf.prop_recursive(5, 24, 4, |inner| {
@@ -138,6 +140,37 @@ fn variable() -> impl Strategy<Value = Ident> {
     name().prop_filter("a word of formulas", |name| {
         !["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"].contains(&name.text.as_str())
     })
+}
+
+fn set() -> impl Strategy<Value = WsksName> {
+    (option::weighted(0.2, name()), name()).prop_map(|(component, name)| WsksName { component, name })
+}
+
+/// A relation without ports.
+fn relation() -> impl Strategy<Value = Relation> {
+    use Relation::{Above, Below, Meets, Within};
+    let plain =
+        vec![Relation::Side(Side::Left), Relation::Side(Side::Right), Above, Below, Meets(None, None)];
+    prop_oneof![4 => prop::sample::select(plain), 1 => name().prop_map(Within)]
+}
+
+fn arrangement() -> impl Strategy<Value = Arrangement> {
+    (set(), vec((relation(), set()), 1..4))
+        .prop_map(|(first, rest)| Arrangement { first, rest, span: NOWHERE })
+        .boxed()
+}
+
+fn structural_atom() -> impl Strategy<Value = StructuralAtom> {
+    let meets = (option::of(name()), option::of(name())).prop_map(|(p, q)| Relation::Meets(p, q));
+    let side = prop::sample::select(vec![Side::Left, Side::Right]);
+    let position = prop_oneof![
+        (prop_oneof![relation(), meets], variable()).prop_map(|(how, y)| Position::Related(how, y)),
+        (variable(), option::of(set())).prop_map(|(y, among)| Position::Next(y, among)),
+        (side, set()).prop_map(|(side, among)| Position::End(side, among)),
+    ];
+    (variable(), position)
+        .prop_map(|(subject, position)| StructuralAtom { subject, position, span: NOWHERE })
+        .boxed()
 }
 
 /// A formula over components; names mean nothing.
@@ -161,6 +194,7 @@ fn wsks_formula() -> impl Strategy<Value = WsksFormula> {
     let leaf = prop_oneof![
         1 => any::<bool>().prop_map(|value| WsksFormula::Constant(value, NOWHERE)),
         4 => atom,
+        2 => structural_atom().prop_map(|atom| WsksFormula::Structural(Box::new(atom))),
     ];
     leaf.prop_recursive(5, 24, 4, |inner| {
         let quantifier = prop::sample::select(Quantifier::ALL.to_vec());

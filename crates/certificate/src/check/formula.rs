@@ -139,7 +139,7 @@ impl Formula {
                     }))
                 }
                 // Replaced above.
-                ErrorFormula::Components(_) => {
+                ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
                     return Err(Rejection::Unsupported { what: "a formula over components (`wsks`)" });
                 }
                 ErrorFormula::Not(inner) => {

@@ -27,6 +27,9 @@ pub enum NoCondition {
     /// Spin and NuSMV count to 2³¹ - 1.
     #[error("it counts beyond 2^31 - 1")]
     Sum,
+    /// It speaks of structure.
+    #[error("it speaks of structure")]
+    Structure,
 }
 
 /// More numbers of components per colour are not tried.
@@ -61,6 +64,7 @@ impl Condition {
                 })
                 .collect()),
             ErrorFormula::Components(formula) => of_components(system, net, formula)?,
+            ErrorFormula::Structure(_) => return Err(NoCondition::Structure),
             ErrorFormula::Not(inner) => not(Condition::of_error(system, net, inner)?),
             ErrorFormula::And(parts) => and(all(parts)?),
             ErrorFormula::Or(parts) => or(all(parts)?),

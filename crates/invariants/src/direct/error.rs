@@ -159,7 +159,7 @@ impl ErrorAutomaton {
                 }))
             }
             // `counting` has left none.
-            ErrorFormula::Components(_) => {
+            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
                 return Err(Unsupported("a formula over components where counts are expected".to_owned()));
             }
             ErrorFormula::Not(inner) => Node::Not(Box::new(self.number(inner)?)),

@@ -6,6 +6,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Builder, Index, Kind};
+use paramcheck_model::syntax::ast::structure::{Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
     Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
     Region, Rule, StateSet, WsksAtom, WsksFormula, WsksName,
@@ -27,6 +28,7 @@ struct Names<'a> {
     states: FxHashMap<&'a str, Vec<&'a str>>,
     ports: FxHashSet<&'a str>,
     links: FxHashSet<&'a str>,
+    predicates: FxHashSet<&'a str>,
 }
 
 impl<'a> Names<'a> {
@@ -37,6 +39,9 @@ impl<'a> Names<'a> {
                 Item::Component(component) => names.component(component),
                 Item::Link(link) => {
                     names.links.insert(&link.name.text);
+                }
+                Item::Rule(rule) => {
+                    names.predicates.insert(&rule.head.text);
                 }
                 _ => {}
             }
@@ -239,6 +244,13 @@ impl Walk<'_> {
             ErrorExpression::Name(name) => self.builder.mention(Kind::Error, "", name),
             ErrorExpression::Count(count) => count.terms.iter().for_each(|term| self.term(term)),
             ErrorExpression::Wsks(wsks) => self.formula(&wsks.formula, &mut Vec::new()),
+            ErrorExpression::Arrangement(arrangement) => {
+                self.name(&arrangement.first, &[]);
+                for (relation, set) in &arrangement.rest {
+                    self.relation(relation);
+                    self.name(set, &[]);
+                }
+            }
             ErrorExpression::Not(inner, _) => self.expression(inner),
             ErrorExpression::And(parts) | ErrorExpression::Or(parts) => {
                 parts.iter().for_each(|part| self.expression(part));
@@ -254,6 +266,7 @@ impl Walk<'_> {
                 self.name(left, bound);
                 self.name(right, bound);
             }
+            WsksFormula::Structural(atom) => self.structural_atom(atom, bound),
             WsksFormula::Not(inner, _) => self.formula(inner, bound),
             WsksFormula::And(parts) | WsksFormula::Or(parts) => {
                 parts.iter().for_each(|part| self.formula(part, bound));
@@ -275,6 +288,32 @@ impl Walk<'_> {
         }
     }
 
+    fn structural_atom(&mut self, atom: &StructuralAtom, bound: &[(String, String)]) {
+        let plain = |name: &Ident| WsksName { component: None, name: name.clone() };
+        self.name(&plain(&atom.subject), bound);
+        match &atom.position {
+            Position::Related(relation, other) => {
+                self.relation(relation);
+                self.name(&plain(other), bound);
+            }
+            Position::Next(other, among) => {
+                self.name(&plain(other), bound);
+                among.iter().for_each(|set| self.name(set, bound));
+            }
+            Position::End(_, among) => self.name(among, bound),
+        }
+    }
+
+    fn relation(&mut self, relation: &Relation) {
+        match relation {
+            Relation::Side(_) | Relation::Above | Relation::Below => {}
+            Relation::Within(predicate) => self.builder.mention(Kind::Predicate, "", predicate),
+            Relation::Meets(p, q) => {
+                p.iter().chain(q).for_each(|port| self.builder.mention(Kind::Port, "", port))
+            }
+        }
+    }
+
     fn name(&mut self, name: &WsksName, bound: &[(String, String)]) {
         if name.component.is_some() {
             return self.state(name.component.as_ref(), &name.name);
@@ -285,6 +324,9 @@ impl Walk<'_> {
         }
         if !self.names.states.contains_key(text) && self.names.types.contains(text) {
             return self.builder.mention(Kind::ComponentType, "", &name.name);
+        }
+        if !self.names.states.contains_key(text) && self.names.predicates.contains(text) {
+            return self.builder.mention(Kind::Predicate, "", &name.name);
         }
         self.state(None, &name.name);
     }

@@ -2,7 +2,8 @@
 //!
 //! What is printed can be read again, except patterns (`pattern forbidden`: here it is the group that
 //! is denoted, not the error of this name) and the constants `true` and `false`. States always have their
-//! type; in formulas over components they have it where they are one state of one type.
+//! type; in formulas over components they have it where they are one state of one type. What speaks of
+//! structure is printed as it was written.
 
 use crate::error::{Count, ErrorFormula};
 use crate::system::System;
@@ -35,6 +36,7 @@ fn print(system: &System, formula: &ErrorFormula, place: Place, text: &mut Strin
             text.push_str(system.pattern_groups.get(*group).map_or("?", String::as_str));
         }
         ErrorFormula::Components(formula) => text.push_str(&formula.print(system)),
+        ErrorFormula::Structure(formula) => text.push_str(&formula.text),
         ErrorFormula::Not(inner) => {
             text.push_str("!(");
             print(system, inner, Place::Top, text);

@@ -1,10 +1,12 @@
-//! Formulas that speak of structure: `wsks { … }` with a relation or a predicate in it, and the patterns
+//! Formulas that speak of structure: `wsks { … }` with a relation or a predicate in it, and arrangements,
 //! `some S left of some S`, resolved.
 //!
 //! Such a formula is about an instance *of a rewriting tree*: two trees with the same net may differ in it.
 //! It is closed and in negation normal form. `next`, `first` and `last` are written out; `right` and `below`
 //! are `left` and `above` the other way round. Formulas that know components by their states alone are in
 //! [`wsks`](super::wsks): they are decided by counting.
+
+use std::collections::BTreeSet;
 
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
@@ -29,6 +31,48 @@ pub struct StructuralFormula {
     pub whole: SubformulaId,
     /// How it is printed, as an operand of an error. Read again, it means the same.
     pub text: String,
+}
+
+impl StructuralFormula {
+    /// Its negation. Each subformula keeps its number, and is negated.
+    #[must_use]
+    pub fn negated(&self) -> StructuralFormula {
+        let subformulas = self.subformulas.iter().cloned().map(|subformula| match subformula {
+            Subformula::Literal(atom, truth) => Subformula::Literal(atom, !truth),
+            Subformula::And(parts) => Subformula::Or(parts),
+            Subformula::Or(parts) => Subformula::And(parts),
+            Subformula::Quantified(Quantifier { is_universal, order }, variable, body) => {
+                Subformula::Quantified(Quantifier { is_universal: !is_universal, order }, variable, body)
+            }
+        });
+        let inner = self.text.strip_prefix("!(").and_then(|text| text.strip_suffix(')'));
+        let text = inner.map_or_else(|| format!("!({})", self.text), str::to_owned);
+        StructuralFormula { subformulas: subformulas.collect(), whole: self.whole, text }
+    }
+
+    /// The atoms of its literals.
+    pub fn atoms(&self) -> impl Iterator<Item = &Atom> {
+        self.subformulas.iter().filter_map(|subformula| match subformula {
+            Subformula::Literal(atom, _) => Some(atom),
+            _ => None,
+        })
+    }
+
+    /// The relations that it speaks of.
+    pub fn relations(&self) -> BTreeSet<Relation> {
+        let relation =
+            |atom: &Atom| if let Atom::Related(_, relation, _) = atom { Some(*relation) } else { None };
+        self.atoms().filter_map(relation).collect()
+    }
+
+    /// The sets that its atoms name; one may come several times.
+    pub fn sets(&self) -> impl Iterator<Item = &Set> {
+        self.atoms().flat_map(|atom| match atom {
+            Atom::In(_, set) => vec![set],
+            Atom::Subset(left, right) => vec![left, right],
+            Atom::Same(..) | Atom::Related(..) => Vec::new(),
+        })
+    }
 }
 
 /// A formula in negation normal form.

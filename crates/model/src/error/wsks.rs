@@ -197,6 +197,11 @@ impl Builder {
         id
     }
 
+    /// The states of a set.
+    pub(crate) fn states(&self, set: StateSetId) -> &[(TypeId, StateId)] {
+        &self.sets[set].states
+    }
+
     /// The formula `whole`, for a system with these component types, of which components are created only of
     /// those that `is_created`. Variables that nothing binds must not be free in it.
     pub fn finish(

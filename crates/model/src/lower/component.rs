@@ -4,8 +4,10 @@ use std::collections::hash_map::Entry;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::draft::predicates_by_name;
 use super::names::{Report, with_help};
 use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
+use crate::rule::PredicateId;
 use crate::syntax::ast::{self, ComponentItem, StateSet};
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -38,13 +40,15 @@ pub(super) struct Components<'a> {
     pub(crate) states_named: FxHashMap<&'a str, Vec<(TypeId, StateId)>>,
     /// The types of which some rule creates a component; known once the rules are.
     pub(crate) created: FxHashSet<TypeId>,
+    /// The predicates by name: errors know components by them too.
+    pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
     /// How many more transitions than statements there are so far.
     abbreviated: usize,
 }
 
 /// Lowers all component types.
 pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -> Components<'a> {
-    let mut components = Components::default();
+    let mut components = Components { predicate_named: predicates_by_name(model), ..Components::default() };
     for item in &model.items {
         let ast::Item::Component(declaration) = item else { continue };
         let id = components.types.push(ComponentType {
@@ -74,7 +78,7 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
 }
 
 impl<'a> Components<'a> {
-    /// The types and states of a finished system; ports and syntax are missing.
+    /// The names of a finished system; syntax, and who offers a port, are missing.
     pub(crate) fn of_system(system: &'a System) -> Self {
         let mut components = Components { types: system.types.clone(), ..Components::default() };
         for (id, component) in system.types.enumerate() {
@@ -84,6 +88,10 @@ impl<'a> Components<'a> {
                 components.states_named.entry(&definition.name).or_default().push((id, state));
             }
         }
+        components.port_named =
+            system.ports.enumerate().map(|(id, name)| (name.as_str(), (id, Span::default()))).collect();
+        components.predicate_named =
+            system.predicates.enumerate().map(|(id, one)| (one.name.as_str(), id)).collect();
         let rules = system.rules.iter();
         components.created =
             rules.flat_map(|rule| rule.instance_atoms().map(|atom| atom.component)).collect();

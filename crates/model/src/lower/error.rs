@@ -1,7 +1,6 @@
 //! Errors: `error`, `critical` and groups of patterns; names of other errors replaced by their meaning.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
@@ -11,7 +10,7 @@ use super::exclusion::excluding;
 use super::link::report_cycle;
 use super::names::{Report, listed, with_help};
 use super::resolve::{find_state, find_type};
-use super::wsks::lower_wsks;
+use super::wsks::{lower_arrangement, lower_wsks};
 use crate::component::{StateId, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
 use crate::syntax::ast::{self, CountTerm, ErrorExpression};
@@ -25,7 +24,7 @@ use paramcheck_text::source::Span;
 pub(super) const MAX_FORMULA_DEPTH: usize = 200;
 
 /// How many parts a formula may have, names replaced.
-const MAX_FORMULA_SIZE: usize = 100_000;
+pub(super) const MAX_FORMULA_SIZE: usize = 100_000;
 
 /// How many parts all formulas of a text may have together.
 const MAX_TOTAL_SIZE: usize = 1_000_000;
@@ -58,6 +57,7 @@ pub fn lower_error(
     }
     let components = Components::of_system(system);
     let formula = Lowerer::of_system(system, &components).formula(&definition.body, &mut report);
+    super::structure::check(system, &mut report);
     match formula {
         Some(formula) if !report.has_errors() => {
             let error = NamedError { name: name.clone(), formula };
@@ -221,7 +221,10 @@ fn names_in(body: &ErrorExpression) -> Vec<&str> {
             ErrorExpression::Name(name) => names.push(name.text.as_str()),
             ErrorExpression::Not(inner, _) => waiting.push(inner),
             ErrorExpression::And(parts) | ErrorExpression::Or(parts) => waiting.extend(parts),
-            ErrorExpression::Deadlock(_) | ErrorExpression::Count(_) | ErrorExpression::Wsks(_) => {}
+            ErrorExpression::Deadlock(_)
+            | ErrorExpression::Count(_)
+            | ErrorExpression::Wsks(_)
+            | ErrorExpression::Arrangement(_) => {}
         }
     }
     names
@@ -284,6 +287,7 @@ fn own_size(formula: &ErrorFormula) -> usize {
     match formula {
         ErrorFormula::Count(count) => 1 + count.weights.len(),
         ErrorFormula::Components(formula) => formula.parts().len(),
+        ErrorFormula::Structure(formula) => formula.subformulas.len(),
         _ => 1,
     }
 }
@@ -320,8 +324,10 @@ impl Lowerer<'_, '_, '_> {
         match expression {
             ErrorExpression::Deadlock(_) => Some(Meaning::leaf(ErrorFormula::Deadlock)),
             ErrorExpression::Count(count) => self.count(count, report).map(Meaning::leaf),
-            ErrorExpression::Wsks(wsks) => lower_wsks(self.components, wsks, report)
-                .map(|formula| Meaning::leaf(ErrorFormula::Components(Arc::new(formula)))),
+            ErrorExpression::Wsks(wsks) => lower_wsks(self.components, wsks, report).map(Meaning::leaf),
+            ErrorExpression::Arrangement(arrangement) => {
+                lower_arrangement(self.components, arrangement, report).map(Meaning::leaf)
+            }
             ErrorExpression::Name(name) => {
                 let meaning = self.name(name, report)?;
                 if depth + meaning.depth > MAX_FORMULA_DEPTH {
@@ -332,11 +338,7 @@ impl Lowerer<'_, '_, '_> {
             }
             ErrorExpression::Not(inner, _) => {
                 let inner = self.expression(inner, depth + 1, report)?;
-                Some(Meaning {
-                    formula: ErrorFormula::Not(Box::new(inner.formula)),
-                    size: inner.size + 1,
-                    depth: inner.depth + 1,
-                })
+                Some(Meaning::measured(inner.formula.negated()))
             }
             ErrorExpression::And(parts) => {
                 let meaning = self.parts(parts, depth, ErrorFormula::And, report)?;
@@ -523,6 +525,7 @@ fn place(expression: &ErrorExpression) -> Option<Span> {
             ErrorExpression::Name(name) => return Some(name.span),
             ErrorExpression::Count(count) => return Some(count.span),
             ErrorExpression::Wsks(wsks) => return Some(wsks.span),
+            ErrorExpression::Arrangement(arrangement) => return Some(arrangement.span),
             ErrorExpression::And(parts) | ErrorExpression::Or(parts) => expression = parts.first()?,
         }
     }

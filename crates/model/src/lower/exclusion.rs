@@ -85,7 +85,8 @@ fn demanded(formula: &ErrorFormula, truth: bool, position: usize, demands: &mut 
         | ErrorFormula::Or(_)
         | ErrorFormula::Deadlock
         | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_) => {}
+        | ErrorFormula::Components(_)
+        | ErrorFormula::Structure(_) => {}
     }
 }
 

@@ -10,6 +10,7 @@ use super::productive::Derivable;
 use super::types::{Matches, Types};
 use crate::collective::Quantifier;
 use crate::error::NamedError;
+use crate::error::structure::Relation;
 use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
@@ -40,23 +41,28 @@ pub(super) fn finish(findings: &Findings, named: Vec<NamedError>, report: &mut R
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
-    let is_ordered = duplicate::is_ordered(draft);
+    let is_ordered = duplicate::is_ordered(draft)
+        || named.iter().any(|error| error.formula.relations().contains(&Relation::Left));
+    let mut reordered_duplicate = None;
     let mut seen = FxHashMap::default();
     let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
     for (id, rule) in draft.rules.enumerate() {
         // Numbers are those of the source: a rule left out keeps its own.
         let ordinal = ordinals.entry(rule.head).or_default();
         *ordinal += 1;
+        let label = format!("{}.{ordinal}", predicates[rule.head].name);
         if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
             let (span, first_span) = (rule_span(rule), rule_span(&draft.rules[first]));
             let message =
                 format!("this rule of `{}` is written twice", draft.predicates[rule.head].head.text);
             let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "left out");
             report.add(diagnostic.label(first_span, "first written here"));
+            if duplicate::canonical(rule, true) != duplicate::canonical(&draft.rules[first], true) {
+                reordered_duplicate.get_or_insert(label);
+            }
             continue;
         }
         let predicate: &mut Predicate = &mut predicates[rule.head];
-        let label = format!("{}.{ordinal}", predicate.name);
         predicate.rules.push(rules.push(findings.rule(id, rule, label)));
     }
     findings.refuse_explosions(report);
@@ -71,6 +77,7 @@ pub(super) fn finish(findings: &Findings, named: Vec<NamedError>, report: &mut R
         root,
         pattern_groups: draft.groups.groups.iter().map(|(name, _)| (*name).to_owned()).collect(),
         errors: named.into_iter().collect(),
+        reordered_duplicate,
     })
 }
 

@@ -2,7 +2,9 @@
 
 use rustc_hash::FxHashSet;
 
+use super::structure::Mention;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
+use paramcheck_text::source::Span;
 
 /// Comparing an unknown name with all known ones is quadratic in a text full of mistakes; after this
 /// many comparisons nothing is suggested any more.
@@ -21,6 +23,8 @@ pub(super) struct Report {
     has_errors: bool,
     comparisons: usize,
     unknown: FxHashSet<(&'static str, String)>,
+    /// What errors say of structure, and where: it is judged once there is a system.
+    pub(crate) mentions: Vec<(Mention, Span)>,
 }
 
 impl Report {

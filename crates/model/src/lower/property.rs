@@ -36,7 +36,8 @@ pub fn lower_property(
         &mut |atom| Ok::<_, std::convert::Infallible>(resolution.atom(atom)),
     );
     let Ok(formula) = formula;
-    let report = resolution.report.into_inner();
+    let mut report = resolution.report.into_inner();
+    super::structure::check(system, &mut report);
     if report.has_errors() {
         return Err(report.into_diagnostics());
     }

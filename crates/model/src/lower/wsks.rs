@@ -2,7 +2,10 @@
 //! where they should.
 //!
 //! A name is the innermost variable of that name, else a state (of every type that has it), else a component
-//! type (all its states).
+//! type (all its states), else a predicate (what its rules create). `relations`: what is said of structure.
+//! `resolved`: the forms that the result is given.
+
+use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
@@ -10,25 +13,49 @@ use super::component::Components;
 use super::error::{MAX_FORMULA_DEPTH, too_large};
 use super::names::{Report, with_help};
 use super::resolve::find_type;
+use super::structure::Mention;
 use crate::component::{StateId, TypeId};
-use crate::error::wsks::{Builder, ComponentFormula, MAX_VARIABLES, Part, PartId, SetTerm, Variable};
-use crate::syntax::ast::{Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation};
+use crate::error::ErrorFormula;
+use crate::error::wsks::{Builder, MAX_VARIABLES, SetTerm, Variable};
+use crate::syntax::ast::structure::Arrangement;
+use crate::syntax::ast::{
+    ErrorExpression, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
+};
+use crate::syntax::print;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
+
+mod relations;
+mod resolved;
+
+use resolved::{Members, Resolved};
 
 /// Lowers a formula; `None` if it is broken (reported).
 pub(super) fn lower_wsks(
     components: &Components<'_>,
     wsks: &Wsks,
     report: &mut Report,
-) -> Option<ComponentFormula> {
-    let mut lowerer =
-        Lowerer { components, span: wsks.span, scope: Vec::new(), builder: Builder::default(), report };
-    let whole = lowerer.formula(&wsks.formula, 1)?;
+) -> Option<ErrorFormula> {
+    let mut lowerer = Lowerer::new(components, wsks.span, report);
+    let resolved = lowerer.formula(&wsks.formula, 1)?;
+    let Some(whole) = resolved.by_states(&mut lowerer.builder) else {
+        return lowerer.structural(&resolved, &ErrorExpression::Wsks(wsks.clone()));
+    };
     let is_created = |component| components.created.contains(&component);
-    Some(lowerer.builder.finish(whole, &components.types, is_created))
+    Some(ErrorFormula::Components(Arc::new(lowerer.builder.finish(whole, &components.types, is_created))))
+}
+
+/// Lowers an arrangement; `None` if it is broken (reported).
+pub(super) fn lower_arrangement(
+    components: &Components<'_>,
+    arrangement: &Arrangement,
+    report: &mut Report,
+) -> Option<ErrorFormula> {
+    let mut lowerer = Lowerer::new(components, arrangement.span, report);
+    let resolved = lowerer.arrangement(arrangement)?;
+    lowerer.structural(&resolved, &ErrorExpression::Arrangement(arrangement.clone()))
 }
 
 /// A variable in scope.
@@ -42,7 +69,7 @@ struct Bound<'w> {
 /// What a name means.
 enum Meaning {
     Component(Variable),
-    Set(SetTerm),
+    Set(Members),
 }
 
 struct Lowerer<'l, 'c, 'w> {
@@ -53,35 +80,53 @@ struct Lowerer<'l, 'c, 'w> {
     report: &'l mut Report,
 }
 
-impl<'w> Lowerer<'_, '_, 'w> {
+impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
+    fn new(components: &'l Components<'c>, span: Span, report: &'l mut Report) -> Self {
+        Lowerer { components, span, scope: Vec::new(), builder: Builder::default(), report }
+    }
+
+    /// The error of a formula that speaks of structure; `None` if it is too large (reported).
+    fn structural(self, resolved: &Resolved, written: &ErrorExpression) -> Option<ErrorFormula> {
+        let formula = resolved.structural(&self.builder, print::expression(written));
+        if formula.is_none() {
+            too_large(Some(self.span), self.report);
+        }
+        Some(ErrorFormula::Structure(Arc::new(formula?)))
+    }
+
+    /// The variable that is bound at `span`, where so many are in scope; `None` if too many are (reported).
+    fn variable(&mut self, in_scope: usize, span: Span) -> Option<Variable> {
+        let variable = Variable::new(in_scope);
+        if variable.is_none() {
+            let message = format!("more than {MAX_VARIABLES} variables in scope at once");
+            let help = "bind each variable as far inside as it is needed";
+            self.report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "one too many").help(help));
+        }
+        variable
+    }
+
     /// Lowers a formula that stands at the depth given.
-    fn formula(&mut self, formula: &'w WsksFormula, depth: usize) -> Option<PartId> {
+    fn formula(&mut self, formula: &'w WsksFormula, depth: usize) -> Option<Resolved> {
         if depth > MAX_FORMULA_DEPTH {
             too_large(Some(self.span), self.report);
             return None;
         }
-        let part = match formula {
-            WsksFormula::Constant(value, _) => Part::Constant(*value),
-            WsksFormula::Atom(atom) => return self.atom(atom),
-            WsksFormula::Not(inner, _) => Part::Not(self.formula(inner, depth + 1)?),
-            WsksFormula::And(parts) => Part::And(self.formulas(parts, depth + 1)?),
-            WsksFormula::Or(parts) => Part::Or(self.formulas(parts, depth + 1)?),
-            WsksFormula::Implies(left, right) => {
-                let (left, right) = self.pair(left, right, depth + 1)?;
-                Part::Implies(left, right)
-            }
-            WsksFormula::Iff(left, right) => {
-                let (left, right) = self.pair(left, right, depth + 1)?;
-                Part::Iff(left, right)
-            }
-            WsksFormula::Quantified(quantified) => return self.quantified(quantified, depth),
-        };
-        Some(self.builder.add(part))
+        match formula {
+            WsksFormula::Constant(value, _) => Some(Resolved::Constant(*value)),
+            WsksFormula::Atom(atom) => self.atom(atom),
+            WsksFormula::Structural(atom) => self.structural_atom(atom),
+            WsksFormula::Not(inner, _) => self.formula(inner, depth + 1).map(Resolved::negated),
+            WsksFormula::And(parts) => self.formulas(parts, depth + 1).map(Resolved::And),
+            WsksFormula::Or(parts) => self.formulas(parts, depth + 1).map(Resolved::Or),
+            WsksFormula::Implies(left, right) => self.pair(left, right, depth + 1).map(Resolved::Implies),
+            WsksFormula::Iff(left, right) => self.pair(left, right, depth + 1).map(Resolved::Iff),
+            WsksFormula::Quantified(quantified) => self.quantified(quantified, depth),
+        }
     }
 
     /// Lowers all, so that everything wrong is found.
-    fn formulas(&mut self, formulas: &'w [WsksFormula], depth: usize) -> Option<Vec<PartId>> {
-        let parts: Vec<Option<PartId>> = formulas.iter().map(|part| self.formula(part, depth)).collect();
+    fn formulas(&mut self, formulas: &'w [WsksFormula], depth: usize) -> Option<Vec<Resolved>> {
+        let parts: Vec<Option<Resolved>> = formulas.iter().map(|part| self.formula(part, depth)).collect();
         parts.into_iter().collect()
     }
 
@@ -90,13 +135,13 @@ impl<'w> Lowerer<'_, '_, 'w> {
         left: &'w WsksFormula,
         right: &'w WsksFormula,
         depth: usize,
-    ) -> Option<(PartId, PartId)> {
+    ) -> Option<Box<(Resolved, Resolved)>> {
         let (left, right) = (self.formula(left, depth), self.formula(right, depth));
-        Some((left?, right?))
+        Some(Box::new((left?, right?)))
     }
 
     /// Lowers a quantifier, one variable after the other: each is a level.
-    fn quantified(&mut self, quantified: &'w WsksQuantified, depth: usize) -> Option<PartId> {
+    fn quantified(&mut self, quantified: &'w WsksQuantified, depth: usize) -> Option<Resolved> {
         let outer = self.scope.len();
         let mut names: FxHashSet<&str> = FxHashSet::default();
         let mut is_broken = false;
@@ -115,16 +160,7 @@ impl<'w> Lowerer<'_, '_, 'w> {
                 continue;
             }
             self.warn_hidden(name, outer);
-            let Some(variable) = Variable::new(self.scope.len()) else {
-                self.report.add(
-                    Diagnostic::new(
-                        &errors::TOO_LARGE,
-                        format!("more than {MAX_VARIABLES} variables in scope at once"),
-                        name.span,
-                        "one too many",
-                    )
-                    .help("bind each variable as far inside as it is needed"),
-                );
+            let Some(variable) = self.variable(self.scope.len(), name.span) else {
                 self.scope.truncate(outer);
                 return None;
             };
@@ -149,7 +185,7 @@ impl<'w> Lowerer<'_, '_, 'w> {
             part = part.map(|body| {
                 let name = bound.name.text.clone();
                 let quantifier = quantified.quantifier;
-                self.builder.add(Part::Quantified { quantifier, variable: bound.variable, name, body })
+                Resolved::Quantified(quantifier, bound.variable, name, Box::new(body))
             });
         }
         part.filter(|_| !is_broken)
@@ -180,17 +216,17 @@ impl<'w> Lowerer<'_, '_, 'w> {
         self.report.add(diagnostic);
     }
 
-    fn atom(&mut self, atom: &'w WsksAtom) -> Option<PartId> {
+    fn atom(&mut self, atom: &'w WsksAtom) -> Option<Resolved> {
         match atom.relation {
             WsksRelation::In | WsksRelation::NotIn => {
                 let component = self.component(&atom.left);
                 let set = self.set(&atom.right);
-                let part = self.builder.add(Part::In(component?, set?));
-                Some(self.negated(part, atom.relation == WsksRelation::NotIn))
+                let part = Resolved::In(component?, set?);
+                Some(if atom.relation == WsksRelation::NotIn { part.negated() } else { part })
             }
             WsksRelation::Sub => {
                 let (left, right) = (self.set(&atom.left), self.set(&atom.right));
-                Some(self.builder.add(Part::Subset(left?, right?)))
+                Some(Resolved::Subset(left?, right?))
             }
             WsksRelation::Equal | WsksRelation::NotEqual => {
                 let left = self.name(&atom.left, None);
@@ -200,8 +236,8 @@ impl<'w> Lowerer<'_, '_, 'w> {
                 });
                 let right = self.name(&atom.right, order);
                 let part = match (left?, right?) {
-                    (Meaning::Component(x), Meaning::Component(y)) => Part::Same(x, y),
-                    (Meaning::Set(left), Meaning::Set(right)) => Part::SameSet(left, right),
+                    (Meaning::Component(x), Meaning::Component(y)) => Resolved::Same(x, y),
+                    (Meaning::Set(left), Meaning::Set(right)) => Resolved::SameSet(left, right),
                     (Meaning::Component(_), Meaning::Set(_)) => {
                         self.wrong_order(&atom.right, Order::First, &atom.left);
                         return None;
@@ -211,14 +247,9 @@ impl<'w> Lowerer<'_, '_, 'w> {
                         return None;
                     }
                 };
-                let part = self.builder.add(part);
-                Some(self.negated(part, atom.relation == WsksRelation::NotEqual))
+                Some(if atom.relation == WsksRelation::NotEqual { part.negated() } else { part })
             }
         }
-    }
-
-    fn negated(&mut self, part: PartId, is_negated: bool) -> PartId {
-        if is_negated { self.builder.add(Part::Not(part)) } else { part }
     }
 
     /// The component that a name stands for; `None` if it stands for none (reported).
@@ -227,7 +258,7 @@ impl<'w> Lowerer<'_, '_, 'w> {
             Meaning::Component(variable) => Some(variable),
             Meaning::Set(_) => {
                 let what = self.describe(name);
-                let text = written(name);
+                let text = name.to_string();
                 self.report.add(
                     Diagnostic::new(
                         &errors::WRONG_ORDER,
@@ -243,11 +274,11 @@ impl<'w> Lowerer<'_, '_, 'w> {
     }
 
     /// The set of components that a name stands for; `None` if it stands for none (reported).
-    fn set(&mut self, name: &WsksName) -> Option<SetTerm> {
+    fn set(&mut self, name: &WsksName) -> Option<Members> {
         match self.name(name, Some(Order::Second))? {
             Meaning::Set(set) => Some(set),
             Meaning::Component(_) => {
-                let text = written(name);
+                let text = name.to_string();
                 self.report.add(
                     Diagnostic::new(
                         &errors::WRONG_ORDER,
@@ -266,18 +297,18 @@ impl<'w> Lowerer<'_, '_, 'w> {
     fn wrong_order(&mut self, right: &WsksName, order: Order, left: &WsksName) {
         let message = match order {
             Order::First => {
-                format!("the component `{}` is compared with {}", written(left), self.describe(right))
+                format!("the component `{left}` is compared with {}", self.describe(right))
             }
             Order::Second => {
-                format!("{} is compared with the component `{}`", self.describe(left), written(right))
+                format!("{} is compared with the component `{right}`", self.describe(left))
             }
         };
         let help = match order {
             Order::First => {
-                format!("that it is in there is written `{} in {}`", written(left), written(right))
+                format!("that it is in there is written `{left} in {right}`")
             }
             Order::Second => {
-                format!("that it is in there is written `{} in {}`", written(right), written(left))
+                format!("that it is in there is written `{right} in {left}`")
             }
         };
         let label = if order == Order::First { "a set" } else { "a component" };
@@ -285,13 +316,15 @@ impl<'w> Lowerer<'_, '_, 'w> {
     }
 
     fn describe(&self, name: &WsksName) -> String {
-        let text = written(name);
+        let text = name.to_string();
         if name.component.is_none() && self.scope.iter().any(|bound| bound.name.text == name.name.text) {
             format!("the set `{text}`")
         } else if name.component.is_some() || self.components.states_named.contains_key(text.as_str()) {
             format!("the state `{text}`")
-        } else {
+        } else if self.components.type_named.contains_key(text.as_str()) {
             format!("the component type `{text}`")
+        } else {
+            format!("the predicate `{text}`")
         }
     }
 
@@ -309,7 +342,7 @@ impl<'w> Lowerer<'_, '_, 'w> {
             bound.is_used = true;
             return Some(match bound.order {
                 Order::First => Meaning::Component(bound.variable),
-                Order::Second => Meaning::Set(SetTerm::Variable(bound.variable)),
+                Order::Second => Meaning::Set(Members::Term(SetTerm::Variable(bound.variable))),
             });
         }
         let components = self.components;
@@ -337,14 +370,18 @@ impl<'w> Lowerer<'_, '_, 'w> {
                 None
             }
             (None, None) => {
-                self.unknown(&name.name, order);
-                None
+                let Some(&predicate) = components.predicate_named.get(text) else {
+                    self.unknown(&name.name, order);
+                    return None;
+                };
+                self.report.mentions.push((Mention::CreatedBy(predicate), name.span()));
+                Some(Meaning::Set(Members::CreatedBy(predicate)))
             }
         }
     }
 
     fn states(&mut self, name: (Option<String>, String), states: &[(TypeId, StateId)]) -> Meaning {
-        Meaning::Set(SetTerm::States(self.builder.set(name, states)))
+        Meaning::Set(Members::Term(SetTerm::States(self.builder.set(name, states))))
     }
 
     /// Complains of a name that means nothing.
@@ -357,7 +394,8 @@ impl<'w> Lowerer<'_, '_, 'w> {
         let variables = self.scope.iter().filter(|bound| order.is_none_or(|order| bound.order == order));
         let variables = variables.map(|bound| bound.name.text.as_str());
         let components = self.components;
-        let sets = components.states_named.keys().chain(components.type_named.keys()).copied();
+        let sets = components.states_named.keys().chain(components.type_named.keys());
+        let sets = sets.chain(components.predicate_named.keys()).copied();
         let near = if is_set {
             self.report.did_you_mean(&name.text, variables.chain(sets))
         } else {
@@ -383,13 +421,5 @@ impl<'w> Lowerer<'_, '_, 'w> {
             _ => Some(format!("bind it with `ex1 {0}: …` or `all1 {0}: …`", name.text)),
         });
         self.report.add(with_help(diagnostic, help));
-    }
-}
-
-/// A name as it was written.
-fn written(name: &WsksName) -> String {
-    match &name.component {
-        Some(component) => format!("{}.{}", component.text, name.name.text),
-        None => name.name.text.clone(),
     }
 }

@@ -7,6 +7,7 @@ use paramcheck_text::source::Span;
 
 pub(crate) mod collective;
 pub mod property;
+pub mod structure;
 mod wsks;
 
 pub use collective::{Quantified, Region};
@@ -225,6 +226,8 @@ pub enum ErrorExpression {
     Count(Count),
     /// `wsks { … }`
     Wsks(Wsks),
+    /// `some a left of some b`
+    Arrangement(structure::Arrangement),
     /// `!e`
     Not(Box<ErrorExpression>, Span),
     /// `a & b & …` (two or more).

@@ -25,6 +25,7 @@ mod error;
 mod input;
 mod item;
 mod property;
+mod structure;
 mod wsks;
 
 #[cfg(test)]

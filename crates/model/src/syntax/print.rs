@@ -11,7 +11,7 @@
 //! its comments when the result is read again. Weaving comments into a general pretty-printer was
 //! rejected: the tree does not keep punctuation, so there is nothing finer to attach them to.
 
-use crate::syntax::ast::{ComponentItem, Model, Wsks};
+use crate::syntax::ast::{ComponentItem, ErrorExpression, Model};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
 
@@ -34,9 +34,9 @@ pub fn statement(item: &ComponentItem) -> String {
     construct.pieces().fold(construct.head.clone(), |text, piece| text + " " + &piece.text)
 }
 
-/// The canonical text of a formula over components, in one line.
-pub(crate) fn wsks(wsks: &Wsks) -> String {
-    pieces::wsks_text(wsks)
+/// An error's formula in one line.
+pub(crate) fn expression(expression: &ErrorExpression) -> String {
+    pieces::expression_text(expression)
 }
 
 /// The canonical text of a model with its comments, each exactly once and in order.

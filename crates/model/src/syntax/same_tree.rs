@@ -2,6 +2,7 @@
 //!
 //! Derived equality compares spans too, which differ as soon as a text is formatted.
 
+use super::ast::structure::{Position, Relation, StructuralAtom};
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
     Region, StateSet, WsksFormula, WsksName,
@@ -155,6 +156,14 @@ fn expression(formula: &mut ErrorExpression) {
             clear(&mut wsks.span);
             wsks_formula(&mut wsks.formula);
         }
+        ErrorExpression::Arrangement(arrangement) => {
+            clear(&mut arrangement.span);
+            wsks_name(&mut arrangement.first);
+            for (step, set) in &mut arrangement.rest {
+                relation(step);
+                wsks_name(set);
+            }
+        }
         ErrorExpression::Not(inner, span) => {
             clear(span);
             expression(inner);
@@ -172,6 +181,7 @@ fn wsks_formula(formula: &mut WsksFormula) {
             wsks_name(&mut atom.left);
             wsks_name(&mut atom.right);
         }
+        WsksFormula::Structural(atom) => structural_atom(atom),
         WsksFormula::Not(inner, span) => {
             clear(span);
             wsks_formula(inner);
@@ -192,4 +202,28 @@ fn wsks_formula(formula: &mut WsksFormula) {
 fn wsks_name(qualified: &mut WsksName) {
     qualified.component.iter_mut().for_each(name);
     name(&mut qualified.name);
+}
+
+fn structural_atom(atom: &mut StructuralAtom) {
+    clear(&mut atom.span);
+    name(&mut atom.subject);
+    match &mut atom.position {
+        Position::Related(step, other) => {
+            relation(step);
+            name(other);
+        }
+        Position::Next(other, among) => {
+            name(other);
+            among.iter_mut().for_each(wsks_name);
+        }
+        Position::End(_, among) => wsks_name(among),
+    }
+}
+
+fn relation(relation: &mut Relation) {
+    match relation {
+        Relation::Side(_) | Relation::Above | Relation::Below => {}
+        Relation::Within(predicate) => name(predicate),
+        Relation::Meets(p, q) => p.iter_mut().chain(q).for_each(name),
+    }
 }

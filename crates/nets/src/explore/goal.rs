@@ -37,7 +37,7 @@ pub(crate) fn goal<'a, S: State>(
 /// the work allowed. Such goals have the same answers in every run if one thread evaluates them.
 pub(crate) fn depends_on_order(formula: &ErrorFormula) -> bool {
     match formula {
-        ErrorFormula::Components(_) => true,
+        ErrorFormula::Components(_) | ErrorFormula::Structure(_) => true,
         ErrorFormula::Not(inner) => depends_on_order(inner),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(depends_on_order),
         ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => false,
@@ -53,7 +53,8 @@ pub fn implies_dead(formula: &ErrorFormula) -> bool {
         ErrorFormula::Not(_)
         | ErrorFormula::Count(_)
         | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_) => false,
+        | ErrorFormula::Components(_)
+        | ErrorFormula::Structure(_) => false,
     }
 }
 
@@ -126,7 +127,7 @@ impl Quick {
                 // As much work as listing the patterns.
                 Quick::Pattern(Cubes::new(layout, &conditions, &Budget::unlimited()).ok().flatten()?)
             }
-            ErrorFormula::Components(_) => return None,
+            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
             ErrorFormula::Not(inner) => Quick::Not(Box::new(Quick::new(system, net, layout, inner)?)),
             ErrorFormula::And(parts) => Quick::And(all(parts)?),
             ErrorFormula::Or(parts) => Quick::Or(all(parts)?),

@@ -442,6 +442,9 @@ fn pattern_groups(formula: &ErrorFormula, groups: &mut FxHashSet<PatternGroupId>
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
             parts.iter().for_each(|part| pattern_groups(part, groups));
         }
-        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Components(_) => {}
+        ErrorFormula::Deadlock
+        | ErrorFormula::Count(_)
+        | ErrorFormula::Components(_)
+        | ErrorFormula::Structure(_) => {}
     }
 }

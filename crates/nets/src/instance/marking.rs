@@ -62,6 +62,7 @@ enum Prepared {
     },
     Pattern(PatternGroupId),
     Components(PreparedComponents),
+    Structure,
     Not(Box<Prepared>),
     And(Vec<Prepared>),
     Or(Vec<Prepared>),
@@ -156,6 +157,7 @@ impl ErrorCheck {
                         .all(|(component, states)| states.contains(&marking[*component]))
             }),
             Prepared::Components(components) => return components.holds(net, marking),
+            Prepared::Structure => return None,
             Prepared::Not(inner) => !self.evaluate(inner, net, marking)?,
             Prepared::And(parts) => return self.decisive(parts, false, net, marking),
             Prepared::Or(parts) => return self.decisive(parts, true, net, marking),
@@ -194,6 +196,7 @@ impl Prepared {
             }
             ErrorFormula::Pattern(group) => Prepared::Pattern(*group),
             ErrorFormula::Components(formula) => Prepared::Components(PreparedComponents::new(net, formula)),
+            ErrorFormula::Structure(_) => Prepared::Structure,
             ErrorFormula::Not(inner) => Prepared::Not(Box::new(Prepared::new(net, inner))),
             ErrorFormula::And(parts) => Prepared::And(all(parts)),
             ErrorFormula::Or(parts) => Prepared::Or(all(parts)),

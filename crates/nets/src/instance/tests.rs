@@ -94,6 +94,7 @@ pub(crate) fn system(
         })
         .collect();
     System {
+        reordered_duplicate: None,
         types: types.into_iter().collect(),
         ports: ports.iter().map(|&port| port.to_owned()).collect(),
         predicates: predicates

@@ -84,6 +84,7 @@ pub mod syntax {
         MIXED_ARROWS = Error "E0129" "arrows that need parentheses";
         OTHER_LANGUAGE = Error "E0130" "text in another language";
         MALFORMED_QUANTIFIED = Error "E0131" "malformed `all` or `some`";
+        MALFORMED_RELATION = Error "E0132" "malformed relation between components";
     }
 }
 
@@ -130,6 +131,8 @@ pub mod model {
             NOT_WITHIN = Error "E0235" "`within` names no predicate that is always around the rule";
             COVERED_TWICE = Error "E0236" "a component could take part twice, by two `all`";
             QUANTIFIED_PATTERN = Error "E0237" "`all` or `some` in a pattern";
+            NO_PREDICATE = Error "E0238" "`within` in an error names no predicate";
+            ORDER_IGNORED = Error "E0239" "order is asked of a model that was read without it";
         }
     }
 
@@ -155,6 +158,7 @@ pub mod model {
             NEVER_ENTERED = Warning "W0215" "a state that is never entered";
             NEVER_FIRES = Warning "W0216" "a port whose partner is never ready";
             COVERS_NOBODY = Warning "W0217" "`all` or `some` covers nobody";
+            HOLDS_OF_NOBODY = Warning "W0218" "a relation or a predicate that holds of nobody";
         }
     }
 }

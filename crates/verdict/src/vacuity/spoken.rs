@@ -17,7 +17,7 @@ pub(super) fn spoken_of(system: &System, formula: &ErrorFormula) -> BTreeSet<Sta
     let mut waiting = vec![formula];
     while let Some(formula) = waiting.pop() {
         match formula {
-            ErrorFormula::Deadlock => {}
+            ErrorFormula::Deadlock | ErrorFormula::Structure(_) => {}
             ErrorFormula::Count(count) => states.extend([counted(count).collect()]),
             ErrorFormula::Pattern(group) => {
                 let conditions = patterns(system, *group).flat_map(|pattern| &pattern.conditions);
@@ -51,7 +51,7 @@ fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States 
             let single = patterns(system, *group).filter(|pattern| pattern.conditions.len() == 1);
             single.flat_map(|pattern| &pattern.conditions).flat_map(|(_, places)| places).copied().collect()
         }
-        ErrorFormula::Pattern(_) => States::new(),
+        ErrorFormula::Pattern(_) | ErrorFormula::Structure(_) => States::new(),
         ErrorFormula::Components(formula) => named_once(formula),
         ErrorFormula::Not(inner) => suffices_for(system, inner, !truth),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {

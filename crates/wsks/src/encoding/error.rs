@@ -46,6 +46,7 @@ impl Encoder<'_> {
                 Step::Enter(ErrorFormula::Count(count)) => self.count(count)?,
                 Step::Enter(ErrorFormula::Pattern(group)) => self.pattern(*group),
                 Step::Enter(ErrorFormula::Components(formula)) => self.components(formula)?,
+                Step::Enter(ErrorFormula::Structure(_)) => return Err(EncodeError::Components),
                 Step::Not => {
                     let part = done.pop().unwrap_or_else(|| self.store.truth());
                     self.store.not(part)

@@ -87,7 +87,10 @@ impl ErrorFormula {
                 ErrorFormula::Components(_) => return true,
                 ErrorFormula::Not(inner) => open.push(inner),
                 ErrorFormula::And(parts) | ErrorFormula::Or(parts) => open.extend(parts),
-                ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => {}
+                ErrorFormula::Deadlock
+                | ErrorFormula::Count(_)
+                | ErrorFormula::Pattern(_)
+                | ErrorFormula::Structure(_) => {}
             }
         }
         false
@@ -102,7 +105,10 @@ impl ErrorFormula {
             ErrorFormula::Not(inner) => ErrorFormula::Not(Box::new(inner.replaced()?)),
             ErrorFormula::And(parts) => ErrorFormula::And(all(parts)?),
             ErrorFormula::Or(parts) => ErrorFormula::Or(all(parts)?),
-            ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => self.clone(),
+            ErrorFormula::Deadlock
+            | ErrorFormula::Count(_)
+            | ErrorFormula::Pattern(_)
+            | ErrorFormula::Structure(_) => self.clone(),
         })
     }
 }

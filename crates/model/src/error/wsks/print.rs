@@ -4,7 +4,9 @@
 //! type.
 
 use super::{ComponentFormula, Part, PartId, SetTerm, StateSetId, Variable};
-use crate::syntax::ast::{Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation};
+use crate::syntax::ast::{
+    ErrorExpression, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
+};
 use crate::system::System;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -15,7 +17,7 @@ impl ComponentFormula {
     /// The formula as text, `wsks { … }`. It can be read again.
     pub fn print(&self, system: &System) -> String {
         let formula = Printer { formula: self, system, names: Vec::new() }.part(self.whole());
-        crate::syntax::print::wsks(&Wsks { formula, span: NOWHERE })
+        crate::syntax::print::expression(&ErrorExpression::Wsks(Wsks { formula, span: NOWHERE }))
     }
 }
 

@@ -2,6 +2,9 @@
 //!
 //! Whether a name is a component, a set of components, a state or a component type is not known here.
 
+use std::fmt;
+
+use super::structure::StructuralAtom;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -21,6 +24,8 @@ pub enum WsksFormula {
     Constant(bool, Span),
     /// `x in busy`
     Atom(WsksAtom),
+    /// `x left y`
+    Structural(Box<StructuralAtom>),
     /// `!f`, `~f`
     Not(Box<WsksFormula>, Span),
     /// `f & g & …` (two or more).
@@ -132,7 +137,7 @@ impl WsksRelation {
 pub struct WsksName {
     /// The component type before the dot.
     pub component: Option<Ident>,
-    /// The variable, state or (without a dot) component type.
+    /// The variable, state or (without a dot) component type or predicate.
     pub name: Ident,
 }
 
@@ -140,5 +145,12 @@ impl WsksName {
     /// Its place.
     pub(crate) fn span(&self) -> Span {
         self.component.as_ref().map_or(self.name.span, |component| component.span.to(self.name.span))
+    }
+}
+
+impl fmt::Display for WsksName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.component.iter().try_for_each(|component| write!(f, "{}.", component.text))?;
+        f.write_str(&self.name.text)
     }
 }

@@ -7,7 +7,7 @@ use nom::combinator::{cut, opt};
 
 use super::input::{Input, ParseResult, SyntaxError, keyword, name, semicolon};
 use super::item::{begins_item, equals, qualified};
-use super::wsks;
+use super::{structure, wsks};
 use crate::syntax::ast::{Comparison, Count, CountTerm, ErrorDefinition, ErrorExpression};
 use crate::syntax::vocabulary::{Keyword, Symbol, Token, TokenKind};
 use paramcheck_text::diagnostic::{Diagnostic, codes};
@@ -175,7 +175,7 @@ pub(super) fn is_word_not(input: Input<'_>) -> bool {
         )
 }
 
-/// What formulas are made of: a count, `deadlock`, a name, a formula over components.
+/// What formulas are made of: a count, `deadlock`, a name, a formula over components, an arrangement.
 pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     let token = input.peek();
     match token.kind {
@@ -183,6 +183,9 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
         TokenKind::Name if wsks::begins(input) => {
             let (input, wsks) = wsks::block(input);
             Ok((input, ErrorExpression::Wsks(wsks)))
+        }
+        TokenKind::Name if structure::begins_arrangement(input) => {
+            structure::arrangement.map(ErrorExpression::Arrangement).parse(input)
         }
         TokenKind::Name if is_temporal(input) => input.fail(temporal(input)),
         TokenKind::Name => match foreign::formula(input) {

@@ -292,4 +292,5 @@ fn is_word(input: Input<'_>, word: &str) -> bool {
 fn is_relation(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Symbol(Symbol::Equal | Symbol::NotEqual | Symbol::DoubleEqual))
         || ["in", "notin", "sub"].iter().any(|word| is_word(input, word))
+        || (super::structure::at_word(input) && input.peek_at(1).kind == TokenKind::Name)
 }

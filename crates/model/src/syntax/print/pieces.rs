@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid,
-    Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition, Wsks,
+    Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition,
 };
 use paramcheck_text::reading::Ident;
 
@@ -106,10 +106,10 @@ pub(crate) fn error(definition: &ErrorDefinition) -> Construct {
     Construct::filled(format!("error {} =", definition.name.text), pieces)
 }
 
-/// A formula over components in one line.
-pub(crate) fn wsks_text(wsks: &Wsks) -> String {
+/// An error's formula in one line.
+pub(crate) fn expression_text(expression: &ErrorExpression) -> String {
     let mut pieces = Vec::new();
-    Formula { pieces: &mut pieces, prefix: String::new() }.wsks(wsks);
+    Formula { pieces: &mut pieces, prefix: String::new() }.add(expression);
     pieces.iter().map(|piece| &piece.text).join(" ")
 }
 
@@ -251,9 +251,13 @@ impl Formula<'_> {
             ErrorExpression::Name(name) => self.operand(name.span.start, &name.text),
             ErrorExpression::Count(count) => self.count(count),
             ErrorExpression::Wsks(wsks) => self.wsks(wsks),
+            ErrorExpression::Arrangement(arrangement) => self.arrangement(arrangement),
             ErrorExpression::Not(inner, _) => {
                 self.prefix.push('!');
-                let is_joined = matches!(**inner, ErrorExpression::And(_) | ErrorExpression::Or(_));
+                let is_joined = matches!(
+                    **inner,
+                    ErrorExpression::Arrangement(_) | ErrorExpression::And(_) | ErrorExpression::Or(_)
+                );
                 self.enclosed(inner, is_joined);
             }
             ErrorExpression::And(parts) => {

@@ -6,6 +6,7 @@ use super::{QUANTIFIERS, is_relation, is_word};
 use crate::syntax::ast::{WsksAtom, WsksFormula, WsksName, WsksRelation};
 use crate::syntax::parser::input::{Input, ParseResult};
 use crate::syntax::parser::item::qualified;
+use crate::syntax::parser::structure;
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::{Diagnostic, codes};
 use paramcheck_text::reading::shortened;
@@ -19,19 +20,23 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
         TokenKind::Name if matches!(text, "true" | "false") && !is_relation(input.advance()) => {
             Ok((input.advance(), WsksFormula::Constant(text == "true", token.span)))
         }
-        TokenKind::Name => atom.map(WsksFormula::Atom).parse(input),
+        TokenKind::Name => atom(input),
         TokenKind::Symbol(Symbol::Hash) => input.fail(
             malformed("a count within a formula over components", token.span)
                 .help("counts stand outside of the braces: `#busy >= 2 & wsks { … }`"),
         ),
-        TokenKind::Keyword(_) if !token.starts_line => atom.map(WsksFormula::Atom).parse(input),
+        TokenKind::Keyword(_) if !token.starts_line => atom(input),
         _ => input.expected("a formula such as `x in busy`, `x = y` or `ex1 x: …`"),
     }
 }
 
 /// `x in busy`, `x = y`, `X sub Y`
-fn atom(start: Input<'_>) -> ParseResult<'_, WsksAtom> {
+fn atom(start: Input<'_>) -> ParseResult<'_, WsksFormula> {
     let (input, left) = operand_name(start, "a variable")?;
+    if structure::at_word(input) {
+        let (input, atom) = structure::atom(input, left)?;
+        return Ok((input, WsksFormula::Structural(Box::new(atom))));
+    }
     let (input, relation) = relation(input, &left)?;
     let what = match relation {
         WsksRelation::In | WsksRelation::NotIn => "a state, a component type or a set",
@@ -39,7 +44,10 @@ fn atom(start: Input<'_>) -> ParseResult<'_, WsksAtom> {
         WsksRelation::Equal | WsksRelation::NotEqual => "a variable",
     };
     let (input, right) = operand_name(input, what)?;
-    Ok((input, WsksAtom { left, relation, right, span: input.span_from(start.peek().span) }))
+    Ok((
+        input,
+        WsksFormula::Atom(WsksAtom { left, relation, right, span: input.span_from(start.peek().span) }),
+    ))
 }
 
 fn operand_name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, WsksName> {
@@ -106,6 +114,15 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
                 "one `wsks { … }` holds the whole formula; use parentheses inside".to_owned()
             } else if matches!(token.kind, TokenKind::Symbol(Symbol::AtMost)) {
                 "that all components of one set are in another is written `X sub Y`".to_owned()
+            } else if input.peek_at(1).kind == TokenKind::Name
+                && matches!(
+                    token.kind,
+                    TokenKind::Name | TokenKind::Symbol(Symbol::LeftAngle | Symbol::RightAngle)
+                )
+            {
+                "write `x in busy`; two components are related by `left`, `right`, `next`, `above`, `below`, \
+                 `within P` and `meets`"
+                    .to_owned()
             } else {
                 format!("say something of it, as in `{name} in busy` or `{name} = y`")
             };

@@ -1,7 +1,8 @@
 //! Formulas over components: one piece per quantifier with its variables, and per atom.
 
 use super::{Formula, names};
-use crate::syntax::ast::{Wsks, WsksAtom, WsksFormula, WsksName};
+use crate::syntax::ast::structure::Arrangement;
+use crate::syntax::ast::{Wsks, WsksAtom, WsksFormula};
 
 impl Formula<'_> {
     /// `wsks { … }`
@@ -11,16 +12,25 @@ impl Formula<'_> {
         self.append(" }");
     }
 
+    /// `some a left of some b`
+    pub(super) fn arrangement(&mut self, arrangement: &Arrangement) {
+        self.operand(arrangement.span.start, &format!("some {}", arrangement.first));
+        for (relation, set) in &arrangement.rest {
+            self.operand(set.span().start, &format!("{} some {set}", relation.in_arrangement()));
+        }
+    }
+
     /// A formula; `is_last` where it goes on to the next closing parenthesis or brace: there, a quantifier
     /// needs no parentheses. Recursion is bounded by the parser's limit on nesting.
     fn wsks_formula(&mut self, formula: &WsksFormula, is_last: bool) {
-        use WsksFormula::{And, Atom, Constant, Iff, Implies, Not, Or, Quantified};
+        use WsksFormula::{And, Atom, Constant, Iff, Implies, Not, Or, Quantified, Structural};
         match formula {
             Constant(value, span) => self.operand(span.start, if *value { "true" } else { "false" }),
             Atom(atom) => self.operand(atom.span.start, &atom_text(atom)),
+            Structural(atom) => self.operand(atom.span.start, &atom.to_string()),
             Not(inner, _) => {
                 self.prefix.push('!');
-                let is_joined = matches!(**inner, And(_) | Or(_) | Implies(..) | Iff(..));
+                let is_joined = matches!(**inner, And(_) | Or(_) | Implies(..) | Iff(..) | Structural(_));
                 self.wsks_part(inner, is_joined, is_last);
             }
             And(parts) => self.wsks_parts(parts, "& ", is_last, |part| {
@@ -73,12 +83,5 @@ impl Formula<'_> {
 }
 
 fn atom_text(atom: &WsksAtom) -> String {
-    format!("{} {} {}", name(&atom.left), atom.relation.spelling(), name(&atom.right))
-}
-
-fn name(name: &WsksName) -> String {
-    match &name.component {
-        Some(component) => format!("{}.{}", component.text, name.name.text),
-        None => name.name.text.clone(),
-    }
+    format!("{} {} {}", atom.left, atom.relation.spelling(), atom.right)
 }

@@ -1,0 +1,182 @@
+//! Relations between components, and arrangements: their names resolved, abbreviations written out.
+//!
+//! What can be judged only of the finished system is noted for `lower::structure`.
+
+use itertools::Itertools;
+
+use super::resolved::{Members, Resolved};
+use super::{Lowerer, Meaning};
+use crate::collective::Side;
+use crate::component::PortId;
+use crate::error::structure::Relation;
+use crate::error::wsks::{Order, Quantifier, SetTerm, Variable};
+use crate::lower::names::{listed, with_help};
+use crate::lower::structure::Mention;
+use crate::rule::PredicateId;
+use crate::syntax::ast::WsksName;
+use crate::syntax::ast::structure::{self as ast, Arrangement, Position, StructuralAtom};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::model::errors;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+/// A relation, or its converse.
+#[derive(Clone, Copy, PartialEq)]
+struct Directed {
+    relation: Relation,
+    is_converse: bool,
+}
+
+impl Directed {
+    fn between(self, x: Variable, y: Variable) -> Resolved {
+        let (x, y) = if self.is_converse { (y, x) } else { (x, y) };
+        Resolved::Related(x, self.relation, y)
+    }
+}
+
+/// Whether a chain of these relations never leads back to where it began.
+fn leads_away(chain: &[Directed]) -> bool {
+    chain.iter().all_equal_value().is_ok_and(|step| match step.relation {
+        Relation::Left | Relation::Above => true,
+        Relation::Meets(..) => chain.len() == 1,
+        Relation::Within(_) => false,
+    })
+}
+
+fn exists(variable: Variable, body: Resolved) -> Resolved {
+    let quantifier = Quantifier { is_universal: false, order: Order::First };
+    Resolved::Quantified(quantifier, variable, String::new(), Box::new(body))
+}
+
+impl Lowerer<'_, '_, '_> {
+    /// `x left y` and the like; `None` if it is broken (reported).
+    pub(super) fn structural_atom(&mut self, atom: &StructuralAtom) -> Option<Resolved> {
+        let (word, span) = (atom.position.word(), atom.span);
+        let x = self.related(&atom.subject, word);
+        match &atom.position {
+            Position::Related(relation, y) => {
+                let (relation, y) = (self.relation(relation, span), self.related(y, word));
+                Some(relation?.between(x?, y?))
+            }
+            Position::Next(y, among) => {
+                let y = self.related(y, word);
+                let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
+                let (x, y, z) = (x?, y?, self.variable(self.scope.len(), span)?);
+                let left = self.relation(&ast::Relation::Side(Side::Left), span)?;
+                let member = |one| among.iter().map(move |&set| Resolved::In(one, set));
+                let between = member(z).chain([left.between(x, z), left.between(z, y)]).collect();
+                let adjacent = [left.between(x, y), exists(z, Resolved::And(between)).negated()];
+                Some(Resolved::And(member(x).chain(member(y)).chain(adjacent).collect()))
+            }
+            Position::End(side, among) => {
+                let (among, x, z) = (self.set(among)?, x?, self.variable(self.scope.len(), span)?);
+                let beyond = self.relation(&ast::Relation::Side(*side), span)?.between(z, x);
+                let further = exists(z, Resolved::And(vec![Resolved::In(z, among), beyond]));
+                Some(Resolved::And(vec![Resolved::In(x, among), further.negated()]))
+            }
+        }
+    }
+
+    /// `some a left of some b`; `None` if it is broken (reported).
+    pub(super) fn arrangement(&mut self, arrangement: &Arrangement) -> Option<Resolved> {
+        let variables = arrangement.sets().enumerate().map(|(number, set)| self.variable(number, set.span()));
+        let variables: Vec<Variable> = variables.collect::<Option<_>>()?;
+        let sets = arrangement.sets().map(|set| self.set(set)).collect_vec();
+        let steps = arrangement.sets().zip(&arrangement.rest);
+        let steps =
+            steps.map(|(from, (step, to))| self.relation(step, from.span().to(to.span()))).collect_vec();
+        let sets: Vec<Members> = sets.into_iter().collect::<Option<_>>()?;
+        let steps: Vec<Directed> = steps.into_iter().collect::<Option<_>>()?;
+        let mut parts = variables.iter().zip(&sets).map(|(&x, &set)| Resolved::In(x, set)).collect_vec();
+        parts.extend(variables.iter().tuple_windows().zip(&steps).map(|((&x, &y), step)| step.between(x, y)));
+        // That two differ is said only where it does not follow.
+        for later in 0..sets.len() {
+            for earlier in 0..later {
+                if !leads_away(&steps[earlier..later]) && self.may_overlap(sets[earlier], sets[later]) {
+                    parts.push(Resolved::Same(variables[earlier], variables[later]).negated());
+                }
+            }
+        }
+        Some(variables.iter().rfold(Resolved::And(parts), |body, &x| exists(x, body)))
+    }
+
+    fn may_overlap(&self, one: Members, other: Members) -> bool {
+        let (Members::Term(SetTerm::States(one)), Members::Term(SetTerm::States(other))) = (one, other)
+        else {
+            return true;
+        };
+        self.builder.states(one).iter().any(|state| self.builder.states(other).binary_search(state).is_ok())
+    }
+
+    /// The component that stands beside the relation `word`.
+    fn related(&mut self, name: &Ident, word: &str) -> Option<Variable> {
+        let written = WsksName { component: None, name: name.clone() };
+        if let Meaning::Component(variable) = self.name(&written, Some(Order::First))? {
+            return Some(variable);
+        }
+        let message = format!("`{word}` relates components, but `{}` is a set", name.text);
+        let help = format!("speak of one of them: `ex1 x: x in {} & …`", name.text);
+        self.report.add(
+            Diagnostic::new(&errors::WRONG_ORDER, message, name.span, "expected a component").help(help),
+        );
+        None
+    }
+
+    fn relation(&mut self, written: &ast::Relation, span: Span) -> Option<Directed> {
+        let relation = match written {
+            ast::Relation::Side(_) => Relation::Left,
+            ast::Relation::Above | ast::Relation::Below => Relation::Above,
+            ast::Relation::Within(name) => Relation::Within(self.predicate(name)?),
+            ast::Relation::Meets(p, q) => {
+                let [p, q] =
+                    [p, q].map(|port| port.as_ref().map_or(Some(None), |port| self.port(port).map(Some)));
+                Relation::Meets(p?, q?)
+            }
+        };
+        self.report.mentions.push((Mention::Relation(relation), span));
+        let is_converse = matches!(written, ast::Relation::Side(Side::Right) | ast::Relation::Below);
+        Some(Directed { relation, is_converse })
+    }
+
+    /// The predicate that `within` names.
+    fn predicate(&mut self, name: &Ident) -> Option<PredicateId> {
+        let (text, predicates) = (name.text.as_str(), &self.components.predicate_named);
+        let found = predicates.get(text).copied();
+        if found.is_none() && self.report.is_first(&errors::NO_PREDICATE, text) {
+            let message = match self.components.type_named.contains_key(text) {
+                true => format!("`within` takes a predicate, but `{text}` is a component type"),
+                false => format!("`within` takes a predicate, but no rule rewrites `{text}`"),
+            };
+            let help = self.hint(text, ("predicate", "predicates"), predicates.keys().copied());
+            let diagnostic =
+                Diagnostic::new(&errors::NO_PREDICATE, message, name.span, "expected a predicate");
+            self.report.add(with_help(diagnostic, help));
+        }
+        found
+    }
+
+    fn port(&mut self, name: &Ident) -> Option<PortId> {
+        let (text, ports) = (name.text.as_str(), &self.components.port_named);
+        let found = ports.get(text).map(|&(port, _)| port);
+        if found.is_none() && self.report.is_first(&errors::UNKNOWN_PORT, text) {
+            let help = match self.components.states_named.contains_key(text) {
+                true => Some(format!("`{text}` is a state; that x is in it is written `x in {text}`")),
+                false => self.hint(text, ("port", "ports"), ports.keys().copied()),
+            };
+            let (message, label) = (format!("unknown port `{text}`"), "no component type has it");
+            self.report
+                .add(with_help(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label), help));
+        }
+        found
+    }
+
+    /// The name near `unknown`, or else which there are.
+    fn hint<'n>(
+        &mut self,
+        unknown: &str,
+        (one, many): (&str, &str),
+        known: impl Iterator<Item = &'n str> + Clone,
+    ) -> Option<String> {
+        self.report.did_you_mean(unknown, known.clone()).or_else(|| listed(one, many, known.sorted()))
+    }
+}

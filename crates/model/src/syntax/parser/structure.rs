@@ -1,0 +1,168 @@
+//! What errors say of structure: atoms such as `x left y` within `wsks { … }`, and arrangements such as
+//! `some a left of some b` outside.
+//!
+//! None of their words is reserved. A relation is a word only behind a variable or a set, `some` only before
+//! a set with a relation behind it.
+
+use nom::Parser;
+use nom::combinator::cut;
+
+use super::input::{Input, ParseResult, name};
+use super::item::qualified;
+use crate::syntax::ast::WsksName;
+use crate::syntax::ast::collective::Side;
+use crate::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
+use crate::syntax::vocabulary::{Symbol, TokenKind};
+use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::reading::{Ident, shortened};
+use paramcheck_text::source::Span;
+
+/// The words that say where a component stands.
+const WORDS: [&str; 9] = ["left", "right", "above", "below", "within", "meets", "next", "first", "last"];
+
+/// The relations of arrangements, for hints.
+const RELATIONS: &str = "`left of`, `right of`, `above`, `below`, `within P` and `meets`";
+
+/// Whether one of the words of structure comes next.
+pub(super) fn at_word(input: Input<'_>) -> bool {
+    WORDS.contains(&input.word())
+}
+
+fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic {
+    Diagnostic::new(&codes::syntax::MALFORMED_RELATION, message, span, label)
+}
+
+fn set(input: Input<'_>) -> ParseResult<'_, WsksName> {
+    let (input, (component, name)) =
+        cut(qualified("a state, a component type or a predicate")).parse(input)?;
+    Ok((input, WsksName { component, name }))
+}
+
+/// The relation that comes next, without `of` and ports.
+fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
+    let relation = match input.word() {
+        "left" => Relation::Side(Side::Left),
+        "right" => Relation::Side(Side::Right),
+        "above" => Relation::Above,
+        "below" => Relation::Below,
+        "meets" => Relation::Meets(None, None),
+        "within" => {
+            let (rest, predicate) = cut(name("a predicate")).parse(input.advance())?;
+            if rest.kind() != TokenKind::Name {
+                let span = rest.span_from(input.peek().span);
+                let help = "write `x within P y` or `some a within P some b`; `x within P x` says it of one";
+                let message = "`within` takes the name of a predicate, and then a second component";
+                return rest.fail(malformed(message, span, "").help(help));
+            }
+            return Ok((rest, Some(Relation::Within(predicate))));
+        }
+        _ => return Ok((input, None)),
+    };
+    Ok((input.advance(), Some(relation)))
+}
+
+/// The rest of an atom that begins with `left`, [`at_word`].
+pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, StructuralAtom> {
+    let (start, word) = (left.span(), input.word());
+    let (subject, port) = with_port(input, left, word);
+    let (rest, position) = match relation(input)? {
+        (rest, Some(Relation::Meets(..))) => {
+            let (rest, (other, other_port)) = second(rest, word)?;
+            (rest, Position::Related(Relation::Meets(port, other_port), other))
+        }
+        (rest, Some(relation)) => {
+            let (rest, (other, _)) = second(rest, word)?;
+            (rest, Position::Related(relation, other))
+        }
+        (_, None) if word == "next" => {
+            let (rest, (other, _)) = second(input.advance(), word)?;
+            let (rest, among) = among(rest)?;
+            (rest, Position::Next(other, among))
+        }
+        (_, None) => {
+            let (rest, Some(among)) = among(input.advance())? else {
+                let help = format!("say among whom, as in `{} {word} in Node`", shortened(&subject.text));
+                let message = format!("missing `in` behind `{word}`");
+                return input.fail(malformed(message, input.advance().gap(), "expected `in`").help(help));
+            };
+            (rest, Position::End(if word == "first" { Side::Left } else { Side::Right }, among))
+        }
+    };
+    Ok((rest, StructuralAtom { subject, position, span: rest.span_from(start) }))
+}
+
+/// `in S`, if it comes next.
+fn among(input: Input<'_>) -> ParseResult<'_, Option<WsksName>> {
+    if input.word() == "in" { set.map(Some).parse(input.advance()) } else { Ok((input, None)) }
+}
+
+/// The variable behind the relation `word`, and its port. An `of` or `to` before it is reported.
+fn second<'a>(mut input: Input<'a>, word: &str) -> ParseResult<'a, (Ident, Option<Ident>)> {
+    let behind = input.advance();
+    if matches!(input.word(), "of" | "to") && behind.kind() == TokenKind::Name && behind.word() != "in" {
+        let message = format!("between variables, `{word}` stands without `{}`", input.word());
+        input.report(
+            malformed(message, input.peek().span, "leave it out").help(format!("write `x {word} y`")),
+        );
+        input = behind;
+    }
+    let (input, (component, name)) = qualified("a variable").parse(input)?;
+    Ok((input, with_port(input, WsksName { component, name }, word)))
+}
+
+/// `x` or `x.p` beside the relation `word`, as variable and port. A dot is reported unless that is `meets`.
+fn with_port(input: Input<'_>, written: WsksName, word: &str) -> (Ident, Option<Ident>) {
+    let span = written.span();
+    let Some(variable) = written.component else { return (written.name, None) };
+    if word != "meets" {
+        let message = format!("`{word}` takes a variable, found `{}`", shortened(input.slice(span)));
+        let help = "only `meets` takes ports; a state is said apart, as in `x in busy & x left y`";
+        input.report(malformed(message, span, "expected a variable").help(help));
+    }
+    (variable, Some(written.name))
+}
+
+/// Whether an arrangement comes next, or what is meant as one.
+pub(super) fn begins_arrangement(input: Input<'_>) -> bool {
+    if input.word() != "some" || input.peek_at(1).kind != TokenKind::Name {
+        return false;
+    }
+    let behind = input.advance().advance();
+    let behind = if behind.at(Symbol::Dot) { behind.advance().advance() } else { behind };
+    at_word(behind) || (behind.kind() == TokenKind::Name && behind.advance().word() == "some")
+}
+
+/// `some S left of some S …`, where it [begins](begins_arrangement).
+pub(super) fn arrangement(start: Input<'_>) -> ParseResult<'_, Arrangement> {
+    let (mut input, first) = set(start.advance())?;
+    let mut rest = Vec::new();
+    while let (behind, Some(relation)) = relation(input)? {
+        let help = format!("write `some a {} some b`", shortened(&relation.in_arrangement()));
+        input = behind;
+        if matches!(relation, Relation::Side(_)) {
+            input = skip(input, "of", &help);
+        }
+        let (behind, set) = set(skip(input, "some", &help))?;
+        rest.push((relation, set));
+        input = behind;
+    }
+    if rest.is_empty() || at_word(input) {
+        let help = match at_word(input) {
+            true => "`next`, `first` and `last` stand in formulas: `wsks { ex1 x, y: x next y & x in a & y in b }`".to_owned(),
+            false => format!("the relations are {RELATIONS}"),
+        };
+        let message = format!("{} is no relation between two `some`", input.found());
+        return input.fail(malformed(message, input.peek().span, "expected a relation").help(help));
+    }
+    Ok((input, Arrangement { first, rest, span: input.span_from(start.peek().span) }))
+}
+
+/// Skips `word`. A missing one is reported and taken as written.
+fn skip<'a>(input: Input<'a>, word: &str, help: &str) -> Input<'a> {
+    if input.word() == word {
+        return input.advance();
+    }
+    let message = format!("`{word}` is missing after `{}`", shortened(input.slice(input.previous())));
+    input.report(malformed(message, input.gap(), &format!("expected `{word}`")).help(help));
+    input
+}
