@@ -175,7 +175,7 @@ impl Call<'_> {
                 source.name,
                 system.name()
             ))?;
-            if let Some(note) = explored::not_reduced(reduction, errors) {
+            for note in explored::not_reduced(reduction, errors) {
                 self.session.console.print(&format!("  {note}\n"))?;
             }
         }

@@ -14,6 +14,7 @@ use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::Reach;
+use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::explore::engine::End;
 use paramcheck_nets::explore::search::Reduction;
 use paramcheck_nets::explore::sweep::{self, ExploredInstance};
@@ -422,8 +423,16 @@ impl Explored {
     }
 }
 
-/// Why the reduction that was selected is not applied: some error could be missed. `None` where it is.
-pub fn not_reduced(wanted: Reduction, errors: &[NamedError]) -> Option<String> {
+/// Why reductions that were selected are not applied: some error could be missed.
+pub fn not_reduced(wanted: Reduction, errors: &[NamedError]) -> Vec<String> {
+    let ordered = errors.iter().find(|error| wanted.symmetry && Signature::of([&error.formula]).has_order());
+    let no_symmetry = ordered.map(|error| {
+        format!("symmetry is not used: `{}` speaks of order, so no components can be exchanged", error.name)
+    });
+    no_stubborn_sets(wanted, errors).into_iter().chain(no_symmetry).collect()
+}
+
+fn no_stubborn_sets(wanted: Reduction, errors: &[NamedError]) -> Option<String> {
     let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
     if wanted.sound_for(&formulas) == wanted {
         return None;

@@ -203,7 +203,7 @@ fn regions_tell_nets_apart() {
              S() <- new x . <l(x)> (A(x), S()) | new x . <l(x)> A(x);"
         ));
         trees(&system, 4)
-            .map(|tree| canonical_form(&unfold(&system, &tree), &Budget::unlimited()).unwrap())
+            .map(|tree| canonical_form(&system, &unfold(&system, &tree), &Budget::unlimited()).unwrap())
             .unique()
             .count()
     };

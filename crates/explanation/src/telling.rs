@@ -15,6 +15,7 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -99,7 +100,8 @@ fn smallest_first<T>(
     let mut from = smallest;
     'sizes: for size in smallest..=largest {
         from = size;
-        let mut trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
+        let trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
+let mut trees = trees.distinguished_by(&Signature::of(error));
         while let Some(tree) = trees.next_within(budget).map_err(NotExplained::Stopped)? {
             looked_at += 1;
             if looked_at > MAX_TREES {

@@ -5,6 +5,7 @@
 //! prints and reads them, [`path`] names the position of a component in one, [`select`] selects some of them.
 //! [`isomorphism`] decides which nets are the same, [`census`] counts them. [`marking`] evaluates error
 //! formulas in markings. A [`collective`] is an interaction with `all` or `some`, [`choices`] are its transitions.
+//! [`structure`] has the relations between components that errors may speak of.
 //! Which markings are reachable is left to `explore`; nothing here searches.
 
 pub mod census;
@@ -16,6 +17,7 @@ pub mod marking;
 pub mod net;
 pub mod path;
 pub mod select;
+pub mod structure;
 pub mod term;
 pub mod unfold;
 

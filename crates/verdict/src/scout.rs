@@ -25,7 +25,7 @@ use super::{Candidate, Explored};
 const ALIVE_STATES: usize = 20_000;
 /// The markings that an instance counts for, however few it has.
 const STATES_PER_INSTANCE: usize = 20;
-/// So many steps and members of collectives count for one marking, where no size ends a sweep.
+/// So much of [`Sweep::extra_work`] counts for one marking, where no size ends a sweep.
 const WORK_PER_STATE: usize = 4;
 /// Markings visited by each way to search far from the initial marking, before all that may be visited are.
 const NEAR_STATES: usize = 50_000;
@@ -160,7 +160,7 @@ impl<'a> Explorer<'a> {
             }
             let mut sweep = Sweep::search(self.system, &self.error.formula, size..=size, left);
             self.reached = sweep.find(self.budget);
-            let work = if max_size.is_none() { sweep.collective_work() / WORK_PER_STATE } else { 0 };
+            let work = if max_size.is_none() { sweep.extra_work() / WORK_PER_STATE } else { 0 };
             left = left.saturating_sub(sweep.states() + work);
             match sweep.end() {
                 Some(End::Exhausted) => {

@@ -149,7 +149,7 @@ fn of_counted_instances() {
             let (mut places, mut transitions) = (BTreeSet::new(), BTreeSet::new());
             for tree in trees(&system, size) {
                 let net = unfold(&system, &tree);
-                let form = canonical_form(&net, &Budget::unlimited()).unwrap();
+                let form = canonical_form(&system, &net, &Budget::unlimited()).unwrap();
                 let known = forms.iter().position(|known| *known == form);
                 let number = known.unwrap_or_else(|| {
                     forms.push(form);

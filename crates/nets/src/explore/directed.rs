@@ -56,7 +56,7 @@ pub(super) fn search<T: TransitionSystem>(
             found.end = End::StateLimit;
             break;
         }
-        if let Err(stop) = (0..=system.weight()).try_for_each(|_| step()) {
+        if let Err(stop) = (0..=system.weight() + goal.weight).try_for_each(|_| step()) {
             found.end = End::Stopped(stop);
             break;
         }

@@ -470,7 +470,7 @@ impl<S: State, M> Lane<S, M> {
         let Lane { parts, done, scratch, buckets, seen, stopped } = self;
         // So that the budget is looked at before the first state too.
         let mut work = WORK_PER_CHECK;
-        let weight = system.weight();
+        let weight = system.weight() + goals.iter().map(|goal| goal.weight).sum::<usize>();
         let mut skipped = *done;
         for part in parts.iter() {
             let skip = skipped.min(part.len());

@@ -135,14 +135,14 @@ pub fn explore_net(
 ) -> NetExploration {
     let layout = Layout::new(net);
     let mut reduction = reduction.sound_for(errors);
-    let symmetry = reduction.symmetry.then(|| Symmetry::new(net, &layout, errors, budget)).transpose();
+    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, &layout, errors, budget)).transpose();
     let symmetry = match symmetry {
         Ok(symmetry) => symmetry.filter(|symmetry| !symmetry.families().is_empty()),
         Err(stop) => return NetExploration::nothing(End::Stopped(stop), errors.len()),
     };
     reduction.symmetry = symmetry.is_some();
     let mut options = *options;
-    if errors.iter().any(|formula| depends_on_order(formula)) {
+    if errors.iter().any(|formula| depends_on_order(net, formula)) {
         options.threads = 1;
     }
     let task = Task { system, net, layout: &layout, errors, reduction, symmetry, options, budget };
@@ -324,7 +324,7 @@ fn directed<S: State>(
     max_states: usize,
     budget: &Budget,
 ) -> Result<DirectedSearch, Stop> {
-    let symmetry = Symmetry::new(net, layout, &[error], budget)?;
+    let symmetry = Symmetry::new(system, net, layout, &[error], budget)?;
     let reduced = ReducedNet {
         net: NetSystem::<S>::new(net, layout, budget)?.within(max_states),
         stubborn: None,

@@ -13,6 +13,7 @@ use crate::explore::search::{NetExploration, Reduction, explore_net};
 use crate::explore::trace::Trace;
 use crate::instance::net::Net;
 use crate::instance::select::{Nets, Part, Selection};
+use crate::instance::structure::Signature;
 use crate::instance::unfold::NotUnfolded;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
@@ -78,6 +79,7 @@ pub struct SizeTotal {
 pub struct Sweep<'a> {
     system: &'a System,
     errors: Vec<&'a ErrorFormula>,
+    signature: Signature,
     reduction: Reduction,
     /// How each instance is explored. May be changed from one to the next.
     pub options: SearchOptions,
@@ -89,7 +91,7 @@ pub struct Sweep<'a> {
     /// When the size began.
     begin: Instant,
     sizes: Vec<SizeTotal>,
-    collective_work: usize,
+    extra_work: usize,
     end: Option<End>,
 }
 
@@ -102,9 +104,8 @@ impl<'a> Sweep<'a> {
         errors: impl IntoIterator<Item = &'a ErrorFormula>,
         options: SearchOptions,
     ) -> Sweep<'a> {
-        Sweep {
-            system,
-            errors: errors.into_iter().collect(),
+let errors: Vec<_> = errors.into_iter().collect();
+Sweep { system, signature: Signature::of(errors.iter().copied()), errors,
             reduction: Reduction::default(),
             options,
             left: usize::MAX,
@@ -112,7 +113,7 @@ impl<'a> Sweep<'a> {
             instances: None,
             begin: Instant::now(),
             sizes: Vec::new(),
-            collective_work: 0,
+            extra_work: 0,
             end: None,
         }
     }
@@ -160,10 +161,10 @@ impl<'a> Sweep<'a> {
         self.sizes.iter().map(|size| size.states).sum()
     }
 
-    /// The members of collectives and the steps made, in all instances with collectives: few markings may be much
-    /// work there.
-    pub fn collective_work(&self) -> usize {
-        self.collective_work
+    /// The members of collectives and the steps made, in all instances with collectives, and the components of all
+    /// markings where errors speak of structure: few markings may be much work there.
+    pub fn extra_work(&self) -> usize {
+        self.extra_work
     }
 
     /// The next instance, explored; `None` where the sweep has ended. An instance in which nothing was found,
@@ -201,7 +202,7 @@ impl<'a> Sweep<'a> {
                 let part = self.parts.next().ok_or(End::Exhausted)?;
                 self.begin = Instant::now();
                 self.sizes.push(SizeTotal::new(part.size(), self.errors.len()));
-                self.instances = Some(part.nets());
+                self.instances = Some(part.nets().distinguished_by(self.signature.clone()));
                 budget.check().map_err(End::Stopped)?;
                 continue;
             };
@@ -224,9 +225,10 @@ impl<'a> Sweep<'a> {
             }
             self.left = self.left.saturating_sub(found.states);
             if !net.roles().is_empty() {
-                self.collective_work += net.member_count() + found.transitions as usize;
+                self.extra_work += net.member_count() + found.transitions as usize;
             }
-            size.add(&found);
+if !self.signature.is_empty() { self.extra_work += found.states * net.components().len(); }
+size.add(&found);
             return Ok(Some(ExploredInstance { tree, net, found, elapsed: start.elapsed() }));
         }
     }

@@ -5,6 +5,7 @@
 //! onto reachable markings, and one marking represents all those that exchanges make of it (its orbit). Error
 //! formulas must not distinguish them: deadlock, counts and formulas over components can't; patterns are
 //! checked like transitions. So are collectives, each as a whole: who may do what in it, hence its regions too.
+//! So are the relations and predicates that an error speaks of. No exchange keeps document order.
 //!
 //! [`Symmetry::new`] first searches exchanges of two components alone (leaves of a star). Then it searches
 //! those of two groups by following transitions from one pair of components to the next (a leaf with a fork
@@ -22,6 +23,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::explore::pack::Layout;
 use crate::explore::system::State;
 use crate::instance::net::{ComponentId, Net};
+use crate::instance::structure::Signature;
+use paramcheck_model::system::System;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::PatternGroupId;
@@ -54,8 +57,8 @@ pub(crate) struct Symmetry {
 ///
 /// # Errors
 /// `budget` ended before that was known.
-pub fn is_symmetric(net: &Net, error: &ErrorFormula, budget: &Budget) -> Result<bool, Stop> {
-    Ok(!Symmetry::new(net, &Layout::new(net), &[error], budget)?.families().is_empty())
+pub fn is_symmetric(system: &System, net: &Net, error: &ErrorFormula, budget: &Budget) -> Result<bool, Stop> {
+    Ok(!Symmetry::new(system, net, &Layout::new(net), &[error], budget)?.families().is_empty())
 }
 
 impl Symmetry {
@@ -64,13 +67,14 @@ impl Symmetry {
     /// # Errors
     /// `budget` ended before all were looked for.
     pub(crate) fn new(
-        net: &Net,
+system: &System,        net: &Net,
         layout: &Layout,
         errors: &[&ErrorFormula],
         budget: &Budget,
     ) -> Result<Symmetry, Stop> {
+if Signature::of(errors.iter().copied()).has_order() { return Ok(Symmetry::default()); }
         let mut step = budget.pace();
-        let mut finder = Finder::new(net, errors, &mut step)?;
+        let mut finder = Finder::new(system, net, errors, &mut step)?;
         finder.find_single(&mut step)?;
         finder.find_groups(&mut step)?;
         let bits = |group: &[ComponentId]| group.iter().map(|id| layout.bits_of(*id)).sum::<u32>();
@@ -112,9 +116,18 @@ impl Symmetry {
     }
 }
 
-/// A transition, collective or pattern as what exchanges must keep: the group of a pattern, and components
-/// ascending. Each has the states that match, or two numbers for its move, or three for each move in a collective.
-type Item = (Option<PatternGroupId>, Vec<(ComponentId, Vec<usize>)>);
+/// What exchanges must keep, with its components ascending. Each has the states that match, or its role in a tuple,
+/// or two numbers for its move, or three for each move in a collective.
+type Item = (ItemKind, Vec<(ComponentId, Vec<usize>)>);
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum ItemKind {
+    /// A transition or a collective.
+    Step,
+    Pattern(PatternGroupId),
+    /// A tuple of the relation or predicate with this number.
+    Tuple(usize),
+}
 
 /// How many comparisons a look at an item counts for: a collective may have all components.
 fn cost(item: &Item) -> usize {
@@ -138,20 +151,19 @@ struct Finder<'a> {
 }
 
 impl<'a> Finder<'a> {
-    fn new(net: &'a Net, errors: &[&ErrorFormula], step: Pace<'_>) -> Result<Self, Stop> {
+    fn new(system: &System, net: &'a Net, errors: &[&ErrorFormula], step: Pace<'_>) -> Result<Self, Stop> {
         let mut groups = FxHashSet::default();
         errors.iter().for_each(|formula| pattern_groups(formula, &mut groups));
         let transitions = net.transitions().iter().map(|transition| {
             (
-                None,
-                transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
+ItemKind::Step, transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
             )
         });
         let patterns = net.patterns().iter().filter(|pattern| groups.contains(&pattern.group));
         let patterns = patterns.map(|pattern| {
             let numbers = |states: &[StateId]| states.iter().map(|state| state.index()).collect();
             (
-                Some(pattern.group),
+                ItemKind::Pattern(pattern.group),
                 pattern.conditions.iter().map(|(id, states)| (*id, numbers(states))).collect(),
             )
         });
@@ -161,9 +173,13 @@ impl<'a> Finder<'a> {
                     member.moves.iter().flat_map(|(role, m)| [role.picks(), m.from.index(), m.to.index()]);
                 (member.component, moves.collect())
             });
-            (None, members.collect())
+            (ItemKind::Step, members.collect())
         });
-        let mut items: Vec<Item> = transitions.chain(patterns).chain(collectives).collect();
+let tuples = Signature::of(errors.iter().copied()).tuples(system, net).into_iter();
+let tuples = tuples.map(|(relation, tuple)| {
+(ItemKind::Tuple(relation), tuple.into_iter().map(|(id, role)| (id, vec![role])).collect())
+});
+        let mut items: Vec<Item> = transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         let mut counts = FxHashMap::default();
         let mut items_of: IndexVec<ComponentId, Vec<usize>> =
             net.components().iter().map(|_| Vec::new()).collect();

@@ -231,18 +231,25 @@ type Predicate<'a, S> = dyn Fn(&S, bool) -> Option<bool> + Sync + 'a;
 pub struct Goal<'a, S> {
     holds: Box<Predicate<'a, S>>,
     in_dead_only: bool,
+    /// The work of one evaluation, as in [`TransitionSystem::weight`].
+    pub(super) weight: usize,
 }
 
 impl<'a, S> Goal<'a, S> {
     /// The second argument of `holds` is whether the state is dead, that is, has no successor. `None` where
     /// it can't be decided.
     pub fn new(holds: impl Fn(&S, bool) -> Option<bool> + Sync + 'a) -> Self {
-        Goal { holds: Box::new(holds), in_dead_only: false }
+        Goal { holds: Box::new(holds), in_dead_only: false, weight: 0 }
     }
 
     /// One that holds in dead states only, and is decided everywhere.
     pub fn of_dead(holds: impl Fn(&S) -> bool + Sync + 'a) -> Self {
-        Goal { holds: Box::new(move |state, is_dead| Some(is_dead && holds(state))), in_dead_only: true }
+        Goal { holds: Box::new(move |state, is_dead| Some(is_dead && holds(state))), in_dead_only: true, weight: 0 }
+    }
+
+    /// The same, where one evaluation is so much work that the budget must be looked at more often.
+    pub(super) fn weighing(self, weight: usize) -> Self {
+        Goal { weight, ..self }
     }
 
     /// Whether it holds; `None` where that can't be decided.

@@ -58,7 +58,7 @@ pub fn census(
         let mut classes = Classes::default();
         let mut nets = part.nets();
         while let Some((tree, net)) = nets.next_within(budget)? {
-            let class = classes.class(&net, budget);
+            let class = classes.class(system, &net, budget);
             budget.check()?;
             count.trees += 1;
             count.nets = classes.counted();
@@ -89,12 +89,12 @@ struct Classes {
 
 impl Classes {
     /// The number of the next net; see [`census`].
-    fn class(&mut self, net: &Net, budget: &Budget) -> Option<usize> {
+    fn class(&mut self, system: &System, net: &Net, budget: &Budget) -> Option<usize> {
         let Some(first) = &self.first else { return Some(1) };
         if self.known.is_empty() && self.undecided == 0 {
-            self.is_first_undecided = self.number(canonical_form(first, budget)).is_none();
+            self.is_first_undecided = self.number(canonical_form(system, first, budget)).is_none();
         }
-        self.number(canonical_form(net, budget))
+        self.number(canonical_form(system, net, budget))
     }
 
     fn number(&mut self, form: Option<CanonicalForm>) -> Option<usize> {
@@ -186,13 +186,13 @@ mod tests {
         stopped.switch.stop(Stop::Interrupted);
         let mut classes = Classes::default();
         // No form is worked out for it yet, so that there is no time for one does not matter.
-        assert_eq!((classes.class(&two, &stopped), classes.counted()), (Some(1), 1..=1));
+        assert_eq!((classes.class(&system, &two, &stopped), classes.counted()), (Some(1), 1..=1));
         classes.first = Some(two.clone());
-        assert_eq!((classes.class(&three, &stopped), classes.counted()), (None, 1..=2));
+        assert_eq!((classes.class(&system, &three, &stopped), classes.counted()), (None, 1..=2));
         // It may be the first or the second, or neither; that it is the first is not claimed.
-        assert_eq!((classes.class(&three, &unlimited), classes.counted()), (Some(2), 1..=3));
-        assert_eq!((classes.class(&four, &unlimited), classes.counted()), (Some(3), 2..=4));
-        assert_eq!((classes.class(&two, &unlimited), classes.counted()), (Some(4), 3..=5));
-        assert_eq!((classes.class(&four, &unlimited), classes.counted()), (Some(3), 3..=5));
+        assert_eq!((classes.class(&system, &three, &unlimited), classes.counted()), (Some(2), 1..=3));
+        assert_eq!((classes.class(&system, &four, &unlimited), classes.counted()), (Some(3), 2..=4));
+        assert_eq!((classes.class(&system, &two, &unlimited), classes.counted()), (Some(4), 3..=5));
+        assert_eq!((classes.class(&system, &four, &unlimited), classes.counted()), (Some(3), 3..=5));
     }
 }

@@ -7,8 +7,8 @@
 //! the same predicate with the same arguments when no rule with interactions or patterns has been
 //! applied to arguments for the first time in between. The tree without the round has the same
 //! instance, up to repetitions of transitions and patterns. In systems without such rounds each
-//! rewriting tree comes exactly once. A predicate that some `within` names changes the regions below it: where a
-//! row passes it for the first time, the row begins anew.
+//! rewriting tree comes exactly once. A predicate that some `within` names changes the regions and relations
+//! below it: where a row passes it for the first time, the row begins anew.
 //!
 //! Rejected: trees up to isomorphism of their instances. It needs a canonical form of nets and saves
 //! little where initial states are fixed.
@@ -20,6 +20,7 @@ use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::instance::structure::Signature;
 use paramcheck_model::collective::Region;
 use paramcheck_model::component::StateId;
 use paramcheck_model::rule::{PredicateId, Rule, RuleId};
@@ -191,6 +192,13 @@ impl<'a> Trees<'a> {
             bounds: bounds(system),
             is_started: false,
         }
+    }
+
+    /// The same trees, and those that errors of this signature may tell from them. Needed for errors that the system
+    /// does not define, before the first tree is taken.
+    pub fn distinguished_by(mut self, signature: &Signature) -> Self {
+        self.bounds.extend(signature.bounds());
+        self
     }
 
     /// The next tree, as by [`Iterator::next`].
@@ -369,14 +377,14 @@ impl<'a> Trees<'a> {
     }
 }
 
-/// The predicates that some `within` names.
+/// The predicates that some `within` names, in a collective or in an error.
 fn bounds(system: &System) -> FxHashSet<PredicateId> {
     let quantified = system.rules.iter().flat_map(|rule| &rule.interactions).flat_map(|one| &one.quantified);
     let within = quantified.filter_map(|one| match one.region {
         Region::Around { within, .. } => within,
         Region::In(_) => None,
     });
-    within.collect()
+    within.chain(Signature::of_system(system).bounds()).collect()
 }
 
 /// Whether the rule only passes on: creates nothing and goes on with one predicate atom.

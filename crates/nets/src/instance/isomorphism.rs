@@ -5,7 +5,8 @@
 //! often as in the other net (what a component does in it, its port included, stays the same; the rule
 //! and the order of the participants don't count), and local patterns to local patterns of the same
 //! group. Collectives go to collectives in which corresponding components have the same roles and moves.
-//! Isomorphic nets have the same behaviour and the same errors.
+//! The relations and predicates that the errors of the system speak of are kept too.
+//! So isomorphic nets have the same behaviour and the same errors.
 //!
 //! [`canonical_form`] gives isomorphic nets the same form and others different ones. It is found by
 //! *individualisation and refinement* (McKay and Piperno, *Practical graph isomorphism, II*, 2014), in
@@ -17,6 +18,8 @@
 //! licence alone, which a build with MONA can't be linked with.
 
 use crate::instance::net::Net;
+use crate::instance::structure::Signature;
+use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
 mod graph;
@@ -34,8 +37,9 @@ pub(crate) const MAX_WORK: u64 = 20_000_000;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CanonicalForm(Box<[u32]>);
 
-/// The canonical form of `net`; `None` where that takes more than [`MAX_WORK`], or `budget` ends.
-pub fn canonical_form(net: &Net, budget: &Budget) -> Option<CanonicalForm> {
-    let graph = graph::Graph::new(net);
+/// The canonical form of `net`, an instance of `system`; `None` where that takes more than [`MAX_WORK`], or
+/// `budget` ends.
+pub fn canonical_form(system: &System, net: &Net, budget: &Budget) -> Option<CanonicalForm> {
+    let graph = graph::Graph::new(net, &Signature::of_system(system).tuples(system, net));
     search::least_form(&graph, MAX_WORK, budget).map(|form| CanonicalForm(form.into_boxed_slice()))
 }

@@ -19,6 +19,7 @@ use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -127,6 +128,7 @@ pub struct Net {
     moving: Lists,
     /// Per node of the tree the number of components before its own.
     first_of_node: Vec<usize>,
+    tree: RewritingTree,
 }
 
 impl Net {
@@ -170,7 +172,18 @@ impl Net {
             starting,
             moving,
             first_of_node,
+            tree: RewritingTree { nodes: Vec::new() },
         }
+    }
+
+    /// The same net as the instance of `tree`.
+    pub(crate) fn with_tree(self, tree: &RewritingTree) -> Net {
+        Net { tree: tree.clone(), ..self }
+    }
+
+    /// The tree that it was unfolded from: errors may speak of that.
+    pub(crate) fn tree(&self) -> &RewritingTree {
+        &self.tree
     }
 
     /// The same net with these collectives.
@@ -211,12 +224,13 @@ impl Net {
         }
         let choices = self.roles().iter().flat_map(|roles| roles.transitions(roles.all()));
         let transitions = self.transitions.iter().cloned().chain(choices).collect();
-        Ok(Cow::Owned(Net::new(
+        let net = Net::new(
             self.components.clone(),
             transitions,
             self.patterns.clone(),
             self.first_of_node.clone(),
-        )))
+);
+Ok(Cow::Owned(net.with_tree(&self.tree)))
     }
 
     /// The collective that an interaction is at a node.

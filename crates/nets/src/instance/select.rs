@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use crate::instance::enumerate::{Guide, Trees};
 use crate::instance::net::Net;
+use crate::instance::structure::Signature;
 use crate::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -31,7 +32,7 @@ impl Selection {
             Selection::Tree(tree) => (None, Some(tree.clone())),
         };
         let nets =
-            Nets { system, bound: self.size(), guide: Rc::default(), size: None, trees: None, tree: None };
+            Nets { system, bound: self.size(), guide: Rc::default(), size: None, trees: None, tree: None, signature: Signature::default() };
         let sizes = sizes.into_iter().flatten();
         let of_sizes = {
             let nets = nets.clone();
@@ -101,9 +102,15 @@ pub(crate) struct Nets<'a> {
     trees: Option<Trees<'a>>,
     /// The only tree, until it is taken.
     tree: Option<RewritingTree>,
+    signature: Signature,
 }
 
 impl<'a> Nets<'a> {
+    /// See [`Trees::distinguished_by`].
+    pub(crate) fn distinguished_by(self, signature: Signature) -> Self {
+        Nets { signature, ..self }
+    }
+
     /// The next instance, if there is another.
     ///
     /// # Errors
@@ -119,7 +126,7 @@ impl<'a> Nets<'a> {
 
     fn next_tree(&mut self, budget: &Budget) -> Result<Option<RewritingTree>, Stop> {
         if let Some(size) = self.size {
-            self.trees = Some(self.guide(budget)?.trees(size));
+            self.trees = Some(self.guide(budget)?.trees(size).distinguished_by(&self.signature));
             self.size = None;
         }
         match &mut self.trees {

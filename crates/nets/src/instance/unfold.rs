@@ -12,7 +12,7 @@ use thiserror::Error;
 use crate::instance::net::{
     Component, ComponentId, Move, Net, NetTransition, NetTransitionId, PatternOccurrence,
 };
-use paramcheck_model::rule::{Atom, InteractionId, Pattern, Rule, RuleId, VariableId};
+use paramcheck_model::rule::{Atom, Interaction, InteractionId, Pattern, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -126,6 +126,44 @@ pub fn try_unfold(
     Ok(layout.net(system, tree, step)?)
 }
 
+/// What the relations between the components of an instance are read from.
+pub(super) struct Bindings {
+    /// The nodes.
+    pub(super) preorder: Vec<usize>,
+    /// The components from left to right.
+    pub(super) document_order: Vec<ComponentId>,
+    /// Per node what the variables of its rule are bound to.
+    pub(super) variables: Vec<IndexVec<VariableId, ComponentId>>,
+}
+
+impl Bindings {
+    pub(super) fn new(system: &System, tree: &RewritingTree) -> Bindings {
+        let Ok(layout) = Layout::new(system, tree, &mut || Ok::<_, Infallible>(()));
+        // Every variable has an owner, so every slot is filled.
+        let bound = |slots: &Vec<usize>| slots.iter().filter_map(|&slot| layout.filled[slot]).collect();
+        Bindings {
+            variables: layout.slots.iter().map(bound).collect(),
+            document_order: collective::document_order(system, tree, &layout),
+            preorder: layout.preorder,
+        }
+    }
+
+    /// The interactions at a node of `net` in which all who are named have their ports.
+    pub(super) fn interactions<'a>(
+        &self,
+        system: &'a System,
+        net: &Net,
+        node: usize,
+    ) -> impl Iterator<Item = &'a Interaction> {
+        system.rules[net.tree().nodes[node].rule].interactions.iter().filter(move |interaction| {
+            interaction.participants.iter().all(|&(port, variable)| {
+                let component = &net.components()[self.variables[node][variable]];
+                system.types[component.component_type].transitions_on(port).next().is_some()
+            })
+        })
+    }
+}
+
 /// Which component each variable of each node is bound to.
 ///
 /// A variable's *slot* is made where the variable is bound by `new`, handed down as an argument, and
@@ -226,7 +264,7 @@ impl Layout {
         }
         let (collectives, order) = collective::collectives(system, tree, &self, step)?;
         Ok(Net::new(self.components, transitions, patterns, self.first_of_node)
-            .with_collectives(collectives, order))
+            .with_collectives(collectives, order).with_tree(tree))
     }
 
     /// The number of transitions, saturating. A collective counts once for each component that it lists.

@@ -16,6 +16,8 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::phases::Phases;
 use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_model::error::structure::Relation;
+use paramcheck_nets::instance::structure::Signature;
 use paramcheck_text::limits::Budget;
 
 use super::history::SeesFirings;
@@ -136,6 +138,10 @@ impl Seen {
         error: &NamedError,
         budget: &Budget,
     ) -> Option<SplitPorts> {
+        // The split system has other ports and fewer interactions: `meets` would mean something else there.
+        if Signature::of([&error.formula]).relations.iter().any(|one| matches!(one, Relation::Meets(..))) {
+            return None;
+        }
         let combinations = |firings: &'_ [InteractionFiring]| {
             firings.iter().map(|one| one.combination.clone()).collect::<Vec<_>>()
         };

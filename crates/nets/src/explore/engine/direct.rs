@@ -52,7 +52,7 @@ where
         let Search { system, goals, options, budget, level, expanded, made, scratch, found, .. } = self;
         let memory = options.memory.unwrap_or(usize::MAX);
         let mut intake = found.visited.intake(*level, options.max_states, memory);
-        let weight = system.weight();
+        let weight = system.weight() + goals.iter().map(|goal| goal.weight).sum::<usize>();
         let mut work = WORK_PER_CHECK;
         for _ in 0..BATCH {
             if work >= WORK_PER_CHECK {

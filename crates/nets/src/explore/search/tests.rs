@@ -135,7 +135,7 @@ fn an_ended_budget_ends_every_way_of_preparing() {
     }
     let layout = Layout::new(&net);
     assert_eq!(Stubborn::new(&net, &budget).err(), Some(Stop::Memory));
-    assert_eq!(Symmetry::new(&net, &layout, &[], &budget).err(), Some(Stop::Memory));
+    assert_eq!(Symmetry::new(&system, &net, &layout, &[], &budget).err(), Some(Stop::Memory));
     assert_eq!(NetSystem::<Wide>::new(&net, &layout, &budget).err(), Some(Stop::Memory));
     assert!(!reachable(&net, 1_000, &budget, |_| panic!("nothing is known")));
 }

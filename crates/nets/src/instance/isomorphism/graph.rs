@@ -1,10 +1,11 @@
-//! A net as a hypergraph: vertices are components, an edge per transition, collective and local pattern.
+//! A net as a hypergraph: vertices are components, an edge per transition, collective, local pattern and tuple.
 
 use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
 use crate::instance::net::Net;
+use crate::instance::structure::Tuple;
 use paramcheck_text::index::Idx;
 
 /// A good mixture of all bits (the finaliser of splitmix64).
@@ -32,7 +33,8 @@ pub(super) struct Graph {
 
 /// An edge.
 pub(super) struct Edge {
-    /// 0 for a transition, 1 and more for patterns of a group, the greatest number for a collective.
+    /// 0 for a transition, 1 and more for patterns of a group, the greatest number for a collective, those
+    /// below it for the tuples of relations.
     pub(crate) kind: u32,
     /// The vertices, each once, with their labels.
     pub(crate) ends: Vec<(u32, u32)>,
@@ -42,12 +44,12 @@ pub(super) struct Edge {
 type RawEnd = (usize, Vec<u32>);
 
 impl Graph {
-    /// The hypergraph of `net`.
+    /// The hypergraph of `net` with these tuples of its relations.
     ///
     /// Vertices with the same neighbourhood (*twins*, such as the leaves of a star) are numbered within
     /// their class, and the number becomes part of their colour. Twins can be swapped whatever the rest
     /// does, so it does not matter which gets which number; and the search need not try.
-    pub(crate) fn new(net: &Net) -> Graph {
+    pub(crate) fn new(net: &Net, tuples: &[(usize, Tuple)]) -> Graph {
         let kinds: Vec<[u32; 2]> = net
             .components()
             .iter()
@@ -78,7 +80,11 @@ impl Graph {
             });
             (u32::MAX, ends.collect())
         });
-        let raw: Vec<(u32, Vec<RawEnd>)> = transitions.chain(patterns).chain(collectives).collect();
+let tuples = tuples.iter().map(|(relation, tuple)| {
+let ends = tuple.iter().map(|&(component, role)| (component.index(), vec![role as u32]));
+(u32::MAX - 1 - *relation as u32, ends.collect())
+});
+        let raw: Vec<(u32, Vec<RawEnd>)> = transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         for (kind, ends) in &raw {
             for (_, label) in ends {
                 known.entry((*kind, label.clone())).or_insert(0);

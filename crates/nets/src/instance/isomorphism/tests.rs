@@ -3,6 +3,7 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 
 use super::*;
+use crate::instance::tests::token_ring;
 use crate::instance::enumerate::trees;
 use crate::instance::net::{Component, ComponentId, Move, NetTransition, PatternOccurrence};
 use crate::instance::unfold::unfold;
@@ -52,7 +53,7 @@ fn cycle(of: std::ops::Range<usize>) -> Vec<(usize, usize)> {
 }
 
 fn form(net: &Net) -> Option<CanonicalForm> {
-    canonical_form(net, &Budget::unlimited())
+    canonical_form(&token_ring(), net, &Budget::unlimited())
 }
 
 /// The net with component `i` called `names[i]`, its transitions and their participants in another order.
@@ -280,12 +281,12 @@ fn large_and_symmetric_nets_are_decided_or_given_up() {
     assert!(form(&star(5000)).is_some());
     assert_ne!(form(&star(20)), form(&star(21)));
     // Long rings and thousands of pairs are given up where they take too much.
-    let within = |net: &Net, limit| search::least_form(&graph::Graph::new(net), limit, &Budget::unlimited());
+    let within = |net: &Net, limit| search::least_form(&graph::Graph::new(net, &[]), limit, &Budget::unlimited());
     let ring = graph(1000, cycle(0..1000));
     assert_eq!(within(&ring, 100_000), None);
     let pairs = graph(2000, (0..1000).map(|pair| (2 * pair, 2 * pair + 1)));
     assert_eq!(within(&pairs, 100_000), None);
     let ended = Budget::unlimited();
     ended.switch.stop(paramcheck_text::limits::Stop::Interrupted);
-    assert_eq!(canonical_form(&graph(6, cycle(0..6)), &ended), None);
+    assert_eq!(canonical_form(&token_ring(), &graph(6, cycle(0..6)), &ended), None);
 }

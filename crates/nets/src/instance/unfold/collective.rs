@@ -60,6 +60,11 @@ pub(super) fn size<E>(
     Ok(size)
 }
 
+/// The components from left to right.
+pub(super) fn document_order(system: &System, tree: &RewritingTree, layout: &Layout) -> Vec<ComponentId> {
+    Document::new(system, tree, layout).order
+}
+
 /// An instance with all its rules written out.
 struct Document<'a> {
     system: &'a System,

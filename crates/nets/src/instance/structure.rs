@@ -1,0 +1,268 @@
+//! The relations that its rewriting tree gives to the components of an instance, and formulas about them.
+//!
+//! Two trees with the same places and transitions may differ in these relations, so a [`Net`] keeps its tree.
+//! [`Signature`] is what some errors ask about, and `Relations` is that much of one instance. A formula is evaluated
+//! in three ways. [`ground`] writes its quantifiers out: that is the definition, and what other verifiers get. `rows`
+//! takes 64 components at once, and `on_tree` makes the terms of the formula's automaton along the tree.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use itertools::Itertools;
+use rustc_hash::FxHashSet;
+
+use crate::instance::net::{ComponentId, Marking, Net};
+use crate::instance::unfold::Bindings;
+use paramcheck_model::error::ErrorFormula;
+use paramcheck_model::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula};
+use paramcheck_model::rule::PredicateId;
+use paramcheck_model::system::System;
+use paramcheck_text::index::IndexVec;
+
+pub mod ground;
+mod on_tree;
+mod rows;
+
+use on_tree::OnTree;
+use rows::Rows;
+
+/// The relations and the predicates that errors speak of.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Signature {
+    /// The relations.
+    pub relations: BTreeSet<Relation>,
+    /// The predicates that stand for what their rules create.
+    pub predicates: BTreeSet<PredicateId>,
+}
+
+/// Components with their roles, each once.
+pub(crate) type Tuple = Vec<(ComponentId, usize)>;
+
+impl Signature {
+    /// That of `errors` together.
+    pub fn of<'a>(errors: impl IntoIterator<Item = &'a ErrorFormula>) -> Signature {
+        let mut signature = Signature::default();
+        let mut open = errors.into_iter().collect_vec();
+        while let Some(error) = open.pop() {
+            match error {
+                ErrorFormula::Structure(formula) => signature.add(formula),
+                ErrorFormula::Not(inner) => open.push(inner),
+                ErrorFormula::And(parts) | ErrorFormula::Or(parts) => open.extend(parts),
+                ErrorFormula::Deadlock
+                | ErrorFormula::Count(_)
+                | ErrorFormula::Pattern(_)
+                | ErrorFormula::Components(_) => {}
+            }
+        }
+        signature
+    }
+
+    /// That of the errors that `system` defines.
+    pub fn of_system(system: &System) -> Signature {
+        Signature::of(system.errors.iter().map(|error| &error.formula))
+    }
+
+    fn add(&mut self, formula: &StructuralFormula) {
+        let predicate = |set: &Set| match set {
+            Set::CreatedBy(predicate) => Some(*predicate),
+            Set::Variable(_) | Set::States(_) => None,
+        };
+        for subformula in &formula.subformulas {
+            let Subformula::Literal(atom, _) = subformula else { continue };
+            match atom {
+                Atom::In(_, set) => self.predicates.extend(predicate(set)),
+                Atom::Subset(one, other) => self.predicates.extend([one, other].into_iter().filter_map(predicate)),
+                Atom::Related(_, relation, _) => self.relations.extend([*relation]),
+                Atom::Same(..) => {}
+            }
+        }
+    }
+
+    /// Whether the errors depend on the net alone.
+    pub fn is_empty(&self) -> bool {
+        self.relations.is_empty() && self.predicates.is_empty()
+    }
+
+    /// Whether document order is among the relations. No exchange of components keeps that.
+    pub fn has_order(&self) -> bool {
+        self.relations.contains(&Relation::Left)
+    }
+
+    /// The predicates that some `within` names.
+    pub(crate) fn bounds(&self) -> impl Iterator<Item = PredicateId> {
+        self.relations.iter().filter_map(|relation| match relation {
+            Relation::Within(predicate) => Some(*predicate),
+            Relation::Left | Relation::Above | Relation::Meets(..) => None,
+        })
+    }
+
+    /// Tuples of `net`, an instance of `system`, each with the number of its relation or predicate. A map of
+    /// components keeps all of the signature if and only if it keeps these.
+    pub(crate) fn tuples(&self, system: &System, net: &Net) -> Vec<(usize, Tuple)> {
+        if self.is_empty() {
+            return Vec::new();
+        }
+        let relations = Relations::new(system, net, self);
+        let created = self.predicates.iter().map(|&predicate| {
+            let members = net.components().indices().filter(|&id| relations.creator(id) == predicate);
+            members.map(|id| vec![(id, 0)]).collect()
+        });
+        let all = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
+        all.enumerate().flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (number, one))).collect()
+    }
+}
+
+/// The relations of a signature in one instance.
+#[derive(Debug)]
+struct Relations {
+    positions: IndexVec<ComponentId, Position>,
+    /// Per predicate of a `within` and node, the nearest node with a rule of it.
+    nearest: BTreeMap<PredicateId, Vec<Option<usize>>>,
+    /// The pairs of each `meets`.
+    ties: FxHashSet<(Relation, ComponentId, ComponentId)>,
+}
+
+/// Where a component stands.
+#[derive(Debug)]
+struct Position {
+    /// How many are left of it.
+    rank: usize,
+    node: usize,
+    /// The predicate of that node.
+    creator: PredicateId,
+    /// The nearest proper ancestor of that node which creates components.
+    upper: Option<usize>,
+    /// The node and its descendants, as numbers in preorder.
+    subtree: Range<usize>,
+}
+
+impl Relations {
+    fn of_formula(system: &System, net: &Net, formula: &StructuralFormula) -> Relations {
+        let mut signature = Signature::default();
+        signature.add(formula);
+        Relations::new(system, net, &signature)
+    }
+
+    fn new(system: &System, net: &Net, signature: &Signature) -> Relations {
+        let nodes = &net.tree().nodes;
+        let bindings = Bindings::new(system, net.tree());
+        let head = |node: usize| system.rules[nodes[node].rule].head;
+        let mut subtrees = vec![0..0; nodes.len()];
+        for (number, &node) in bindings.preorder.iter().enumerate().rev() {
+            subtrees[node] = number..nodes[node].children.last().map_or(number + 1, |&last| subtrees[last].end);
+        }
+        let upper = ancestors(net, |node| !nodes[node].initial.is_empty());
+        let positions = net.components().iter().map(|component| component.node).map(|node| Position {
+            rank: 0,
+            node,
+            creator: head(node),
+            upper: upper[node],
+            subtree: subtrees[node].clone(),
+        });
+        let mut positions: IndexVec<ComponentId, Position> = positions.collect();
+        bindings.document_order.iter().enumerate().for_each(|(rank, &id)| positions[id].rank = rank);
+        let nearest = signature.bounds().map(|bound| {
+            let above = ancestors(net, |node| head(node) == bound).into_iter().enumerate();
+            (bound, above.map(|(node, above)| if head(node) == bound { Some(node) } else { above }).collect())
+        });
+        Relations { positions, nearest: nearest.collect(), ties: ties(system, net, &bindings, signature) }
+    }
+
+    /// Whether x R y, where R is of the signature.
+    fn holds(&self, x: ComponentId, relation: Relation, y: ComponentId) -> bool {
+        let (one, other) = (&self.positions[x], &self.positions[y]);
+        match relation {
+            Relation::Left => one.rank < other.rank,
+            Relation::Above => one.node != other.node && one.subtree.contains(&other.subtree.start),
+            Relation::Within(bound) => {
+                let nearest = &self.nearest[&bound];
+                nearest[one.node].is_some() && nearest[one.node] == nearest[other.node]
+            }
+            Relation::Meets(..) => self.ties.contains(&(relation, x, y)),
+        }
+    }
+
+    /// The predicate whose rule creates `component`.
+    fn creator(&self, component: ComponentId) -> PredicateId {
+        self.positions[component].creator
+    }
+
+    /// What determines a relation: of an order the pairs with nothing between, of `within` its classes.
+    fn tuples(&self, relation: Relation) -> Vec<Tuple> {
+        let pair = |(x, y)| vec![(x, 0), (y, 1)];
+        let all = || self.positions.indices();
+        match relation {
+            Relation::Left => all().sorted_by_key(|&id| self.positions[id].rank).tuple_windows().map(pair).collect(),
+            Relation::Above => {
+                let of_node = all().into_group_map_by(|&id| Some(self.positions[id].node));
+                let upper = |y: ComponentId| of_node.get(&self.positions[y].upper).into_iter().flatten();
+                all().flat_map(|y| upper(y).map(move |&x| pair((x, y)))).collect()
+            }
+            Relation::Within(bound) => {
+                let inside = all().filter_map(|id| Some((self.nearest[&bound][self.positions[id].node]?, (id, 0))));
+                inside.into_group_map().into_values().sorted().collect()
+            }
+            Relation::Meets(..) => {
+                self.ties.iter().filter(|tie| tie.0 == relation).map(|&(_, x, y)| pair((x, y))).sorted().collect()
+            }
+        }
+    }
+}
+
+/// Per node its nearest proper ancestor that `counts`.
+fn ancestors(net: &Net, counts: impl Fn(usize) -> bool) -> Vec<Option<usize>> {
+    let mut nearest = vec![None; net.tree().nodes.len()];
+    for (position, node) in net.tree().nodes.iter().enumerate() {
+        let inherited = if counts(position) { Some(position) } else { nearest[position] };
+        node.children.iter().for_each(|&child| nearest[child] = inherited);
+    }
+    nearest
+}
+
+/// The pairs of every `meets` of the signature.
+fn ties(
+    system: &System,
+    net: &Net,
+    bindings: &Bindings,
+    signature: &Signature,
+) -> FxHashSet<(Relation, ComponentId, ComponentId)> {
+    let mut ties = FxHashSet::default();
+    for &relation in &signature.relations {
+        let Relation::Meets(first, second) = relation else { continue };
+        for (node, bound) in bindings.variables.iter().enumerate() {
+            for named in bindings.interactions(system, net, node).map(|one| &one.participants) {
+                for (&(p, x), &(q, y)) in named.iter().cartesian_product(named) {
+                    if x != y && first.is_none_or(|port| port == p) && second.is_none_or(|port| port == q) {
+                        ties.insert((relation, bound[x], bound[y]));
+                    }
+                }
+            }
+        }
+    }
+    ties
+}
+
+/// A structural formula, prepared for the markings of one net.
+#[derive(Debug)]
+pub(crate) struct StructureCheck {
+    /// `None` where the formula quantifies over sets, or the net is very large.
+    rows: Option<Rows>,
+    on_tree: Option<Mutex<OnTree>>,
+}
+
+impl StructureCheck {
+    pub(crate) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> Self {
+        let rows = Rows::new(system, net, formula);
+        let on_tree = rows.is_none().then(|| Mutex::new(OnTree::new(system, net, formula)));
+        StructureCheck { rows, on_tree }
+    }
+
+    /// Whether it holds in `marking`; `None` where that is too much work.
+    pub(crate) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
+        match &self.rows {
+            Some(rows) => rows.holds(net, marking),
+            None => self.on_tree.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner).holds(marking),
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! First-order structural formulas, evaluated on rows of bits: a bit for each component.
+//!
+//! A set of states is a row per marking, a relation a row per component. So the innermost quantifier takes 64
+//! components at once, and k quantifiers over n components take at most nᵏ⁻¹ · n/64 steps. An outer quantifier tries
+//! only those components that the literals allow whose variables are bound already.
+
+use std::sync::{Arc, OnceLock};
+
+use super::Relations;
+use crate::instance::net::{ComponentId, Marking, Net};
+use paramcheck_model::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId};
+use paramcheck_model::error::wsks::{MAX_VARIABLES, Order, Variable};
+use paramcheck_model::system::System;
+use paramcheck_text::index::{Idx, IndexVec};
+
+/// How many subformulas are looked at for one marking.
+const MAX_WORK: u64 = 5_000_000;
+/// With more components the rows of a relation are too many bits.
+const MAX_COMPONENTS: usize = 1 << 12;
+const BITS: usize = u64::BITS as usize;
+
+/// A formula, prepared for the markings of one net.
+#[derive(Debug)]
+pub(super) struct Rows {
+    formula: Arc<StructuralFormula>,
+    relations: Relations,
+    /// The row of all components.
+    everybody: Vec<u64>,
+    has_quantifier: IndexVec<SubformulaId, bool>,
+    /// Per literal x R y and component c: the row of x R c, and that of c R y. Made when first needed.
+    related: IndexVec<SubformulaId, Vec<[OnceLock<Vec<u64>>; 2]>>,
+}
+
+/// Whether `formula` in `net` is evaluated on rows.
+pub(crate) fn has_rows(net: &Net, formula: &StructuralFormula) -> bool {
+    let binds_set = |one: &Subformula| matches!(one, Subformula::Quantified(by, ..) if by.order == Order::Second);
+    net.components().len() <= MAX_COMPONENTS && !formula.subformulas.iter().any(binds_set)
+}
+
+/// The words of a row of `count` components.
+fn row(count: usize, has: impl Fn(ComponentId) -> bool) -> impl Iterator<Item = u64> {
+    (0..count).step_by(BITS).map(move |first| {
+        (first..count.min(first + BITS)).fold(0, |word, at| word | u64::from(has(ComponentId::new(at))) << (at - first))
+    })
+}
+
+/// A word of equal bits.
+fn spread(value: bool) -> u64 {
+    if value { u64::MAX } else { 0 }
+}
+
+impl Rows {
+    /// `None` unless [`has_rows`].
+    pub(super) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> Option<Rows> {
+        if !has_rows(net, formula) {
+            return None;
+        }
+        let count = net.components().len();
+        let mut has_quantifier: IndexVec<SubformulaId, bool> = IndexVec::new();
+        let mut related = IndexVec::new();
+        for subformula in &formula.subformulas {
+            has_quantifier.push(match subformula {
+                Subformula::Literal(..) => false,
+                Subformula::And(parts) | Subformula::Or(parts) => parts.iter().any(|&part| has_quantifier[part]),
+                Subformula::Quantified(..) => true,
+            });
+            let is_relation = matches!(subformula, Subformula::Literal(Atom::Related(..), _));
+            related.push(vec![Default::default(); if is_relation { count } else { 0 }]);
+        }
+        let relations = Relations::of_formula(system, net, formula);
+        let everybody = row(count, |_| true).collect();
+        Some(Rows { formula: Arc::clone(formula), relations, everybody, has_quantifier, related })
+    }
+
+    /// Whether it holds in `marking`; `None` where that is too much work.
+    pub(super) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
+        let has = |set: &Set, id: ComponentId| match set {
+            Set::States(places) => places.contains(&(net.components()[id].component_type, marking[id])),
+            Set::CreatedBy(predicate) => self.relations.creator(id) == *predicate,
+            // Nothing binds one.
+            Set::Variable(_) => false,
+        };
+        let (count, words) = (marking.len(), self.everybody.len());
+        let mut unary = Vec::with_capacity(self.formula.subformulas.len() * words);
+        for subformula in &self.formula.subformulas {
+            match subformula {
+                Subformula::Literal(Atom::In(_, set), _) => unary.extend(row(count, |id| has(set, id))),
+                Subformula::Literal(Atom::Related(x, relation, y), _) if x == y => {
+                    unary.extend(row(count, |id| self.relations.holds(id, *relation, id)));
+                }
+                Subformula::Literal(Atom::Subset(small, large), _) => {
+                    let holds = marking.indices().all(|id| !has(small, id) || has(large, id));
+                    unary.extend(std::iter::repeat_n(spread(holds), words));
+                }
+                _ => unary.extend(std::iter::repeat_n(0, words)),
+            }
+        }
+        let values = [ComponentId::new(0); MAX_VARIABLES];
+        Evaluation { rows: self, unary, values, work: MAX_WORK }.holds(self.formula.whole)
+    }
+
+    /// The row of those related to `other` by the literal `id`, in which `other` is the first or the second.
+    fn related(&self, id: SubformulaId, relation: Relation, other: ComponentId, is_first: bool) -> &[u64] {
+        let has = |one| match is_first {
+            true => self.relations.holds(other, relation, one),
+            false => self.relations.holds(one, relation, other),
+        };
+        let rows = &self.related[id];
+        rows[other.index()][usize::from(is_first)].get_or_init(|| row(rows.len(), has).collect())
+    }
+}
+
+/// In one marking. Recursion is bounded by the parser's limit on nesting.
+struct Evaluation<'a> {
+    rows: &'a Rows,
+    /// A row per subformula: where its atom holds, if that has at most one variable.
+    unary: Vec<u64>,
+    values: [ComponentId; MAX_VARIABLES],
+    work: u64,
+}
+
+/// Which components of one word may, as `variable`, give a subformula the value `wanted`?
+#[derive(Clone, Copy)]
+struct Query {
+    variable: Variable,
+    word: usize,
+    wanted: bool,
+    /// A bit for each variable that is bound further inside, and has no value yet.
+    inner: u64,
+}
+
+impl Evaluation<'_> {
+    fn holds(&mut self, id: SubformulaId) -> Option<bool> {
+        self.work = self.work.checked_sub(1)?;
+        match &self.rows.formula.subformulas[id] {
+            Subformula::Literal(atom, sign) => Some(self.atom(id, atom) == *sign),
+            Subformula::And(parts) => Some(!self.some_part(parts, false)?),
+            Subformula::Or(parts) => self.some_part(parts, true),
+            Subformula::Quantified(quantifier, variable, body) => {
+                let outer = self.values[variable.index()];
+                let is_found = self.some_component(*variable, *body, !quantifier.is_universal)?;
+                self.values[variable.index()] = outer;
+                Some(is_found != quantifier.is_universal)
+            }
+        }
+    }
+
+    fn some_part(&mut self, parts: &[SubformulaId], wanted: bool) -> Option<bool> {
+        for &part in parts {
+            if self.holds(part)? == wanted {
+                return Some(true);
+            }
+        }
+        Some(false)
+    }
+
+    fn some_component(&mut self, variable: Variable, body: SubformulaId, wanted: bool) -> Option<bool> {
+        for (word, all) in self.rows.everybody.iter().enumerate() {
+            let mut left = all & self.possible(body, Query { variable, word, wanted, inner: 0 })?;
+            while left != 0 {
+                self.values[variable.index()] = ComponentId::new(word * BITS + left.trailing_zeros() as usize);
+                if !self.rows.has_quantifier[body] || self.holds(body)? == wanted {
+                    return Some(true);
+                }
+                left &= left - 1;
+            }
+        }
+        Some(false)
+    }
+
+    /// All that do, and perhaps more; without a quantifier in the subformula, no more.
+    fn possible(&mut self, id: SubformulaId, query: Query) -> Option<u64> {
+        self.work = self.work.checked_sub(1)?;
+        match &self.rows.formula.subformulas[id] {
+            Subformula::Literal(atom, sign) => {
+                Some(self.word(id, atom, query).map_or(u64::MAX, |word| word ^ spread(*sign != query.wanted)))
+            }
+            whole @ (Subformula::And(parts) | Subformula::Or(parts)) => {
+                let needs_all = matches!(whole, Subformula::And(_)) == query.wanted;
+                let mut word = spread(needs_all);
+                for &part in parts {
+                    let own = self.possible(part, query)?;
+                    word = if needs_all { word & own } else { word | own };
+                    if word == spread(!needs_all) {
+                        break;
+                    }
+                }
+                Some(word)
+            }
+            // No instance is empty: for some component, the body has the value of the whole.
+            Subformula::Quantified(_, variable, body) => {
+                self.possible(*body, Query { inner: query.inner | 1 << variable.index(), ..query })
+            }
+        }
+    }
+
+    /// For which components of the word an atom holds; `None` where it has an inner variable.
+    fn word(&self, id: SubformulaId, atom: &Atom, Query { variable, word, inner, .. }: Query) -> Option<u64> {
+        let (x, y) = match *atom {
+            Atom::In(x, _) => (x, x),
+            Atom::Same(x, y) | Atom::Related(x, _, y) => (x, y),
+            Atom::Subset(..) => return Some(self.unary(id, 0)),
+        };
+        if inner & (1 << x.index() | 1 << y.index()) != 0 {
+            return None;
+        }
+        let other = self.values[if x == variable { y } else { x }.index()];
+        Some(match *atom {
+            _ if x != variable && y != variable => spread(self.atom(id, atom)),
+            Atom::Same(..) if x == y => u64::MAX,
+            Atom::Same(..) => u64::from(other.index() / BITS == word) << (other.index() % BITS),
+            Atom::Related(_, relation, _) if x != y => self.rows.related(id, relation, other, y == variable)[word],
+            Atom::In(..) | Atom::Related(..) | Atom::Subset(..) => self.unary(id, word),
+        })
+    }
+
+    fn atom(&self, id: SubformulaId, atom: &Atom) -> bool {
+        let of = |variable: &Variable| self.values[variable.index()];
+        match atom {
+            Atom::In(x, _) => self.unary(id, of(x).index() / BITS) >> (of(x).index() % BITS) & 1 == 1,
+            Atom::Same(x, y) => of(x) == of(y),
+            Atom::Subset(..) => self.unary(id, 0) != 0,
+            Atom::Related(x, relation, y) => self.rows.relations.holds(of(x), *relation, of(y)),
+        }
+    }
+
+    fn unary(&self, id: SubformulaId, word: usize) -> u64 {
+        self.unary[id.index() * self.rows.everybody.len() + word]
+    }
+}
