@@ -26,6 +26,7 @@ mod rows;
 
 use on_tree::OnTree;
 use rows::Rows;
+pub(crate) use rows::rows_suffice;
 
 /// The relations and the predicates that errors speak of.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -248,21 +249,20 @@ fn ties(
 pub(crate) struct StructureCheck {
     /// `None` where the formula quantifies over sets, or the net is very large.
     rows: Option<Rows>,
+    /// Tried first; `None` where rows suffice.
     on_tree: Option<Mutex<OnTree>>,
 }
 
 impl StructureCheck {
     pub(crate) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> Self {
         let rows = Rows::new(system, net, formula);
-        let on_tree = rows.is_none().then(|| Mutex::new(OnTree::new(system, net, formula)));
+        let on_tree = (!rows_suffice(net, formula)).then(|| Mutex::new(OnTree::new(system, net, formula)));
         StructureCheck { rows, on_tree }
     }
 
     /// Whether it holds in `marking`; `None` where that is too much work.
     pub(crate) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
-        match &self.rows {
-            Some(rows) => rows.holds(net, marking),
-            None => self.on_tree.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner).holds(marking),
-        }
+let by_terms = |tree: &Mutex<OnTree>| tree.lock().unwrap_or_else(PoisonError::into_inner).holds(net, marking);
+self.on_tree.as_ref().and_then(by_terms).or_else(|| self.rows.as_ref()?.holds(net, marking))
     }
 }

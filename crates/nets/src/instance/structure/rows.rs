@@ -17,6 +17,8 @@ use paramcheck_text::index::{Idx, IndexVec};
 const MAX_WORK: u64 = 5_000_000;
 /// With more components the rows of a relation are too many bits.
 const MAX_COMPONENTS: usize = 1 << 12;
+/// Where a marking may take more steps, terms are tried first: their cost grows with the tree alone.
+const MAX_STEPS: usize = 1 << 18;
 const BITS: usize = u64::BITS as usize;
 
 /// A formula, prepared for the markings of one net.
@@ -31,8 +33,28 @@ pub(super) struct Rows {
     related: IndexVec<SubformulaId, Vec<[OnceLock<Vec<u64>>; 2]>>,
 }
 
-/// Whether `formula` in `net` is evaluated on rows.
-pub(crate) fn has_rows(net: &Net, formula: &StructuralFormula) -> bool {
+/// Whether `formula` in `net` is evaluated on rows alone.
+pub(crate) fn rows_suffice(net: &Net, formula: &StructuralFormula) -> bool {
+    let count = net.components().len();
+    // Per subformula its steps, and whether it has a quantifier.
+    let mut steps: IndexVec<SubformulaId, (usize, bool)> = IndexVec::new();
+    for subformula in &formula.subformulas {
+        steps.push(match subformula {
+            Subformula::Literal(..) => (1, false),
+            Subformula::And(parts) | Subformula::Or(parts) => {
+                parts.iter().map(|&part| steps[part]).fold((1, false), |all, one| (one.0.saturating_add(all.0), all.1 || one.1))
+            }
+            Subformula::Quantified(_, _, body) => {
+                let (each, is_outer) = steps[*body];
+                (each.saturating_mul(if is_outer { count } else { count.div_ceil(BITS) }), true)
+            }
+        });
+    }
+    has_rows(net, formula) && steps[formula.whole].0 <= MAX_STEPS
+}
+
+/// Whether `formula` in `net` can be evaluated on rows.
+fn has_rows(net: &Net, formula: &StructuralFormula) -> bool {
     let binds_set = |one: &Subformula| matches!(one, Subformula::Quantified(by, ..) if by.order == Order::Second);
     net.components().len() <= MAX_COMPONENTS && !formula.subformulas.iter().any(binds_set)
 }
