@@ -38,6 +38,7 @@ mod suite {
     mod phases;
     mod picture;
     mod processes;
+    mod relations;
     mod replay;
     mod runs;
     #[cfg(all(feature = "mona", feature = "cli"))]

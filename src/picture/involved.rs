@@ -6,12 +6,14 @@ use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::instance::structure::ground::witnesses;
 
 /// The components of `net` that make `formula` true in `marking`; `None` where it is not true there, or
 /// where that is too much work to decide.
 ///
 /// Of a count that must be large these are the components counted; of a pattern those in which it occurs; of
-/// a deadlock all that are not in a final state. What must be absent or rare is the work of no component.
+/// a deadlock all that are not in a final state; of a formula about structure those that it says there are.
+/// What must be absent or rare is the work of no component.
 pub fn involved(
     system: &System,
     net: &Net,
@@ -45,7 +47,8 @@ pub fn involved(
             }
         }
         // Which components a formula's variables stand for is not known: it is evaluated by numbers alone.
-        ErrorFormula::Components(_) | ErrorFormula::Structure(_) | ErrorFormula::Not(_) => {}
+        ErrorFormula::Components(_) | ErrorFormula::Not(_) => {}
+        ErrorFormula::Structure(formula) => found = witnesses(system, net, formula, marking),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
             for part in parts {
                 found.extend(involved(system, net, part, marking).into_iter().flatten());

@@ -175,7 +175,9 @@ impl Commands<'_> {
         let Some(error) = self.system.error_named(&self.question.error) else { return true };
         let tree = (1..=size).rev().find_map(|size| trees(self.system, size).next());
         let net = tree.and_then(|tree| unfold_within(self.system, &tree, MAX_TRANSITIONS));
-        net.is_none_or(|net| is_symmetric(self.system, &net, &error.formula, &Budget::unlimited()).unwrap_or(true))
+        net.is_none_or(|net| {
+            is_symmetric(self.system, &net, &error.formula, &Budget::unlimited()).unwrap_or(true)
+        })
     }
 
     /// What is known where nothing that was tried would settle the question.

@@ -20,7 +20,7 @@ use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::Budget;
 
 use super::backends::instances as triples;
-use super::support::{errors, random, seeds, system, with_collectives};
+use super::support::{case, errors, random, seeds, system, with_collectives};
 
 /// Holds a program's `check` against the explorer on all models, a test per folder.
 macro_rules! agrees_on_all_models {
@@ -180,6 +180,33 @@ fn all_agree_on_random_systems() {
     assert!(count > 0);
 }
 
+/// As [`check_all`], and as Horn clauses and in C too.
+fn check_with_solvers(explored: &Explored) {
+    check_all(explored);
+    let Explored { name, system, net, errors, .. } = explored;
+    let reached: Vec<bool> = explored.reached.iter().map(|count| *count > 0).collect();
+    triples::check(&z3::Z3, name, system, net, errors, &reached);
+    // Induction need not prove the others.
+    for (error, _) in errors.iter().zip(reached).filter(|(_, reached)| *reached) {
+        triples::check(&esbmc::Esbmc, name, system, net, std::slice::from_ref(error), &[true]);
+    }
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, Z3 and ESBMC: PARAMCHECK_LONG=1")]
+fn all_agree_on_structure() {
+    let cases =
+        ["structure/flip-two.rs", "structure/two-servers.rs"].map(|name| (name.to_owned(), case(name)));
+    let mut count = 0;
+    for (name, system) in cases.into_iter().chain(seeds(0, 0).map(random::structure::system)) {
+        let Some(tree) = (4..=5).find_map(|size| trees(&system, size).next()) else { continue };
+        let Some(explored) = Explored::new(&name, &system, tree) else { continue };
+        check_with_solvers(&explored);
+        count += 1;
+    }
+    assert!(count >= 2);
+}
+
 /// The cases that are tried unless `PARAMCHECK_SYSTEMS` is set: outcomes, picks with a broadcast, regions.
 const COLLECTIVES: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
 
@@ -193,14 +220,7 @@ fn all_agree_on_collectives() {
         }
         let Some(tree) = (3..=5).find_map(|size| trees(&system, size).take(size).last()) else { continue };
         let Some(explored) = Explored::new(&name, &system, tree) else { continue };
-        check_all(&explored);
-        let Explored { net, errors, .. } = &explored;
-        let reached: Vec<bool> = explored.reached.iter().map(|count| *count > 0).collect();
-        triples::check(&z3::Z3, &name, &system, net, errors, &reached);
-        // Induction need not prove the others.
-        for (error, _) in errors.iter().zip(reached).filter(|(_, reached)| *reached) {
-            triples::check(&esbmc::Esbmc, &name, &system, net, std::slice::from_ref(error), &[true]);
-        }
+        check_with_solvers(&explored);
         count += 1;
     }
     assert!(count >= COLLECTIVES.len());

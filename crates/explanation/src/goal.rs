@@ -91,10 +91,16 @@ fn errors(
 ) -> Result<Option<Vec<Marking>>, NotExplained> {
     let looks = marking_count(net) / MARKINGS_PER_LOOK;
     budget.spend(u64::try_from(looks).unwrap_or(u64::MAX)).map_err(NotExplained::Stopped)?;
-    Ok(all_errors(system, net, goal))
+    let found = all_errors(system, net, goal, budget);
+    if found.is_none() {
+        budget.check().map_err(NotExplained::Stopped)?;
+    }
+    Ok(found)
 }
 
-fn all_errors(system: &System, net: &Net, goal: Goal<'_>) -> Option<Vec<Marking>> {
+fn all_errors(system: &System, net: &Net, goal: Goal<'_>, budget: &Budget) -> Option<Vec<Marking>> {
+    // A marking takes far longer then.
+    let mut pace = matches!(goal, Goal::Error(error) if error.has_structure()).then(|| budget.pace());
     let check = match goal {
         Goal::Error(formula) => Some(ErrorCheck::new(system, net, formula)),
         Goal::Fires(_) | Goal::Anything => None,
@@ -102,6 +108,9 @@ fn all_errors(system: &System, net: &Net, goal: Goal<'_>) -> Option<Vec<Marking>
     let mut marking: Marking = net.components().iter().map(|_| StateId::new(0)).collect();
     let mut found = Vec::new();
     loop {
+        if let Some(step) = &mut pace {
+            step().ok()?;
+        }
         let is_error = match (&check, goal) {
             (Some(check), _) => check.holds(net, &marking)?,
             (None, Goal::Fires(dropped)) => enables(net, &marking, dropped),

@@ -13,6 +13,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransition};
+use paramcheck_nets::instance::structure::ground::{Ground, ground};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -223,6 +224,16 @@ impl<'a> Search<'a> {
         self.any(&enabled)
     }
 
+    /// True iff the marking satisfies `formula`.
+    fn ground(&mut self, formula: &Ground) -> Lit {
+        let parts: Vec<Lit> = match formula {
+            Ground::Constant(value) => return if *value { self.always } else { !self.always },
+            Ground::In(id, states) => states.iter().map(|state| self.place((*id, *state))).collect(),
+            Ground::And(parts) | Ground::Or(parts) => parts.iter().map(|part| self.ground(part)).collect(),
+        };
+        if matches!(formula, Ground::And(_)) { self.all(&parts) } else { self.any(&parts) }
+    }
+
     /// True iff the marking is in `formula`.
     fn formula(&mut self, formula: &ErrorFormula) -> Option<Lit> {
         let (net, system) = (self.net, self.system);
@@ -274,7 +285,8 @@ impl<'a> Search<'a> {
                 }
                 self.any(&found)
             }
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
+            ErrorFormula::Components(_) => return None,
+            ErrorFormula::Structure(formula) => self.ground(&ground(system, net, formula)?),
             ErrorFormula::Not(inner) => !self.formula(inner)?,
             ErrorFormula::And(all) => {
                 let all = parts(self, all)?;

@@ -101,7 +101,7 @@ fn smallest_first<T>(
     'sizes: for size in smallest..=largest {
         from = size;
         let trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
-let mut trees = trees.distinguished_by(&Signature::of(error));
+        let mut trees = trees.distinguished_by(&Signature::of(error));
         while let Some(tree) = trees.next_within(budget).map_err(NotExplained::Stopped)? {
             looked_at += 1;
             if looked_at > MAX_TREES {

@@ -2,7 +2,8 @@
 //! components there are.
 //!
 //! Counts become sums over counters, local patterns fix where counters are, and formulas over components
-//! become counts. What always or never holds in this instance is decided already. Counters and locations are
+//! become counts. Relations never change, so a formula about them becomes a table of the components that stand
+//! so. What always or never holds in this instance is decided already. Counters and locations are
 //! the components and their states, as [`encode`](crate::instance::encode) makes them.
 
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use paramcheck_model::error::wsks::counting::NotCounting;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Component, ComponentId, Net};
+use paramcheck_nets::instance::structure::ground::{Ground, ground};
 use paramcheck_text::join::joined;
 
 use super::{Condition, Term};
@@ -27,8 +29,8 @@ pub enum NoCondition {
     /// Spin and NuSMV count to 2³¹ - 1.
     #[error("it counts beyond 2^31 - 1")]
     Sum,
-    /// It speaks of structure.
-    #[error("it speaks of structure")]
+    /// A structural formula is too large once its quantifiers are written out.
+    #[error("its quantifiers have too many cases in this instance")]
     Structure,
 }
 
@@ -64,11 +66,22 @@ impl Condition {
                 })
                 .collect()),
             ErrorFormula::Components(formula) => of_components(system, net, formula)?,
-            ErrorFormula::Structure(_) => return Err(NoCondition::Structure),
+            ErrorFormula::Structure(formula) => {
+                of_ground(&ground(system, net, formula).ok_or(NoCondition::Structure)?)
+            }
             ErrorFormula::Not(inner) => not(Condition::of_error(system, net, inner)?),
             ErrorFormula::And(parts) => and(all(parts)?),
             ErrorFormula::Or(parts) => or(all(parts)?),
         })
+    }
+}
+
+fn of_ground(formula: &Ground) -> Condition {
+    match formula {
+        Ground::Constant(value) => Condition::Constant(*value),
+        Ground::In(component, states) => Condition::At(counter(*component), locations(states)),
+        Ground::And(parts) => Condition::And(parts.iter().map(of_ground).collect()),
+        Ground::Or(parts) => Condition::Or(parts.iter().map(of_ground).collect()),
     }
 }
 

@@ -77,9 +77,11 @@ fn conditions_are_what_errors_are() {
         error every = #a + #b + #c + #d + #e + #f == 3;
         error large = #a + #b >= 18446744073709551615 | #c != 18446744073709551615 & #c + #d > 1;
         error equal = wsks { ex1 x, y: x in b & y in c & x != y } & near;
+        error ordered = some b left of some c meets some a;
+        error closed = wsks { ex2 X: b sub X & (all1 x, y: x in X & x meets y => y in X & y notin e) } & #b > 1;
         error sets = wsks { all2 X: b sub X => X = C };";
     let system = system(&format!("{CHAIN}{errors}"));
-    assert_eq!(system.errors.len(), 8);
+    assert_eq!(system.errors.len(), 10);
     for error in system.errors.iter().chain([&System::deadlock()]) {
         let count = compare(&system, &error.formula, 2..=4);
         assert!(count > 0 && count < 2_000, "{}: {count}", error.name);

@@ -8,6 +8,7 @@ use crate::explore::pack::{Condition, Cubes, Layout};
 use crate::explore::system::{Goal, State};
 use crate::instance::marking::ErrorCheck;
 use crate::instance::net::{ComponentId, Net, PatternOccurrence};
+use crate::instance::structure::rows_suffice;
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -15,6 +16,9 @@ use paramcheck_text::limits::Budget;
 
 #[cfg(test)]
 mod tests;
+
+/// The work that a structural formula counts for in one marking: it may take milliseconds.
+const STRUCTURE_WEIGHT: usize = 1 << 8;
 
 /// `formula` as a goal for the states of `net`, an instance of `system`, packed by `layout`.
 pub(crate) fn goal<'a, S: State>(
@@ -28,18 +32,26 @@ pub(crate) fn goal<'a, S: State>(
         Some(quick) => Goal::new(move |state, is_dead| Some(quick.holds(layout, state, is_dead))),
         None => {
             let check = ErrorCheck::new(system, net, formula);
-            Goal::new(move |state, _| check.holds(net, &layout.unpack(state)))
+            let must_be_dead = implies_dead(formula);
+            let goal = Goal::new(move |state, is_dead| match must_be_dead && !is_dead {
+                true => Some(false),
+                false => check.holds(net, &layout.unpack(state)),
+            });
+            goal.weighing(formula.structural_formulas().count() * STRUCTURE_WEIGHT)
         }
     }
 }
 
 /// Whether the goal's answer for one state may depend on the states evaluated before it, since these use up
 /// the work allowed. Such goals have the same answers in every run if one thread evaluates them.
-pub(crate) fn depends_on_order(formula: &ErrorFormula) -> bool {
+pub(crate) fn depends_on_order(net: &Net, formula: &ErrorFormula) -> bool {
     match formula {
-        ErrorFormula::Components(_) | ErrorFormula::Structure(_) => true,
-        ErrorFormula::Not(inner) => depends_on_order(inner),
-        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(depends_on_order),
+        ErrorFormula::Components(_) => true,
+        ErrorFormula::Structure(formula) => !rows_suffice(net, formula),
+        ErrorFormula::Not(inner) => depends_on_order(net, inner),
+        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
+            parts.iter().any(|part| depends_on_order(net, part))
+        }
         ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => false,
     }
 }

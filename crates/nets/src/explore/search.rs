@@ -135,7 +135,8 @@ pub fn explore_net(
 ) -> NetExploration {
     let layout = Layout::new(net);
     let mut reduction = reduction.sound_for(errors);
-    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, &layout, errors, budget)).transpose();
+    let symmetry =
+        reduction.symmetry.then(|| Symmetry::new(system, net, &layout, errors, budget)).transpose();
     let symmetry = match symmetry {
         Ok(symmetry) => symmetry.filter(|symmetry| !symmetry.families().is_empty()),
         Err(stop) => return NetExploration::nothing(End::Stopped(stop), errors.len()),

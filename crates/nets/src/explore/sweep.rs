@@ -104,8 +104,11 @@ impl<'a> Sweep<'a> {
         errors: impl IntoIterator<Item = &'a ErrorFormula>,
         options: SearchOptions,
     ) -> Sweep<'a> {
-let errors: Vec<_> = errors.into_iter().collect();
-Sweep { system, signature: Signature::of(errors.iter().copied()), errors,
+        let errors: Vec<_> = errors.into_iter().collect();
+        Sweep {
+            system,
+            signature: Signature::of(errors.iter().copied()),
+            errors,
             reduction: Reduction::default(),
             options,
             left: usize::MAX,
@@ -227,8 +230,10 @@ Sweep { system, signature: Signature::of(errors.iter().copied()), errors,
             if !net.roles().is_empty() {
                 self.extra_work += net.member_count() + found.transitions as usize;
             }
-if !self.signature.is_empty() { self.extra_work += found.states * net.components().len(); }
-size.add(&found);
+            if !self.signature.is_empty() {
+                self.extra_work += found.states * net.components().len();
+            }
+            size.add(&found);
             return Ok(Some(ExploredInstance { tree, net, found, elapsed: start.elapsed() }));
         }
     }

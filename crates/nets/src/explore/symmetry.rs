@@ -24,10 +24,10 @@ use crate::explore::pack::Layout;
 use crate::explore::system::State;
 use crate::instance::net::{ComponentId, Net};
 use crate::instance::structure::Signature;
-use paramcheck_model::system::System;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::PatternGroupId;
+use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -67,12 +67,15 @@ impl Symmetry {
     /// # Errors
     /// `budget` ended before all were looked for.
     pub(crate) fn new(
-system: &System,        net: &Net,
+        system: &System,
+        net: &Net,
         layout: &Layout,
         errors: &[&ErrorFormula],
         budget: &Budget,
     ) -> Result<Symmetry, Stop> {
-if Signature::of(errors.iter().copied()).has_order() { return Ok(Symmetry::default()); }
+        if Signature::of(errors.iter().copied()).has_order() {
+            return Ok(Symmetry::default());
+        }
         let mut step = budget.pace();
         let mut finder = Finder::new(system, net, errors, &mut step)?;
         finder.find_single(&mut step)?;
@@ -156,7 +159,8 @@ impl<'a> Finder<'a> {
         errors.iter().for_each(|formula| pattern_groups(formula, &mut groups));
         let transitions = net.transitions().iter().map(|transition| {
             (
-ItemKind::Step, transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
+                ItemKind::Step,
+                transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
             )
         });
         let patterns = net.patterns().iter().filter(|pattern| groups.contains(&pattern.group));
@@ -175,10 +179,10 @@ ItemKind::Step, transition.moves.iter().map(|m| (m.component, vec![m.from.index(
             });
             (ItemKind::Step, members.collect())
         });
-let tuples = Signature::of(errors.iter().copied()).tuples(system, net).into_iter();
-let tuples = tuples.map(|(relation, tuple)| {
-(ItemKind::Tuple(relation), tuple.into_iter().map(|(id, role)| (id, vec![role])).collect())
-});
+        let tuples = Signature::of(errors.iter().copied()).tuples(system, net).into_iter();
+        let tuples = tuples.map(|(relation, tuple)| {
+            (ItemKind::Tuple(relation), tuple.into_iter().map(|(id, role)| (id, vec![role])).collect())
+        });
         let mut items: Vec<Item> = transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         let mut counts = FxHashMap::default();
         let mut items_of: IndexVec<ComponentId, Vec<usize>> =

@@ -244,7 +244,11 @@ impl<'a, S> Goal<'a, S> {
 
     /// One that holds in dead states only, and is decided everywhere.
     pub fn of_dead(holds: impl Fn(&S) -> bool + Sync + 'a) -> Self {
-        Goal { holds: Box::new(move |state, is_dead| Some(is_dead && holds(state))), in_dead_only: true, weight: 0 }
+        Goal {
+            holds: Box::new(move |state, is_dead| Some(is_dead && holds(state))),
+            in_dead_only: true,
+            weight: 0,
+        }
     }
 
     /// The same, where one evaluation is so much work that the budget must be looked at more often.

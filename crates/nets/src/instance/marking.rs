@@ -1,13 +1,15 @@
 //! Markings of an instance, and which of them are errors.
 //!
 //! A formula over components (`wsks { … }`) is evaluated by how many components are of each of its colours;
-//! where that takes too much work it is *not decided*, and so is what depends on it.
+//! where that takes too much work it is *not decided*, and so is what depends on it. Formulas that speak of
+//! structure are left to [`structure`](super::structure), with limits of their own.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
 
 use crate::instance::net::Net;
+use crate::instance::structure::{StructureCheck, ground};
 use paramcheck_model::error::wsks::{ColourId, ComponentFormula};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
@@ -39,8 +41,11 @@ const MAX_TOTAL_WORK: u64 = 5_000_000;
 
 /// Whether `marking` is an error; `None` where that is too much work to decide (formulas over components
 /// only). To evaluate many markings, make an [`ErrorCheck`] once.
+///
+/// What speaks of structure is evaluated by its definition, unless that is too much work. So this checks what
+/// a search has found in quicker ways.
 pub fn evaluate(system: &System, net: &Net, formula: &ErrorFormula, marking: &Marking) -> Option<bool> {
-    ErrorCheck::new(system, net, formula).holds(net, marking)
+    ErrorCheck::prepare(system, net, formula, Some(marking)).holds(net, marking)
 }
 
 /// An error formula, prepared for the markings of one net.
@@ -62,7 +67,8 @@ enum Prepared {
     },
     Pattern(PatternGroupId),
     Components(PreparedComponents),
-    Structure,
+    Structure(Box<StructureCheck>),
+    Constant(bool),
     Not(Box<Prepared>),
     And(Vec<Prepared>),
     Or(Vec<Prepared>),
@@ -119,7 +125,12 @@ impl PreparedComponents {
 impl ErrorCheck {
     /// Prepares `formula` for `net`, an instance of `system`.
     pub fn new(system: &System, net: &Net, formula: &ErrorFormula) -> ErrorCheck {
-        let formula = Prepared::new(net, formula);
+        ErrorCheck::prepare(system, net, formula, None)
+    }
+
+    /// For all markings, or `only` for one.
+    fn prepare(system: &System, net: &Net, formula: &ErrorFormula, only: Option<&Marking>) -> ErrorCheck {
+        let formula = Prepared::new(system, net, formula, only);
         let is_final = net
             .components()
             .iter()
@@ -157,7 +168,8 @@ impl ErrorCheck {
                         .all(|(component, states)| states.contains(&marking[*component]))
             }),
             Prepared::Components(components) => return components.holds(net, marking),
-            Prepared::Structure => return None,
+            Prepared::Structure(check) => return check.holds(net, marking),
+            Prepared::Constant(value) => *value,
             Prepared::Not(inner) => !self.evaluate(inner, net, marking)?,
             Prepared::And(parts) => return self.decisive(parts, false, net, marking),
             Prepared::Or(parts) => return self.decisive(parts, true, net, marking),
@@ -179,8 +191,10 @@ impl ErrorCheck {
 }
 
 impl Prepared {
-    fn new(net: &Net, formula: &ErrorFormula) -> Prepared {
-        let all = |parts: &[ErrorFormula]| parts.iter().map(|part| Prepared::new(net, part)).collect();
+    fn new(system: &System, net: &Net, formula: &ErrorFormula, only: Option<&Marking>) -> Prepared {
+        let all = |parts: &[ErrorFormula]| {
+            parts.iter().map(|part| Prepared::new(system, net, part, only)).collect()
+        };
         match formula {
             ErrorFormula::Deadlock => Prepared::Deadlock,
             ErrorFormula::Count(count) => {
@@ -196,8 +210,13 @@ impl Prepared {
             }
             ErrorFormula::Pattern(group) => Prepared::Pattern(*group),
             ErrorFormula::Components(formula) => Prepared::Components(PreparedComponents::new(net, formula)),
-            ErrorFormula::Structure(_) => Prepared::Structure,
-            ErrorFormula::Not(inner) => Prepared::Not(Box::new(Prepared::new(net, inner))),
+            ErrorFormula::Structure(formula) => {
+                match only.and_then(|marking| ground::holds(system, net, formula, marking)) {
+                    Some(value) => Prepared::Constant(value),
+                    None => Prepared::Structure(Box::new(StructureCheck::new(system, net, formula))),
+                }
+            }
+            ErrorFormula::Not(inner) => Prepared::Not(Box::new(Prepared::new(system, net, inner, only))),
             ErrorFormula::And(parts) => Prepared::And(all(parts)),
             ErrorFormula::Or(parts) => Prepared::Or(all(parts)),
         }

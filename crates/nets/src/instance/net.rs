@@ -224,13 +224,9 @@ impl Net {
         }
         let choices = self.roles().iter().flat_map(|roles| roles.transitions(roles.all()));
         let transitions = self.transitions.iter().cloned().chain(choices).collect();
-        let net = Net::new(
-            self.components.clone(),
-            transitions,
-            self.patterns.clone(),
-            self.first_of_node.clone(),
-);
-Ok(Cow::Owned(net.with_tree(&self.tree)))
+        let net =
+            Net::new(self.components.clone(), transitions, self.patterns.clone(), self.first_of_node.clone());
+        Ok(Cow::Owned(net.with_tree(&self.tree)))
     }
 
     /// The collective that an interaction is at a node.

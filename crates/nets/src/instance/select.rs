@@ -31,8 +31,15 @@ impl Selection {
             Selection::Sizes(sizes) => (Some(sizes.clone()), None),
             Selection::Tree(tree) => (None, Some(tree.clone())),
         };
-        let nets =
-            Nets { system, bound: self.size(), guide: Rc::default(), size: None, trees: None, tree: None, signature: Signature::default() };
+        let nets = Nets {
+            system,
+            bound: self.size(),
+            guide: Rc::default(),
+            size: None,
+            trees: None,
+            tree: None,
+            signature: Signature::default(),
+        };
         let sizes = sizes.into_iter().flatten();
         let of_sizes = {
             let nets = nets.clone();

@@ -15,7 +15,7 @@ use rustc_hash::FxHashSet;
 use crate::instance::net::{ComponentId, Marking, Net};
 use crate::instance::unfold::Bindings;
 use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula};
+use paramcheck_model::error::structure::{Relation, Set, StructuralFormula};
 use paramcheck_model::rule::PredicateId;
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
@@ -44,18 +44,7 @@ impl Signature {
     /// That of `errors` together.
     pub fn of<'a>(errors: impl IntoIterator<Item = &'a ErrorFormula>) -> Signature {
         let mut signature = Signature::default();
-        let mut open = errors.into_iter().collect_vec();
-        while let Some(error) = open.pop() {
-            match error {
-                ErrorFormula::Structure(formula) => signature.add(formula),
-                ErrorFormula::Not(inner) => open.push(inner),
-                ErrorFormula::And(parts) | ErrorFormula::Or(parts) => open.extend(parts),
-                ErrorFormula::Deadlock
-                | ErrorFormula::Count(_)
-                | ErrorFormula::Pattern(_)
-                | ErrorFormula::Components(_) => {}
-            }
-        }
+        errors.into_iter().flat_map(ErrorFormula::structural_formulas).for_each(|one| signature.add(one));
         signature
     }
 
@@ -69,15 +58,8 @@ impl Signature {
             Set::CreatedBy(predicate) => Some(*predicate),
             Set::Variable(_) | Set::States(_) => None,
         };
-        for subformula in &formula.subformulas {
-            let Subformula::Literal(atom, _) = subformula else { continue };
-            match atom {
-                Atom::In(_, set) => self.predicates.extend(predicate(set)),
-                Atom::Subset(one, other) => self.predicates.extend([one, other].into_iter().filter_map(predicate)),
-                Atom::Related(_, relation, _) => self.relations.extend([*relation]),
-                Atom::Same(..) => {}
-            }
-        }
+        self.predicates.extend(formula.sets().filter_map(predicate));
+        self.relations.extend(formula.relations());
     }
 
     /// Whether the errors depend on the net alone.
@@ -110,7 +92,9 @@ impl Signature {
             members.map(|id| vec![(id, 0)]).collect()
         });
         let all = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
-        all.enumerate().flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (number, one))).collect()
+        all.enumerate()
+            .flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (number, one)))
+            .collect()
     }
 }
 
@@ -151,7 +135,8 @@ impl Relations {
         let head = |node: usize| system.rules[nodes[node].rule].head;
         let mut subtrees = vec![0..0; nodes.len()];
         for (number, &node) in bindings.preorder.iter().enumerate().rev() {
-            subtrees[node] = number..nodes[node].children.last().map_or(number + 1, |&last| subtrees[last].end);
+            subtrees[node] =
+                number..nodes[node].children.last().map_or(number + 1, |&last| subtrees[last].end);
         }
         let upper = ancestors(net, |node| !nodes[node].initial.is_empty());
         let positions = net.components().iter().map(|component| component.node).map(|node| Position {
@@ -194,19 +179,26 @@ impl Relations {
         let pair = |(x, y)| vec![(x, 0), (y, 1)];
         let all = || self.positions.indices();
         match relation {
-            Relation::Left => all().sorted_by_key(|&id| self.positions[id].rank).tuple_windows().map(pair).collect(),
+            Relation::Left => {
+                all().sorted_by_key(|&id| self.positions[id].rank).tuple_windows().map(pair).collect()
+            }
             Relation::Above => {
                 let of_node = all().into_group_map_by(|&id| Some(self.positions[id].node));
                 let upper = |y: ComponentId| of_node.get(&self.positions[y].upper).into_iter().flatten();
                 all().flat_map(|y| upper(y).map(move |&x| pair((x, y)))).collect()
             }
             Relation::Within(bound) => {
-                let inside = all().filter_map(|id| Some((self.nearest[&bound][self.positions[id].node]?, (id, 0))));
+                let inside =
+                    all().filter_map(|id| Some((self.nearest[&bound][self.positions[id].node]?, (id, 0))));
                 inside.into_group_map().into_values().sorted().collect()
             }
-            Relation::Meets(..) => {
-                self.ties.iter().filter(|tie| tie.0 == relation).map(|&(_, x, y)| pair((x, y))).sorted().collect()
-            }
+            Relation::Meets(..) => self
+                .ties
+                .iter()
+                .filter(|tie| tie.0 == relation)
+                .map(|&(_, x, y)| pair((x, y)))
+                .sorted()
+                .collect(),
         }
     }
 }
@@ -262,7 +254,8 @@ impl StructureCheck {
 
     /// Whether it holds in `marking`; `None` where that is too much work.
     pub(crate) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
-let by_terms = |tree: &Mutex<OnTree>| tree.lock().unwrap_or_else(PoisonError::into_inner).holds(net, marking);
-self.on_tree.as_ref().and_then(by_terms).or_else(|| self.rows.as_ref()?.holds(net, marking))
+        let by_terms =
+            |tree: &Mutex<OnTree>| tree.lock().unwrap_or_else(PoisonError::into_inner).holds(net, marking);
+        self.on_tree.as_ref().and_then(by_terms).or_else(|| self.rows.as_ref()?.holds(net, marking))
     }
 }

@@ -264,7 +264,8 @@ impl Layout {
         }
         let (collectives, order) = collective::collectives(system, tree, &self, step)?;
         Ok(Net::new(self.components, transitions, patterns, self.first_of_node)
-            .with_collectives(collectives, order).with_tree(tree))
+            .with_collectives(collectives, order)
+            .with_tree(tree))
     }
 
     /// The number of transitions, saturating. A collective counts once for each component that it lists.

@@ -13,11 +13,10 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::PortId;
 use paramcheck_model::error::NamedError;
+use paramcheck_model::error::structure::Relation;
 use paramcheck_model::phases::Phases;
 use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_model::error::structure::Relation;
-use paramcheck_nets::instance::structure::Signature;
 use paramcheck_text::limits::Budget;
 
 use super::history::SeesFirings;
@@ -139,7 +138,7 @@ impl Seen {
         budget: &Budget,
     ) -> Option<SplitPorts> {
         // The split system has other ports and fewer interactions: `meets` would mean something else there.
-        if Signature::of([&error.formula]).relations.iter().any(|one| matches!(one, Relation::Meets(..))) {
+        if error.formula.relations().iter().any(|one| matches!(one, Relation::Meets(..))) {
             return None;
         }
         let combinations = |firings: &'_ [InteractionFiring]| {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::structure::{Set, StructuralFormula};
 use paramcheck_model::error::wsks::{ComponentFormula, Part, SetTerm};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_model::rule::{Pattern, PatternGroupId};
@@ -17,7 +18,8 @@ pub(super) fn spoken_of(system: &System, formula: &ErrorFormula) -> BTreeSet<Sta
     let mut waiting = vec![formula];
     while let Some(formula) = waiting.pop() {
         match formula {
-            ErrorFormula::Deadlock | ErrorFormula::Structure(_) => {}
+            ErrorFormula::Deadlock => {}
+            ErrorFormula::Structure(formula) => states.extend(state_sets(formula)),
             ErrorFormula::Count(count) => states.extend([counted(count).collect()]),
             ErrorFormula::Pattern(group) => {
                 let conditions = patterns(system, *group).flat_map(|pattern| &pattern.conditions);
@@ -51,7 +53,9 @@ fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States 
             let single = patterns(system, *group).filter(|pattern| pattern.conditions.len() == 1);
             single.flat_map(|pattern| &pattern.conditions).flat_map(|(_, places)| places).copied().collect()
         }
-        ErrorFormula::Pattern(_) | ErrorFormula::Structure(_) => States::new(),
+        ErrorFormula::Pattern(_) => States::new(),
+        // Where a component stands matters too.
+        ErrorFormula::Structure(_) => States::new(),
         ErrorFormula::Components(formula) => named_once(formula),
         ErrorFormula::Not(inner) => suffices_for(system, inner, !truth),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
@@ -99,6 +103,13 @@ fn named_once(formula: &ComponentFormula) -> States {
         return States::new();
     }
     formula.sets().iter().flat_map(|set| &set.states).copied().collect()
+}
+
+fn state_sets(formula: &StructuralFormula) -> impl Iterator<Item = States> {
+    formula.sets().filter_map(|set| match set {
+        Set::States(places) => Some(places.iter().copied().collect()),
+        Set::Variable(_) | Set::CreatedBy(_) => None,
+    })
 }
 
 fn patterns(system: &System, group: PatternGroupId) -> impl Iterator<Item = &Pattern> {

@@ -80,11 +80,12 @@ impl Graph {
             });
             (u32::MAX, ends.collect())
         });
-let tuples = tuples.iter().map(|(relation, tuple)| {
-let ends = tuple.iter().map(|&(component, role)| (component.index(), vec![role as u32]));
-(u32::MAX - 1 - *relation as u32, ends.collect())
-});
-        let raw: Vec<(u32, Vec<RawEnd>)> = transitions.chain(patterns).chain(collectives).chain(tuples).collect();
+        let tuples = tuples.iter().map(|(relation, tuple)| {
+            let ends = tuple.iter().map(|&(component, role)| (component.index(), vec![role as u32]));
+            (u32::MAX - 1 - *relation as u32, ends.collect())
+        });
+        let raw: Vec<(u32, Vec<RawEnd>)> =
+            transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         for (kind, ends) in &raw {
             for (_, label) in ends {
                 known.entry((*kind, label.clone())).or_insert(0);

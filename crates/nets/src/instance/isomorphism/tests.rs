@@ -3,9 +3,9 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 
 use super::*;
-use crate::instance::tests::token_ring;
 use crate::instance::enumerate::trees;
 use crate::instance::net::{Component, ComponentId, Move, NetTransition, PatternOccurrence};
+use crate::instance::tests::token_ring;
 use crate::instance::unfold::unfold;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_model::lower::load;
@@ -281,7 +281,8 @@ fn large_and_symmetric_nets_are_decided_or_given_up() {
     assert!(form(&star(5000)).is_some());
     assert_ne!(form(&star(20)), form(&star(21)));
     // Long rings and thousands of pairs are given up where they take too much.
-    let within = |net: &Net, limit| search::least_form(&graph::Graph::new(net, &[]), limit, &Budget::unlimited());
+    let within =
+        |net: &Net, limit| search::least_form(&graph::Graph::new(net, &[]), limit, &Budget::unlimited());
     let ring = graph(1000, cycle(0..1000));
     assert_eq!(within(&ring, 100_000), None);
     let pairs = graph(2000, (0..1000).map(|pair| (2 * pair, 2 * pair + 1)));

@@ -80,7 +80,12 @@ struct Grounder<'a> {
 }
 
 impl<'a> Grounder<'a> {
-    fn new(system: &System, net: &'a Net, formula: &'a StructuralFormula, marking: Option<&'a Marking>) -> Self {
+    fn new(
+        system: &System,
+        net: &'a Net,
+        formula: &'a StructuralFormula,
+        marking: Option<&'a Marking>,
+    ) -> Self {
         let relations = Relations::of_formula(system, net, formula);
         let work = if marking.is_some() { MAX_WORK } else { MAX_GROUND_WORK };
         Grounder { net, formula, relations, marking, values: [0; MAX_VARIABLES], work }
@@ -124,7 +129,9 @@ impl<'a> Grounder<'a> {
         Some(match atom {
             Atom::In(x, set) => self.member(of(x), set, sign),
             Atom::Same(x, y) => Ground::Constant((of(x) == of(y)) == sign),
-            Atom::Related(x, relation, y) => Ground::Constant(self.relations.holds(of(x), *relation, of(y)) == sign),
+            Atom::Related(x, relation, y) => {
+                Ground::Constant(self.relations.holds(of(x), *relation, of(y)) == sign)
+            }
             Atom::Subset(small, large) => {
                 self.work = self.work.checked_sub(self.net.components().len() as u64)?;
                 let each = self.net.components().indices().map(|id| {
@@ -138,8 +145,12 @@ impl<'a> Grounder<'a> {
     /// That a component is in a set, or (`sign` is false) that it is not.
     fn member(&self, id: ComponentId, set: &Set, sign: bool) -> Ground {
         let places = match set {
-            Set::Variable(set) => return Ground::Constant((self.values[set.index()] >> id.index() & 1 == 1) == sign),
-            Set::CreatedBy(predicate) => return Ground::Constant((self.relations.creator(id) == *predicate) == sign),
+            Set::Variable(set) => {
+                return Ground::Constant((self.values[set.index()] >> id.index() & 1 == 1) == sign);
+            }
+            Set::CreatedBy(predicate) => {
+                return Ground::Constant((self.relations.creator(id) == *predicate) == sign);
+            }
             Set::States(places) => places,
         };
         let component = &self.net.components()[id];

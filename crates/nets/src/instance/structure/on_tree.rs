@@ -45,7 +45,8 @@ struct Node {
 
 impl OnTree {
     pub(super) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> OnTree {
-        let nodes = super::ancestors(net, |_| true).into_iter().zip(Bindings::new(system, net.tree()).variables);
+        let nodes =
+            super::ancestors(net, |_| true).into_iter().zip(Bindings::new(system, net.tree()).variables);
         let nodes = nodes.map(|(parent, variables)| Node {
             parent,
             variables,
@@ -97,9 +98,10 @@ impl OnTree {
         atoms.clear();
         for atom in &rule.atoms {
             atoms.push(match atom {
-                Atom::Instance(atom) => {
-                    self.terms.component(rule.head, atom.component, self.last[node.variables[atom.variable]]).ok()?
-                }
+                Atom::Instance(atom) => self
+                    .terms
+                    .component(rule.head, atom.component, self.last[node.variables[atom.variable]])
+                    .ok()?,
                 Atom::Predicate(_) => self.nodes[*children.next()?].term,
             });
         }

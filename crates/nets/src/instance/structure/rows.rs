@@ -41,9 +41,10 @@ pub(crate) fn rows_suffice(net: &Net, formula: &StructuralFormula) -> bool {
     for subformula in &formula.subformulas {
         steps.push(match subformula {
             Subformula::Literal(..) => (1, false),
-            Subformula::And(parts) | Subformula::Or(parts) => {
-                parts.iter().map(|&part| steps[part]).fold((1, false), |all, one| (one.0.saturating_add(all.0), all.1 || one.1))
-            }
+            Subformula::And(parts) | Subformula::Or(parts) => parts
+                .iter()
+                .map(|&part| steps[part])
+                .fold((1, false), |all, one| (one.0.saturating_add(all.0), all.1 || one.1)),
             Subformula::Quantified(_, _, body) => {
                 let (each, is_outer) = steps[*body];
                 (each.saturating_mul(if is_outer { count } else { count.div_ceil(BITS) }), true)
@@ -55,14 +56,16 @@ pub(crate) fn rows_suffice(net: &Net, formula: &StructuralFormula) -> bool {
 
 /// Whether `formula` in `net` can be evaluated on rows.
 fn has_rows(net: &Net, formula: &StructuralFormula) -> bool {
-    let binds_set = |one: &Subformula| matches!(one, Subformula::Quantified(by, ..) if by.order == Order::Second);
+    let binds_set =
+        |one: &Subformula| matches!(one, Subformula::Quantified(by, ..) if by.order == Order::Second);
     net.components().len() <= MAX_COMPONENTS && !formula.subformulas.iter().any(binds_set)
 }
 
 /// The words of a row of `count` components.
 fn row(count: usize, has: impl Fn(ComponentId) -> bool) -> impl Iterator<Item = u64> {
     (0..count).step_by(BITS).map(move |first| {
-        (first..count.min(first + BITS)).fold(0, |word, at| word | u64::from(has(ComponentId::new(at))) << (at - first))
+        (first..count.min(first + BITS))
+            .fold(0, |word, at| word | u64::from(has(ComponentId::new(at))) << (at - first))
     })
 }
 
@@ -83,7 +86,9 @@ impl Rows {
         for subformula in &formula.subformulas {
             has_quantifier.push(match subformula {
                 Subformula::Literal(..) => false,
-                Subformula::And(parts) | Subformula::Or(parts) => parts.iter().any(|&part| has_quantifier[part]),
+                Subformula::And(parts) | Subformula::Or(parts) => {
+                    parts.iter().any(|&part| has_quantifier[part])
+                }
                 Subformula::Quantified(..) => true,
             });
             let is_relation = matches!(subformula, Subformula::Literal(Atom::Related(..), _));
@@ -180,7 +185,8 @@ impl Evaluation<'_> {
         for (word, all) in self.rows.everybody.iter().enumerate() {
             let mut left = all & self.possible(body, Query { variable, word, wanted, inner: 0 })?;
             while left != 0 {
-                self.values[variable.index()] = ComponentId::new(word * BITS + left.trailing_zeros() as usize);
+                self.values[variable.index()] =
+                    ComponentId::new(word * BITS + left.trailing_zeros() as usize);
                 if !self.rows.has_quantifier[body] || self.holds(body)? == wanted {
                     return Some(true);
                 }
@@ -231,7 +237,9 @@ impl Evaluation<'_> {
             _ if x != variable && y != variable => spread(self.atom(id, atom)),
             Atom::Same(..) if x == y => u64::MAX,
             Atom::Same(..) => u64::from(other.index() / BITS == word) << (other.index() % BITS),
-            Atom::Related(_, relation, _) if x != y => self.rows.related(id, relation, other, y == variable)[word],
+            Atom::Related(_, relation, _) if x != y => {
+                self.rows.related(id, relation, other, y == variable)[word]
+            }
             Atom::In(..) | Atom::Related(..) | Atom::Subset(..) => self.unary(id, word),
         })
     }
