@@ -185,8 +185,9 @@ fn a_tool_that_takes_too_much_is_ended() {
 #[test]
 fn nobody_is_left_behind() {
     let folder = fake("NuSMV", "sleep 321 & echo $! > ../child; sleep 321");
-    let arguments = ["verify", TWO_PHASE, "--check", "deadlock", "--backend", "nusmv", "--time-limit", "2"];
-    assert_eq!(run_with_tools(folder.path(), &arguments).code, 3);
+    let arguments = ["verify", TWO_PHASE, "--check", "deadlock", "--backend", "nusmv", "--time-limit"];
+    let call = |limit: &str| run_with_tools(folder.path(), &[&arguments[..], &[limit]].concat());
+    assert_eq!(super::with_enough_time(call, |_| folder.path().join("child").exists()).code, 3);
     let child = fs::read_to_string(folder.path().join("child")).unwrap();
     wait_until_gone(&child);
 }

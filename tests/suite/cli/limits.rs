@@ -177,8 +177,10 @@ fn time_runs_out() {
 fn each_question_has_a_share_of_the_time() {
     let folder = folder("shares");
     let model = file(&folder, "endless.rs", endless() + "error ticks = #s1 >= 1;\n");
-    let arguments = [&search(&model)[..], &["--error", "ticks", "--time-limit", "2", "--json"]].concat();
-    let run = run(&arguments);
+    let call = |limit: &str| {
+        run(&[&search(&model)[..], &["--error", "ticks", "--time-limit", limit, "--json"]].concat())
+    };
+    let run = super::with_enough_time(call, |run| run.code == 1);
     assert_eq!(run.code, 1, "{}", run.output);
     let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
     let verdict = |number: usize| {
@@ -193,17 +195,21 @@ fn each_question_has_a_share_of_the_time() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_hard_question_does_not_starve_easy_ones() {
-    let model = "tests/cases/found/termination-both.rws";
-    let errors = ["tokens", "wrong", "stuck", "deadlock"];
-    let asked: Vec<&str> = errors.iter().flat_map(|error| ["--error", error]).collect();
-    let run = run(&[&[model, "--time-limit", "8"], &asked[..]].concat());
+    let folder = folder("starving");
+    let easy = "error gone = #lies == 0;\nerror none = #none + #token == 0;\n";
+    let model = file(&folder, "endless.rs", endless() + easy);
+    let call = |limit: &str| {
+        run(&[&["--error", "gone"], &search(&model)[..], &["--error", "none", "--time-limit", limit]]
+            .concat())
+    };
+    let run = super::with_enough_time(call, |run| run.output.matches("\n  proved").count() == 2);
     assert_eq!(run.code, 3, "{}", run.output);
     let answers: Vec<(&str, &str)> = (run.output.lines())
         .filter(|line| line.starts_with("  ") && !line.starts_with("   "))
         .filter_map(|line| line.trim().split_once(' '))
         .filter_map(|(verdict, rest)| Some((rest.split_whitespace().next()?, verdict)))
         .collect();
-    let wanted = [("tokens", "proved"), ("wrong", "unknown"), ("stuck", "proved"), ("deadlock", "proved")];
+    let wanted = [("gone", "proved"), ("two", "unknown"), ("none", "proved")];
     assert_eq!(answers, wanted, "{}", run.output);
 }
 

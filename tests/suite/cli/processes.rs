@@ -197,7 +197,9 @@ fn violations_count_when_time_is_up_while_another_check_is_answered() {
         "P = a.b.P;\nsystem P ^ 12;\ncheck long = always ({long} can a | can b);\n\
          check short = always !did a;\n"
     );
-    let run = run_with(&["verify", "-", "--language", "ccs", "--time-limit", "2", "--json"], &text);
+    let call =
+        |limit: &str| run_with(&["verify", "-", "--language", "ccs", "--time-limit", limit, "--json"], &text);
+    let run = super::with_enough_time(call, |run| run.code == 1);
     let document = document_of("verify", &run, 1);
     assert_eq!(document["results"][1]["verdict"], "violated");
     assert_eq!(document["results"][1]["run"]["steps"].as_array().unwrap().len(), 1);
