@@ -197,6 +197,8 @@ fn dead_moved() -> Certificate {
     let drop = |interaction, combination: [Move; 2], proof| DroppedInteraction {
         picked: vec![],
         choice: None,
+        pairs: None,
+        views: vec![],
         rule: "Three.1".to_owned(),
         interaction,
         combination: combination.to_vec(),

@@ -2,6 +2,7 @@
 //! by them.
 
 mod precision;
+mod rounds;
 
 use std::collections::BTreeSet;
 
@@ -97,6 +98,20 @@ fn neighbours(system: &System, view: &View) -> Vec<View> {
     changed.collect()
 }
 
+/// A few views that are like those of a table, and do not follow from them.
+fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
+    let follows = |view: &View| {
+        let parts =
+            view.places.iter().copied().powerset().cartesian_product([view.relation, Relation::Ordered]);
+        parts
+            .map(|(places, relation)| View { relation, places })
+            .any(|part| views.binary_search(&part).is_ok())
+    };
+    let more = views.iter().flat_map(|view| neighbours(system, view)).filter(|view| !follows(view));
+    let more = more.collect_vec();
+    more.iter().step_by(more.len() / 4 + 1).cloned().collect()
+}
+
 /// No small instance reaches an exclusive view. The checker accepts them, and not one more: the table is the
 /// least that is closed, so a step that either side overlooks shows.
 #[test]
@@ -108,20 +123,7 @@ fn table_checker_and_exploration_agree() {
             tables += usize::from(!views.is_empty());
             assert!(!is_met(&system, &views), "{precision:?}, {name}");
             assert_eq!(judge_views(&system, &views, precision), Ok(()), "{precision:?}, {name}");
-            let follows = |view: &View| {
-                let parts = view
-                    .places
-                    .iter()
-                    .copied()
-                    .powerset()
-                    .cartesian_product([view.relation, Relation::Ordered]);
-                parts
-                    .map(|(places, relation)| View { relation, places })
-                    .any(|part| views.binary_search(&part).is_ok())
-            };
-            let more = views.iter().flat_map(|view| neighbours(&system, view)).filter(|view| !follows(view));
-            let more = more.collect_vec();
-            for view in more.iter().step_by(more.len() / 4 + 1) {
+            for view in &one_too_many(&system, &views) {
                 let verdict = judge_views(&system, &[&views, std::slice::from_ref(view)].concat(), precision);
                 assert!(matches!(verdict, Err(Rejection::View { .. })), "{view:?}, {precision:?}, {name}");
                 refused += 1;

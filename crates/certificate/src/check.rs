@@ -60,19 +60,24 @@ pub fn check(
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
     let exclusive = Exclusive {
         private: exclusive::check(system, &names, &certificate.exclusive, budget)?,
-        views: pairs::check(system, &names, certificate.pairs.as_ref(), budget)?,
+        views: pairs::check(system, &names, certificate.pairs.as_ref(), &dropped, budget)?.used(),
     };
     let checker = Checker { system, names, offers: question::offers(system), budget };
-    let nothing = Exclusive::default();
+    let mut table = pairs::Table::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
         // Only what was shown never to fire before may be left out.
         let (before, _) = dropped.split_at(index);
+        if claim.pairs.is_some() {
+            table = pairs::check(system, &checker.names, claim.pairs.as_ref(), before, budget)?;
+        }
+        let views = table.only(&claim.views).map_err(|problem| Rejection::Dropped { index, problem })?;
+        let known = Exclusive { views, ..Exclusive::default() };
         let section = Section::Dropped(index);
         checker.check(
             section,
             Formula::single_pattern(),
             Some(combination),
-            (before, &nothing),
+            (before, &known),
             &claim.proof,
         )?;
     }

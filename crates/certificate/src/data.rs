@@ -43,11 +43,18 @@ pub struct Certificate {
     /// has in place of `pairs`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclusive: Vec<ExclusivePair>,
-    /// Views that no reachable marking has.
+    /// Views that no reachable marking has, proved with all these interactions dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pairs: Option<pairs::Pairs>,
     /// The proof for the error itself, the dropped interactions gone, for markings without exclusive pairs.
     pub proof: Proof,
+}
+
+impl Certificate {
+    /// All its tables of exclusive views, in the order in which they are proved.
+    pub fn tables(&self) -> impl Iterator<Item = &pairs::Pairs> {
+        self.dropped.iter().filter_map(|dropped| dropped.pairs.as_ref()).chain(&self.pairs)
+    }
 }
 
 /// At no node with this rule are the two components in these states at once. Both are private to the rule:
@@ -90,6 +97,12 @@ pub struct DroppedInteraction {
     /// In place of both: whatever the others do, somebody whom an `all` covers does this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub choice: Option<DroppedChoice>,
+    /// A new table: views that no reachable marking has, proved with the interactions before this one dropped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pairs: Option<pairs::Pairs>,
+    /// The views that its proof uses: positions in its own table, or else in the last one before it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub views: Vec<usize>,
     /// The proof that its pre-places are never all marked: one pattern, `patterns == [true]` where it
     /// occurred.
     pub proof: Proof,

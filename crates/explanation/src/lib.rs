@@ -239,7 +239,7 @@ fn explained(
         budget,
     };
     let mut derivations = Vec::new();
-    let everything = (certificate.dropped.len(), true);
+    let everything = certificate.dropped.len();
     let mut found = writer.choice(goal, &certificate.proof, everything)?;
     let covered = found.covered.iter().filter_map(|at| Some(writer.checked.get(*at)?.0.clone()));
     let covered: Vec<RewritingTree> = covered.filter(|_| has_error).collect();
@@ -259,7 +259,7 @@ fn explained(
     }
     let mut main = writer.reason(goal, found, everything, &mut derivations)?;
     let is_trivial =
-        !has_error && certificate.proof.sets.is_empty() && everything.0 == 0 && writer.pairs.is_empty();
+        !has_error && certificate.proof.sets.is_empty() && everything == 0 && writer.pairs.is_empty();
     if is_trivial {
         main.contradiction = vec![sentence::nowhere_an_error()];
     }
@@ -273,9 +273,14 @@ fn explained(
         else {
             return Err(NotExplained::Foreign);
         };
+        let table = certificate.dropped[..=position].iter().rev().find_map(|one| one.pairs.as_ref());
+        let table = table.map_or(&[][..], |table| &table.exclusive);
+        let views = claim.views.iter().map(|&at| View::resolve(system, table.get(at)?));
+        writer.pairs = views.collect::<Option<_>>().ok_or(NotExplained::Foreign)?;
+        writer.all_pairs = table.len();
         let goal = Goal::Fires(suspect);
-        let found = writer.choice(goal, &claim.proof, (position, false))?;
-        let reason = writer.reason(goal, found, (position, false), &mut derivations)?;
+        let found = writer.choice(goal, &claim.proof, position)?;
+        let reason = writer.reason(goal, found, position, &mut derivations)?;
         open.extend(reason.needs().into_iter().filter(|one| needed.insert(*one)));
         reasons.push((position, reason));
     }
@@ -308,7 +313,7 @@ fn explained(
     let too_large = writer.large.as_ref().map(|_| goal::MAX_MARKINGS);
     let (tree, net) =
         writer.large.or_else(|| writer.instances.into_iter().next()).ok_or(NotExplained::TooLarge)?;
-    let views = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive);
+    let views = certificate.tables().last().into_iter().flat_map(|pairs| &pairs.exclusive);
     let explanation = Explanation {
         instance: print_term(system, &tree),
         size: tree.size(),

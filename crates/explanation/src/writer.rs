@@ -58,7 +58,7 @@ pub(crate) struct Writer<'a> {
     /// each.
     pub(crate) large: Option<Instance>,
     pub(crate) dropped: Vec<Dropped>,
-    /// The exclusive views that the proof uses, and how many are proved together with them.
+    /// The exclusive views that the proof at hand uses, and how many are proved together with them.
     pub(crate) pairs: Vec<View>,
     pub(crate) all_pairs: usize,
     pub(crate) instances: Vec<Instance>,
@@ -105,22 +105,17 @@ fn private_pair(system: &System, pair: &ExclusivePair) -> Option<View> {
 
 impl Writer<'_> {
     /// What is needed to exclude the goal, by `proof`, in which the first `dropped` interactions never fire.
-    pub(crate) fn choice(
-        &self,
-        goal: Goal<'_>,
-        proof: &Proof,
-        everything: (usize, bool),
-    ) -> Result<Found, NotExplained> {
+    pub(crate) fn choice(&self, goal: Goal<'_>, proof: &Proof, gone: usize) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
-        let (dropped, pairs) = self.known(everything);
+        let (dropped, pairs) = self.known(gone);
         let mut grammar = Grammar::new(system, proof, dropped, budget)?;
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
         grammar.add_crowds(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, everything), budget)?;
+            let choice = choose(system, &grammar, &cases, &self.others(&cases, gone), budget)?;
             let found =
                 Found { grammar, cases, choice, is_enough: None, added: Vec::new(), covered: Vec::new() };
-            return self.widened(found, goal, everything);
+            return self.widened(found, goal, gone);
         };
         let others: Vec<_> = (dropped.iter().map(|one| large::enabling(net, one)))
             .chain(pairs.iter().map(|pair| large::occurrences(system, tree, net, pair)))
@@ -134,7 +129,7 @@ impl Writer<'_> {
         cases.insert(0, Case { tree: tree.clone(), net: net.clone(), errors: found.unwrap_or_default() });
         let mut round = 0;
         let (choice, is_enough) = loop {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, everything), budget)?;
+            let choice = choose(system, &grammar, &cases, &self.others(&cases, gone), budget)?;
             if !can_search {
                 break (choice, None);
             }
@@ -158,18 +153,13 @@ impl Writer<'_> {
 
     /// What was found, held against further instances; one in which it is not enough is added to the cases, and it
     /// is chosen again. What that would cost beyond [`MAX_WIDENING`] is left.
-    fn widened(
-        &self,
-        mut found: Found,
-        goal: Goal<'_>,
-        everything: (usize, bool),
-    ) -> Result<Found, NotExplained> {
+    fn widened(&self, mut found: Found, goal: Goal<'_>, gone: usize) -> Result<Found, NotExplained> {
         let budget = self.budget.with_work(MAX_WIDENING);
         if matches!(goal, Goal::Anything) {
             return Ok(found);
         }
         loop {
-            match self.held_against_others(&mut found, goal, everything, &budget) {
+            match self.held_against_others(&mut found, goal, gone, &budget) {
                 Ok(None) | Err(NotExplained::Stopped(Stop::Work) | NotExplained::TooLarge) => {
                     return Ok(found);
                 }
@@ -178,7 +168,7 @@ impl Writer<'_> {
                 Ok(Some((at, case))) => {
                     let mut cases = found.cases.clone();
                     cases.push(case);
-                    let others = self.others(&cases, everything);
+                    let others = self.others(&cases, gone);
                     let choice = match choose(self.system, &found.grammar, &cases, &others, &budget) {
                         Ok(choice) => choice,
                         Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
@@ -200,7 +190,7 @@ impl Writer<'_> {
         &self,
         found: &mut Found,
         goal: Goal<'_>,
-        everything: (usize, bool),
+        gone: usize,
         budget: &Budget,
     ) -> Result<Option<(usize, Case)>, NotExplained> {
         found.covered.clear();
@@ -209,7 +199,7 @@ impl Writer<'_> {
                 continue;
             }
             let cases = goal::cases(self.system, std::slice::from_ref(instance), goal, budget)?;
-            let others = self.others(&cases, everything);
+            let others = self.others(&cases, gone);
             let Some(case) = cases.into_iter().next() else { continue };
             let others: Vec<&[bool]> = (found.choice.reasons.iter())
                 .filter_map(|reason| others.get(*reason)?.first().map(Vec::as_slice))
@@ -223,8 +213,8 @@ impl Writer<'_> {
     }
 
     /// Per reason that is no set, per case and marking, whether it excludes it.
-    fn others(&self, cases: &[Case], everything: (usize, bool)) -> Vec<Excluded> {
-        let (dropped, pairs) = self.known(everything);
+    fn others(&self, cases: &[Case], gone: usize) -> Vec<Excluded> {
+        let (dropped, pairs) = self.known(gone);
         let per_marking = |holds: &dyn Fn(&Case, &Marking) -> bool| -> Excluded {
             let of_case = |case: &Case| case.errors.iter().map(|marking| holds(case, marking)).collect();
             cases.iter().map(of_case).collect()
@@ -245,9 +235,9 @@ impl Writer<'_> {
     }
 
     /// The interactions that never fire, and the pairs, that a proof may rest on.
-    fn known(&self, (dropped, with_pairs): (usize, bool)) -> (&[Dropped], &[View]) {
+    fn known(&self, dropped: usize) -> (&[Dropped], &[View]) {
         let dropped = self.dropped.get(..dropped).unwrap_or_default();
-        (dropped, if with_pairs { self.pairs.as_slice() } else { &[] })
+        (dropped, &self.pairs)
     }
 
     /// Why no marking of the goal is reached, by what was chosen.
@@ -255,11 +245,11 @@ impl Writer<'_> {
         &self,
         goal: Goal<'_>,
         found: Found,
-        everything: (usize, bool),
+        gone: usize,
         derivations: &mut Vec<Derivation>,
     ) -> Result<Reason, NotExplained> {
         let Found { grammar, cases, choice, is_enough, .. } = found;
-        let (dropped, pairs) = self.known(everything);
+        let (dropped, pairs) = self.known(gone);
         let grammar = Rc::new(grammar);
         derivations.extend(choice.families.iter().map(|one| Derivation {
             pattern: Pattern::of(self.system, &grammar, &one.family),

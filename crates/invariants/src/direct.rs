@@ -127,14 +127,15 @@ impl<'a> Direct<'a> {
             self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, scout);
-        let Session { pairs, dropped, .. } = session;
+        let Session { pairs, dropped, supports, .. } = session;
         match proved {
-            Ok(Some((_, proof))) => Outcome::Proved {
-                invariants: kinds_of(&proof, &dropped),
-                dropped: dropped.len(),
-                exclusive: pairs.as_ref().map_or(0, |pairs| pairs.exclusive.len()),
-                evidence: Box::new(certify::certificate(self.system, error, &dropped, pairs, proof)),
-            },
+            Ok(Some((_, proof))) => {
+                let invariants = kinds_of(&proof, &dropped);
+                let mut evidence = Box::new(certify::certificate(self.system, error, &dropped, pairs, proof));
+                supports.into_iter().for_each(|support| support.add_to(&mut evidence));
+                let exclusive = evidence.tables().map(|table| table.exclusive.len()).sum();
+                Outcome::Proved { invariants, dropped: dropped.len(), exclusive, evidence }
+            }
             Ok(None) => findings.without_proof(firings(dropped)),
             Err(stop) => findings.unfinished(stop.into(), firings(dropped)),
         }
@@ -189,6 +190,8 @@ struct Session<'e, 'a> {
     tables: FxHashMap<Precision, Rc<[View]>>,
     /// Those that the proof of the error rests on.
     pairs: Option<Pairs>,
+    /// Those that proofs about dropped interactions rest on.
+    supports: Vec<by_pairs::rounds::Support>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
@@ -210,6 +213,7 @@ impl<'e, 'a> Session<'e, 'a> {
             dropped: vec![],
             tables: FxHashMap::default(),
             pairs: None,
+            supports: vec![],
         }
     }
 }
@@ -258,6 +262,15 @@ impl Prover for Session<'_, '_> {
         known: Option<&(RewritingTree, TreeMarking)>,
     ) -> Result<Answer<Proof>, Stop> {
         self.by_pairs(precision, kinds, effort, known)
+    }
+
+    fn ask_in_rounds(
+        &mut self,
+        suspects: Vec<InteractionFiring>,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<Proof>, Stop> {
+        self.in_rounds(suspects, kinds, effort)
     }
 }
 

@@ -60,7 +60,7 @@ pub type Alive = FxHashSet<InteractionFiring>;
 
 /// Every interaction of every reachable rule, in every combination that the types of its variables allow,
 /// and then with every choice; without those known to fire.
-pub(crate) fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
+pub fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
     let reachable = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
     let interactions: Vec<_> =
         reachable.flat_map(|(id, rule)| rule.interactions.indices().map(move |one| (id, one))).collect();

@@ -16,6 +16,7 @@ pub mod view;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
+use crate::firing::InteractionFiring;
 use crate::outcome::Halt;
 use view::View;
 
@@ -53,10 +54,24 @@ pub fn exclusive(
     effort: u64,
     budget: &Budget,
 ) -> Result<Option<Vec<View>>, Stop> {
+    exclusive_without(system, &[], precision, effort, budget)
+}
+
+/// As [`exclusive`], of the system without the firings that are `gone`.
+///
+/// # Errors
+/// `budget` ended.
+pub fn exclusive_without(
+    system: &System,
+    gone: &[InteractionFiring],
+    precision: Precision,
+    effort: u64,
+    budget: &Budget,
+) -> Result<Option<Vec<View>>, Stop> {
     let mut meter = Meter { left: effort, unchecked: 0, budget };
     let sites = constellation::sites(system);
     let found = constellation::all(system, &sites, precision, &mut meter)
-        .and_then(|all| table::exclusive(system, &sites, &all, precision.width(), &mut meter));
+        .and_then(|all| table::exclusive(system, gone, &sites, &all, precision.width(), &mut meter));
     match found {
         Ok(views) => Ok(Some(views)),
         Err(Halt::Effort) => Ok(None),

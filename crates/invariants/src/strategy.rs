@@ -136,6 +136,7 @@ impl InvariantChoice {
         }
         if self.exclusive {
             table.extend(pairs(&Precision::ALL, &with_weights, effort));
+            table.extend(self.dead_interactions.then_some(Attempt::Rounds { kinds: with_weights, effort }));
         }
         table
     }
@@ -210,6 +211,14 @@ pub enum Attempt {
     Pairs {
         /// Which views.
         precision: Precision,
+        /// The kinds.
+        kinds: Vec<InvariantKind>,
+        /// The effort.
+        effort: u64,
+    },
+    /// Drops the interactions that pairs and sets together show never to fire, finds both anew without these,
+    /// and proves again, until nothing changes. Without sets as [`Attempt::Pairs`].
+    Rounds {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.

@@ -119,7 +119,7 @@ impl Lines<'_> {
             true => format!("all of its {all} {what}s"),
             false => format!("{used} of its {all} {what}s"),
         };
-        let Reason { shapes, used_shapes, exclusive, .. } = &explanation.reason;
+        let Reason { shapes, used_shapes, .. } = &explanation.reason;
         let mut parts = Vec::new();
         if *used_shapes > 0 {
             parts.push(of_all(*used_shapes, *shapes, "shape"));
@@ -128,7 +128,8 @@ impl Lines<'_> {
             parts.push(of_all(explanation.never_fires.len(), explanation.dropped, "dead interaction"));
         }
         if question.exclusive_pairs > 0 {
-            parts.push(of_all(exclusive.len(), question.exclusive_pairs, "exclusive view"));
+            let used = reasons(explanation).flat_map(|one| &one.exclusive).unique_by(|view| &view.says);
+            parts.push(of_all(used.count(), question.exclusive_pairs, "exclusive view"));
         }
         let used =
             if parts.is_empty() { String::new() } else { format!("; used here: {}", parts.join(", ")) };
@@ -160,7 +161,10 @@ impl Lines<'_> {
             self.instance_of(set, explanation);
         }
         self.left_out(more, "more set");
-        self.exclusive(reason, &explanation.facts);
+        // The facts are said once.
+        let first = reasons(explanation).find(|one| !one.exclusive.is_empty());
+        let is_first = first.is_some_and(|first| std::ptr::eq(first, reason));
+        self.exclusive(reason, if is_first { &explanation.facts } else { &[] });
         self.so(reason);
     }
 
@@ -370,4 +374,9 @@ fn plural_are(count: usize, noun: &str) -> String {
 /// `Node#1 busy, Node#2 busy`.
 fn listed(places: &[Place]) -> String {
     itertools::join(places.iter().map(|Place { component, state, .. }| format!("{component} {state}")), ", ")
+}
+
+/// The reason for the error, then those for what never fires.
+fn reasons(explanation: &Explanation) -> impl Iterator<Item = &Reason> {
+    std::iter::once(&explanation.reason).chain(explanation.never_fires.iter().map(|never| &never.reason))
 }

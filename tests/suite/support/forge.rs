@@ -375,6 +375,8 @@ pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
                     combination,
                     picked: vec![],
                     choice: None,
+                    pairs: None,
+                    views: vec![],
                     proof,
                 });
             }

@@ -7,6 +7,7 @@ mod excerpt;
 mod induction;
 mod used;
 
+use super::question::Combination;
 use super::rejection::Rejection;
 use super::resolve::{self, Names};
 use super::table::Meter;
@@ -39,7 +40,28 @@ struct View {
     places: Vec<(Class, StateId)>,
 }
 
-/// Reads the list and checks it.
+/// Views that no reachable marking has, each with whether the proof of the error uses it.
+#[derive(Default)]
+pub(super) struct Table(Vec<(View, bool)>);
+
+impl Table {
+    /// Those that the proof of the error uses.
+    pub(super) fn used(self) -> Used {
+        Used::new(self.0.into_iter().map(|(view, used)| used.then_some(view)).collect())
+    }
+
+    /// Those at some positions, or what is wrong with these.
+    pub(super) fn only(&self, positions: &[usize]) -> Result<Used, String> {
+        let mut views = vec![None; self.0.len()];
+        for &at in positions {
+            let (view, _) = self.0.get(at).ok_or_else(|| format!("no view {at} is proved before it"))?;
+            views[at] = Some(view.clone());
+        }
+        Ok(Used::new(views))
+    }
+}
+
+/// Reads the list and checks it, for the system without the transitions that are `gone`.
 ///
 /// # Errors
 /// [`Rejection::View`] for a view that makes no sense or does not follow; [`Rejection::Stopped`].
@@ -47,17 +69,16 @@ pub(super) fn check(
     system: &System,
     names: &Names<'_>,
     pairs: Option<&Pairs>,
+    gone: &[Combination],
     budget: &Budget,
-) -> Result<Used, Rejection> {
-    let Some(Pairs { bystanders, exclusive }) = pairs else { return Ok(Used::default()) };
+) -> Result<Table, Rejection> {
+    let Some(Pairs { bystanders, exclusive }) = pairs else { return Ok(Table::default()) };
     let mut views = Vec::new();
     for (index, view) in exclusive.iter().enumerate() {
         views.push(read(system, names, view).map_err(|problem| Rejection::View { index, problem })?);
     }
-    induction::check(system, &views, *bystanders, &mut Meter::new(budget))?;
-    Ok(Used::new(
-        views.into_iter().zip(exclusive).map(|(view, listed)| listed.used.then_some(view)).collect(),
-    ))
+    induction::check(system, gone, &views, *bystanders, &mut Meter::new(budget))?;
+    Ok(Table(views.into_iter().zip(exclusive.iter().map(|listed| listed.used)).collect()))
 }
 
 fn read(system: &System, names: &Names<'_>, view: &data::View) -> Result<View, String> {

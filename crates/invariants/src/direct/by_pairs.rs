@@ -4,6 +4,8 @@
 //! that [`pairs`](crate::pairs) finds only those are used that a candidate asks for, and those that cost nothing
 //! more. Each table is tried alone first, then with sets.
 
+pub(super) mod rounds;
+
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -16,7 +18,8 @@ use paramcheck_text::limits::Stop;
 
 use super::error::ErrorAutomaton;
 use super::exclusive::{Exclusive, slots};
-use super::{Direct, Session};
+use super::{Direct, Learner, Question, Session};
+use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::view::{Class, Layout, Relation, View};
 use crate::pairs::{self, Precision};
@@ -45,19 +48,30 @@ impl Session<'_, '_> {
         let engine = self.learner.engine;
         let effort = effort.min(engine.max_effort);
         let Some(views) = self.table(precision, effort)? else { return Ok(Answer::Exhausted) };
-        let fresh =
-            || Selection { engine, views: &views, used: BTreeSet::new(), watched: FxHashSet::default() };
         if let Some((tree, marking)) =
-            known.filter(|(tree, marking)| fresh().had_by(tree, marking).is_empty())
+            known.filter(|(tree, marking)| Selection::new(engine, &views).had_by(tree, marking).is_empty())
         {
             return Ok(Answer::Candidate(tree.clone(), marking.clone()));
         }
-        let mut selection = fresh();
-        let mut answer =
-            self.refine(&mut selection, &[], if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) })?;
+        self.by_views(&views, precision, kinds, effort)
+    }
+
+    /// The question about the error, for markings without these exclusive views.
+    fn by_views(
+        &mut self,
+        views: &[View],
+        precision: Precision,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<Proof>, Stop> {
+        let Session { learner, question, .. } = self;
+        let engine = learner.engine;
+        let mut selection = Selection::new(engine, views);
+        let alone = if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) };
+        let mut answer = learner.refine((None, question), &mut selection, &[], alone)?;
         if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
-            selection = fresh();
-            answer = self.refine(&mut selection, kinds, effort)?;
+            selection = Selection::new(engine, views);
+            answer = learner.refine((None, question), &mut selection, kinds, effort)?;
         }
         if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
             let named = views
@@ -76,29 +90,39 @@ impl Session<'_, '_> {
     /// The exclusive views, if they are found with an effort like that of so many joins.
     fn table(&mut self, precision: Precision, joins: u64) -> Result<Option<Rc<[View]>>, Stop> {
         if !self.tables.contains_key(&precision) {
-            let looks = joins.saturating_mul(LOOKS_PER_JOIN).clamp(MIN_LOOKS, MAX_LOOKS);
+            let looks = looks(joins);
             let views = pairs::exclusive(self.learner.engine.system, precision, looks, self.learner.budget)?;
             self.tables.extend(views.map(|views| (precision, views.into())));
         }
         Ok(self.tables.get(&precision).cloned())
     }
+}
 
+/// The effort for a table, where a question has so many joins.
+fn looks(joins: u64) -> u64 {
+    joins.saturating_mul(LOOKS_PER_JOIN).clamp(MIN_LOOKS, MAX_LOOKS)
+}
+
+impl<'e> Learner<'e, '_> {
     /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
-    fn refine(
+    fn refine<'q>(
         &mut self,
+        (suspect, question): (Option<&'q InteractionFiring>, &mut Question<'q>),
         selection: &mut Selection<'_>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
-        let Session { learner, question, .. } = self;
-        let Direct { system, places, grammar, .. } = learner.engine;
-        let end = learner.spent.saturating_add(effort);
+    ) -> Result<Answer<Proof>, Stop>
+    where
+        'e: 'q,
+    {
+        let Direct { system, places, grammar, .. } = self.engine;
+        let end = self.spent.saturating_add(effort);
         loop {
-            learner.exclusive = Exclusive::new(system, places, grammar, selection.views, &selection.used);
-            *question = learner.question(None, question.frame.take_error());
-            match learner.settle(question, kinds, end - learner.spent)? {
+            self.exclusive = Exclusive::new(system, places, grammar, selection.views, &selection.used);
+            *question = self.question(suspect, question.frame.take_error());
+            match self.settle(question, kinds, end - self.spent)? {
                 Answer::Proved(proof) => {
-                    return Ok(Answer::Proved(learner.minimise_kinds(question, kinds, proof)));
+                    return Ok(Answer::Proved(self.minimise_kinds(question, kinds, proof)));
                 }
                 Answer::Candidate(tree, marking)
                     if selection.exclude(&tree, &marking, question.frame.error()) => {}
@@ -117,7 +141,11 @@ struct Selection<'a> {
     watched: FxHashSet<(Relation, (Class, StateId))>,
 }
 
-impl Selection<'_> {
+impl<'a> Selection<'a> {
+    fn new(engine: &'a Direct<'a>, views: &'a [View]) -> Self {
+        Selection { engine, views, used: BTreeSet::new(), watched: FxHashSet::default() }
+    }
+
     /// The positions of the views that a marking has, and that could be used as well.
     fn had_by(&self, tree: &RewritingTree, marking: &TreeMarking) -> Vec<usize> {
         let layout = Layout::new(self.engine.system, tree);

@@ -30,24 +30,7 @@ pub(crate) fn certificate(
     pairs: Option<Pairs>,
     proof: Proof,
 ) -> Certificate {
-    let dropped = dropped
-        .iter()
-        .map(|(firing, proof)| {
-            let named = system.rules[firing.rule].interactions[firing.interaction].participants.len();
-            let mut moves = firing.combination.iter().map(|&one| named_move(system, one));
-            DroppedInteraction {
-                rule: system.rules[firing.rule].label.clone(),
-                interaction: firing.interaction.index(),
-                combination: moves.by_ref().take(named).collect(),
-                picked: moves.collect(),
-                choice: firing.choice.map(|choice| DroppedChoice {
-                    quantified: choice.quantified,
-                    transition: named_move(system, (choice.component, choice.transition)),
-                }),
-                proof: proof.clone(),
-            }
-        })
-        .collect();
+    let dropped = dropped.iter().map(|(firing, proof)| firing.dropped(system, proof.clone())).collect();
     Certificate {
         format: "paramcheck-certificate".to_owned(),
         version: VERSION,
@@ -58,6 +41,27 @@ pub(crate) fn certificate(
         pairs,
         dropped,
         proof,
+    }
+}
+
+impl InteractionFiring {
+    /// As a certificate lists it, with the proof that it never fires.
+    pub fn dropped(&self, system: &System, proof: Proof) -> DroppedInteraction {
+        let named = system.rules[self.rule].interactions[self.interaction].participants.len();
+        let mut moves = self.combination.iter().map(|&one| named_move(system, one));
+        DroppedInteraction {
+            rule: system.rules[self.rule].label.clone(),
+            interaction: self.interaction.index(),
+            combination: moves.by_ref().take(named).collect(),
+            picked: moves.collect(),
+            choice: self.choice.map(|choice| DroppedChoice {
+                quantified: choice.quantified,
+                transition: named_move(system, (choice.component, choice.transition)),
+            }),
+            pairs: None,
+            views: Vec::new(),
+            proof,
+        }
     }
 }
 

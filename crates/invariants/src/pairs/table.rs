@@ -9,7 +9,7 @@ use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_model::collective::Quantifier;
-use paramcheck_model::component::{PortId, StateId};
+use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_model::rule::Interaction;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -17,6 +17,7 @@ use paramcheck_text::index::Idx;
 use super::Meter;
 use super::constellation::{Bystander, Constellation, Core, Sites, Tie};
 use super::view::{Class, Relation, View};
+use crate::firing::InteractionFiring;
 use crate::outcome::Halt;
 
 /// The effort of making a window, a menu, or a view.
@@ -25,12 +26,14 @@ const MAKING: usize = 16;
 /// The views that no reachable marking has; see [`super::exclusive`].
 pub(super) fn exclusive(
     system: &System,
+    gone: &[InteractionFiring],
     sites: &Sites<'_>,
     constellations: &[Rc<Constellation>],
     width: usize,
     meter: &mut Meter<'_>,
 ) -> Result<Vec<View>, Halt> {
-    let mut table = Table { system, width, ids: FxHashMap::default(), sheets: Vec::new(), clock: 1, meter };
+    let mut table =
+        Table { system, gone, width, ids: FxHashMap::default(), sheets: Vec::new(), clock: 1, meter };
     let mut scenes = Vec::new();
     for constellation in constellations {
         let Core { members, event, .. } = &constellation.core;
@@ -85,6 +88,8 @@ struct Scene {
 
 struct Table<'a, 'm> {
     system: &'a System,
+    /// What never fires.
+    gone: &'a [InteractionFiring],
     width: usize,
     ids: FxHashMap<(Relation, Vec<Class>), usize>,
     sheets: Vec<Sheet>,
@@ -107,6 +112,10 @@ impl Table<'_, '_> {
         if let Some(event) = &core.event {
             let extras = (0..members).filter(|at| !event.named.contains(at)).collect_vec();
             for interaction in &sites[event.rule][event.site] {
+                let is_meant = |one: &&InteractionFiring| {
+                    std::ptr::eq(&system.rules[one.rule].interactions[one.interaction], *interaction)
+                };
+                let gone = self.gone.iter().filter(is_meant).collect_vec();
                 for picked in extras.iter().copied().permutations(interaction.picked().count()) {
                     self.meter.spend(MAKING * cast.len())?;
                     // A scene with a whole view of onlookers is there for that view; smaller ones have all others.
@@ -115,9 +124,18 @@ impl Table<'_, '_> {
                         onlookers.len() < self.width
                             || onlookers.iter().any(|at| menus[**at].iter().any(|(from, to)| from != to))
                     };
-                    scene
-                        .steps
-                        .extend(step(system, interaction, &cast, &event.named, &picked).filter(matters));
+                    let mut steps = Vec::from_iter(
+                        step(system, interaction, &cast, &event.named, &picked).filter(matters),
+                    );
+                    for firing in &gone {
+                        self.meter.spend(MAKING * steps.len())?;
+                        let single = [&event.named[..], &picked].concat();
+                        steps = steps
+                            .into_iter()
+                            .flat_map(|menus| without(system, firing, &cast, &single, menus))
+                            .collect();
+                    }
+                    scene.steps.extend(steps);
                 }
             }
         } else {
@@ -309,6 +327,39 @@ fn step(
         menus[at] = (regions >> bit & 1 == 1).then(|| moving(system, class, Some(term.port)))?;
     }
     Some(menus)
+}
+
+/// The steps that are left of one without a firing of its interaction. `single` are the named and the picked.
+fn without(
+    system: &System,
+    firing: &InteractionFiring,
+    cast: &[(Class, u64)],
+    single: &[usize],
+    mut menus: Vec<Menu>,
+) -> Vec<Vec<Menu>> {
+    let done_by = |at: usize, (component, transition): (TypeId, TransitionId)| {
+        let transition = &system.types[component].transitions[transition];
+        (cast[at].0.component == component).then_some((transition.from, transition.to))
+    };
+    if let Some(choice) = firing.choice {
+        for at in
+            (0..cast.len()).filter(|at| !single.contains(at) && cast[*at].1 >> choice.quantified & 1 == 1)
+        {
+            menus[at].retain(|one| Some(*one) != done_by(at, (choice.component, choice.transition)));
+        }
+        return vec![menus];
+    }
+    let moves = single.iter().zip(&firing.combination);
+    let moves = moves.map(|(&at, &one)| done_by(at, one).filter(|one| menus[at].contains(one)));
+    let Some(moves) = moves.collect::<Option<Vec<_>>>() else { return vec![menus] };
+    // By the first participant who does something else.
+    let mut steps = Vec::new();
+    for (&at, gone) in single.iter().zip(moves) {
+        menus[at].retain(|one| *one != gone);
+        steps.extend((!menus[at].is_empty()).then(|| menus.clone()));
+        menus[at] = vec![gone];
+    }
+    steps
 }
 
 /// The transitions on a port, or the internal ones.

@@ -70,6 +70,20 @@ pub trait Prover {
     ) -> Result<Answer<Self::Proof>, Self::Failure> {
         Ok(Answer::Exhausted)
     }
+
+    /// Drops those of `suspects` that pairs and sets exclude, round after round, and asks about the error with
+    /// what is left. Exhausted also where nothing changes, or the engine knows no pairs.
+    ///
+    /// # Errors
+    /// The run can't go on.
+    fn ask_in_rounds(
+        &mut self,
+        _suspects: Vec<InteractionFiring>,
+        _kinds: &[InvariantKind],
+        _effort: u64,
+    ) -> Result<Answer<Self::Proof>, Self::Failure> {
+        Ok(Answer::Exhausted)
+    }
 }
 
 /// What was found on the way.
@@ -183,7 +197,10 @@ impl<P: Prover> Run<'_, P> {
             }
             Attempt::Explore { states } => self.explored < *states && self.is_due(later),
             Attempt::DropDead { .. } => self.suspects.is_none() || self.is_exhausted,
-            Attempt::NoInvariant | Attempt::Confirm { .. } | Attempt::Pairs { .. } => true,
+            Attempt::NoInvariant
+            | Attempt::Confirm { .. }
+            | Attempt::Pairs { .. }
+            | Attempt::Rounds { .. } => true,
         }
     }
 
@@ -210,6 +227,7 @@ impl<P: Prover> Run<'_, P> {
             }
             Attempt::LastResort { kinds, effort } => self.last_resort(kinds, *effort),
             Attempt::Pairs { precision, kinds, effort } => self.pairs(*precision, kinds, *effort),
+            Attempt::Rounds { kinds, effort } => self.rounds(kinds, *effort),
         }
     }
 
@@ -283,6 +301,18 @@ impl<P: Prover> Run<'_, P> {
             Some(suspects) => self.drop_dead(suspects, kinds, effort),
             None => Ok(Continue(())),
         }
+    }
+
+    fn rounds(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
+        let used = if self.is_beyond_sets { &[] } else { kinds };
+        Ok(match self.prover.ask_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
+            Answer::Proved(proof) => Break(Some((used.to_vec(), proof))),
+            Answer::Candidate(tree, marking) if used == kinds => {
+                (self.findings.candidate, self.findings.exclusive) = (Some((tree, marking)), true);
+                Continue(())
+            }
+            Answer::Candidate(..) | Answer::Exhausted => Continue(()),
+        })
     }
 
     fn pairs(&mut self, precision: Precision, kinds: &[InvariantKind], effort: u64) -> Step<P> {

@@ -24,6 +24,7 @@ fn print(table: &[Attempt]) -> String {
             format!("drop dead interactions by {}", question(kinds, *effort))
         }
         Attempt::LastResort { kinds, effort } => format!("last resort: {}", question(kinds, *effort)),
+        Attempt::Rounds { kinds, effort } => format!("rounds: {}", question(kinds, *effort)),
         Attempt::Pairs { precision, kinds, effort } => {
             format!("pairs, {precision:?}: {}", question(kinds, *effort))
         }
@@ -88,6 +89,7 @@ fn the_default_table() {
     pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
+    rounds: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -110,6 +112,7 @@ fn the_table_up_to_a_bound() {
     pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
     pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
     pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
+    rounds: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -246,6 +249,7 @@ fn each_set_of_kinds_leaves_one_candidate_and_nothing_small_is_explored() {
     pairs, Relations: trap, mutex, linear:4, modulo:3; 2000000 joins
     pairs, Bystanders: trap, mutex, linear:4, modulo:3; 2000000 joins
     pairs, Triples: trap, mutex, linear:4, modulo:3; 2000000 joins
+    rounds: trap, mutex, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -268,5 +272,6 @@ fn small_instances_are_explored_before_effort_grows() {
     pairs, Relations: ; 2000000 joins
     pairs, Bystanders: ; 2000000 joins
     pairs, Triples: ; 2000000 joins
+    rounds: ; 2000000 joins
     ");
 }

@@ -9,12 +9,14 @@ use rustc_hash::FxHashMap;
 
 use super::excerpt::{Excerpt, Finder, Link, Name, Standing, alike};
 use super::{Class, MAX_WIDTH, Relation, View};
+use crate::check::question::Combination;
 use crate::check::rejection::Rejection;
 use crate::check::table::Meter;
 use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId};
 use paramcheck_model::rule::Interaction;
 use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
 
 /// The states of a view, filled up.
 type States = [Option<StateId>; MAX_WIDTH];
@@ -29,9 +31,10 @@ fn filled(mut states: impl Iterator<Item = StateId>) -> States {
     std::array::from_fn(|_| states.next())
 }
 
-/// Checks that no reachable marking has one of `views`.
+/// Checks that no reachable marking has one of `views`, if what is `gone` never fires.
 pub(super) fn check(
     system: &System,
+    gone: &[Combination],
     views: &[View],
     has_bystanders: bool,
     meter: &mut Meter<'_>,
@@ -48,14 +51,15 @@ pub(super) fn check(
         }
         let mut case = Case { system, groups: &groups, excerpt, tuples: Vec::new() };
         case.find_tuples(finder.width, meter)?;
-        let Some((rule, first)) = excerpt.interaction else {
+        let Some((id, first)) = excerpt.interaction else {
             case.check_alone(meter)?;
             continue;
         };
-        let rule = &system.rules[rule];
+        let rule = &system.rules[id];
         for (position, interaction) in rule.interactions.iter().enumerate() {
+            let gone = gone.iter().filter(|one| (one.rule, one.interaction.index()) == (id, position));
             if alike(interaction, &rule.interactions[first])
-                && let Some(index) = case.made_by(interaction, meter)?
+                && let Some(index) = case.made_by(interaction, &gone.collect::<Vec<_>>(), meter)?
             {
                 let problem =
                     format!("interaction {position} of {} leads there, and no view excludes it", rule.label);
@@ -134,7 +138,7 @@ impl Case<'_> {
             let mut moves: Vec<_> = listed.iter().map(|one| self.unnamed(&one.standing, None)).collect();
             let internal = self.system.types[mover.standing.class.2].internal_transitions();
             moves[at] = internal.map(|(_, transition)| (transition.from, transition.to)).collect();
-            if let Some(index) = self.made(&moves, None, meter)? {
+            if let Some(index) = self.made(&moves, None, |_| false, meter)? {
                 return refuse(index, "an internal transition leads there, and no view excludes it");
             }
         }
@@ -142,33 +146,57 @@ impl Case<'_> {
     }
 
     /// A view that the interaction makes, whoever of the listed is picked.
-    fn made_by(&self, interaction: &Interaction, meter: &mut Meter<'_>) -> Result<Option<usize>, Rejection> {
+    fn made_by(
+        &self,
+        interaction: &Interaction,
+        gone: &[&Combination],
+        meter: &mut Meter<'_>,
+    ) -> Result<Option<usize>, Rejection> {
         let Excerpt { listed, named, .. } = self.excerpt;
-        let port_of =
-            |at| Some(interaction.participants[named.iter().position(|it| *it == Name::Position(at))?].0);
-        // Per way to pick, the port of each who is named or picked.
-        let mut ways: Vec<Vec<Option<PortId>>> = vec![(0..listed.len()).map(port_of).collect()];
+        // Per way to pick: who is named, then who is picked.
+        let mut ways: Vec<Vec<Name>> = vec![named.to_vec()];
+        let mut ports: Vec<PortId> = interaction.participants.iter().map(|(port, _)| *port).collect();
         let terms = interaction.quantified.iter().enumerate();
         for (term, some) in terms.filter(|(_, term)| term.quantifier == Quantifier::Some) {
-            for ports in std::mem::take(&mut ways) {
+            ports.push(some.port);
+            for way in std::mem::take(&mut ways) {
                 meter.tick()?;
                 for (at, one) in listed.iter().enumerate() {
-                    if ports[at].is_none() && one.standing.regions.contains(&term) {
-                        ways.push([&ports[..at], &[Some(some.port)], &ports[at + 1..]].concat());
+                    if !way.contains(&Name::Position(at)) && one.standing.regions.contains(&term) {
+                        ways.push([&way[..], &[Name::Position(at)]].concat());
                     }
                 }
             }
         }
-        for ports in ways {
-            let moves = listed.iter().zip(ports).map(|(one, port)| match port {
-                Some(port) => self.on_port(&one.standing, port),
+        for way in ways {
+            let role = |at| way.iter().position(|it| *it == Name::Position(at));
+            let moves = listed.iter().enumerate().map(|(at, one)| match role(at) {
+                Some(role) => self.on_port(&one.standing, ports[role]),
                 None => self.unnamed(&one.standing, Some(interaction)),
             });
-            if let Some(index) = self.made(&moves.collect::<Vec<_>>(), Some(interaction), meter)? {
+            let is_gone = |step: &[Move]| gone.iter().any(|one| self.is_of(one, &way, step));
+            if let Some(index) = self.made(&moves.collect::<Vec<_>>(), Some(interaction), is_gone, meter)? {
                 return Ok(Some(index));
             }
         }
         Ok(None)
+    }
+
+    /// Whether `step`, in which those of `way` are named and picked, is one that `dropped` stands for.
+    fn is_of(&self, dropped: &Combination, way: &[Name], step: &[Move]) -> bool {
+        let listed = &self.excerpt.listed;
+        let does = |at: usize| (listed[at].standing.class.2, step[at].0, step[at].1);
+        match dropped.choice {
+            None => way
+                .iter()
+                .zip(&dropped.moves)
+                .all(|(who, one)| matches!(*who, Name::Position(at) if does(at) == *one)),
+            Some((term, one)) => (0..listed.len()).any(|at| {
+                !way.contains(&Name::Position(at))
+                    && listed[at].standing.regions.contains(&term)
+                    && does(at) == one
+            }),
+        }
     }
 
     fn on_port(&self, one: &Standing, port: PortId) -> Vec<Move> {
@@ -191,6 +219,7 @@ impl Case<'_> {
         &self,
         moves: &[Vec<Move>],
         interaction: Option<&Interaction>,
+        is_gone: impl Fn(&[Move]) -> bool,
         meter: &mut Meter<'_>,
     ) -> Result<Option<usize>, Rejection> {
         if moves.iter().any(Vec::is_empty) {
@@ -208,6 +237,7 @@ impl Case<'_> {
             if let Some(next) = moves.get(last + 1) {
                 open.extend(next.iter().map(|one| (last + 1, *one)));
             } else if let Some(index) = (0..=last).find_map(|last| self.view_up_to(last, |at| step[at].1))
+                && !is_gone(&step)
                 && self.excerpt.bystanders.iter().all(|one| self.can_stand_by(one, &step, interaction))
             {
                 return Ok(Some(index));

@@ -1,0 +1,124 @@
+//! Sets and pairs relative to each other: what either proves excludes transitions for both.
+//!
+//! A *round* computes the exclusive views of the system without the transitions that are excluded so far. With
+//! these views and with sets it excludes more, and puts the question again. Rounds go on until one excludes
+//! nothing. Dead interactions are the same without views.
+
+use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
+use paramcheck_text::limits::Stop;
+
+use super::{MAX_ALONE, Selection, looks};
+use crate::direct::Session;
+use crate::direct::error::ErrorAutomaton;
+use crate::direct::exclusive::Exclusive;
+use crate::firing::InteractionFiring;
+use crate::kind::InvariantKind;
+use crate::pairs::{self, Precision, view::View};
+use crate::strategy::{Answer, Prover};
+
+/// The views that the proof of one excluded transition rests on.
+pub(in crate::direct) struct Support {
+    /// The position of the transition among the dropped ones.
+    position: usize,
+    /// The table of its round, if it is the first to need it.
+    table: Option<Pairs>,
+    /// Positions in that table.
+    views: Vec<usize>,
+}
+
+impl Support {
+    /// Writes it where its transition stands.
+    pub(in crate::direct) fn add_to(self, certificate: &mut Certificate) {
+        let dropped = &mut certificate.dropped[self.position];
+        (dropped.pairs, dropped.views) = (self.table, self.views);
+    }
+}
+
+impl Session<'_, '_> {
+    /// See [`Prover::ask_in_rounds`]. The suspects of all rounds share `effort`.
+    pub(in crate::direct) fn in_rounds(
+        &mut self,
+        mut suspects: Vec<InteractionFiring>,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<Proof>, Stop> {
+        let (system, budget) = (self.learner.engine.system, self.learner.budget);
+        let effort = effort.min(self.learner.engine.max_effort);
+        let (mut left, mut answer) = (effort, Answer::Exhausted);
+        for precision in [Precision::Relations, Precision::Triples] {
+            // The question was put with the table of the whole system before.
+            let Some(mut views) = self.table(precision, effort)? else { break };
+            loop {
+                let (before, mut has_changed) = (self.dropped.len(), false);
+                if before > 0 {
+                    let gone = self.learner.dead.all();
+                    let found = pairs::exclusive_without(system, gone, precision, looks(effort), budget)?;
+                    if let Some(found) = found.filter(|found| *found != *views) {
+                        (views, has_changed) = (found.into(), true);
+                    }
+                }
+                suspects = self.exclude(suspects, &views, kinds, &mut left)?;
+                if has_changed || self.dropped.len() > before {
+                    answer = self.by_views(&views, precision, kinds, effort)?;
+                    if matches!(answer, Answer::Proved(_)) {
+                        return Ok(answer);
+                    }
+                }
+                if self.dropped.len() == before {
+                    break;
+                }
+            }
+        }
+        Ok(answer)
+    }
+
+    /// Drops the suspects that no marking without these views enables, and returns the others.
+    fn exclude(
+        &mut self,
+        suspects: Vec<InteractionFiring>,
+        views: &[View],
+        kinds: &[InvariantKind],
+        left: &mut u64,
+    ) -> Result<Vec<InteractionFiring>, Stop> {
+        let system = self.learner.engine.system;
+        let (mut open, mut is_listed) = (Vec::new(), false);
+        for suspect in suspects {
+            let mut proved = self.never_enabled(&suspect, views, &[], left)?;
+            if proved.is_none() && !kinds.is_empty() {
+                proved = self.never_enabled(&suspect, views, kinds, left)?;
+            }
+            let Some((proof, used)) = proved else {
+                open.push(suspect);
+                continue;
+            };
+            if !used.is_empty() {
+                let table = (!std::mem::replace(&mut is_listed, true)).then(|| Pairs {
+                    bystanders: false,
+                    exclusive: views.iter().map(|view| view.named(system, false)).collect(),
+                });
+                self.supports.push(Support { position: self.dropped.len(), table, views: used });
+            }
+            self.drop_dead(suspect, proof);
+        }
+        Ok(open)
+    }
+
+    /// A proof that nothing enables `suspect`, and the positions of the views that it uses.
+    fn never_enabled(
+        &mut self,
+        suspect: &InteractionFiring,
+        views: &[View],
+        kinds: &[InvariantKind],
+        left: &mut u64,
+    ) -> Result<Option<(Proof, Vec<usize>)>, Stop> {
+        let learner = &mut self.learner;
+        let (spent, mut selection) = (learner.spent, Selection::new(learner.engine, views));
+        let mut question = learner.question(Some(suspect), ErrorAutomaton::suspect());
+        let effort = MAX_ALONE.min(*left);
+        let answer = learner.refine((Some(suspect), &mut question), &mut selection, kinds, effort)?;
+        learner.exclusive = Exclusive::default();
+        *left = left.saturating_sub(learner.spent - spent);
+        let Answer::Proved(proof) = answer else { return Ok(None) };
+        Ok(Some((proof, selection.used.into_iter().collect())))
+    }
+}
