@@ -47,6 +47,7 @@ mod suite {
     mod summaries;
     mod support;
     mod syntax;
+    mod terms;
     mod tidy;
     mod verdicts;
 }

@@ -147,7 +147,12 @@ fn ring_exclusion() -> Certificate {
     for sum in 0..=3 {
         configurations.push(configuration("Ring", &[], counted(sum), &[(1, sum.min(2))]));
     }
-    certificate("Ring", "exclusion", "#Node.busy >= 2", Proof { parts, sets, configurations })
+    certificate(
+        "Ring",
+        "exclusion",
+        "#Node.busy >= 2",
+        Proof { parts, sets, terms: Vec::new(), configurations },
+    )
 }
 
 /// One leaf at a time: `free` and all `inside` places are a mutex.
@@ -169,12 +174,18 @@ fn star_crowd() -> Certificate {
     for (sum, claims) in [(0, &[][..]), (1, &[]), (2, &[(1, 2)]), (3, &[(1, 2)])] {
         configurations.push(configuration("Star", &[], counted(sum), claims));
     }
-    certificate("Star", "crowd", "#Leaf.inside >= 2", Proof { parts, sets, configurations })
+    certificate(
+        "Star",
+        "crowd",
+        "#Leaf.inside >= 2",
+        Proof { parts, sets, terms: Vec::new(), configurations },
+    )
 }
 
 /// First `p r` is dropped (B is never in `w`), then `q z` (so A is never in `t`), then C stays in `a`.
 fn dead_moved() -> Certificate {
     let proof = |a: &[&str], b: &[&str], c: &[&str], configurations| Proof {
+        terms: Vec::new(),
         parts: vec![
             part("Three.1", "x", "siphon", "A", a),
             part("Three.1", "y", "siphon", "B", b),
@@ -240,7 +251,12 @@ fn star_crowd_by_sum() -> Certificate {
     for sum in 0..=3 {
         configurations.push(configuration("Star", &[], counted(sum), &[(1, sum - 1)]));
     }
-    certificate("Star", "crowd", "#Leaf.inside >= 2", Proof { parts, sets, configurations })
+    certificate(
+        "Star",
+        "crowd",
+        "#Leaf.inside >= 2",
+        Proof { parts, sets, terms: Vec::new(), configurations },
+    )
 }
 
 /// Small kinds.

@@ -21,6 +21,7 @@ mod question;
 pub mod rejection;
 mod resolve;
 mod table;
+mod terms;
 
 use rustc_hash::FxHashSet;
 

@@ -13,6 +13,7 @@
 //! the checker verifies, and why that proves the claim.
 
 pub mod pairs;
+pub mod terms;
 
 use serde::{Deserialize, Serialize};
 
@@ -158,7 +159,7 @@ pub struct Move {
 }
 
 /// A closed set of configurations with the sets that refute their errors.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Proof {
     /// What the sets contain of components that rules instantiate, and of borrowed parameters that a
@@ -166,6 +167,9 @@ pub struct Proof {
     pub parts: Vec<Part>,
     /// What the sets show at the parameters of predicates.
     pub sets: Vec<PredicateSet>,
+    /// The terms of structural formulas that error states name, and their parts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub terms: Vec<terms::Term>,
     /// What markings show their context.
     pub configurations: Vec<Configuration>,
 }
@@ -271,6 +275,10 @@ pub struct ErrorState {
     /// Per different sum in the formula, in the order of first occurrence from left to right: its value for
     /// the components instantiated in the subtree, saturated above the largest number it is compared with.
     pub counts: Vec<u64>,
+    /// Per different structural formula, in the same order: a position in [`Proof::terms`]. The marking's own
+    /// term is at most that one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub terms: Vec<usize>,
     /// How the components at no parameter are ready for a collective elsewhere.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interior: Vec<Values>,

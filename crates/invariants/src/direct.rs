@@ -31,6 +31,7 @@ mod readiness;
 mod refute;
 mod sets;
 mod stronger;
+mod structure;
 mod summaries;
 
 use std::convert::Infallible;
@@ -115,11 +116,7 @@ impl<'a> Direct<'a> {
     ) -> Outcome {
         let automaton = match ErrorAutomaton::new(&error.formula) {
             Ok(automaton) => automaton,
-            Err(error::Unsupported(what)) => {
-                // There is no proof; an error may be found all the same.
-                let _found = scout.finds(QUICK_STATES) || scout.finds(THOROUGH_STATES);
-                return Outcome::Unsupported(what);
-            }
+            Err(error::Unsupported(what)) => return unsupported(what, scout),
         };
         budget.progress.enter(Phase::Proving);
         let mut session = Session::new(self, automaton, budget);
@@ -127,6 +124,10 @@ impl<'a> Direct<'a> {
             self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, scout);
+        let failure = session.question.frame.structure().and_then(|terms| terms.failure());
+        if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
+            return unsupported(limit.to_string(), scout);
+        }
         let Session { pairs, dropped, supports, .. } = session;
         match proved {
             Ok(Some((_, proof))) => {
@@ -311,7 +312,7 @@ impl<'e> Learner<'e, '_> {
     {
         let Direct { system, places, grammar, .. } = self.engine;
         let known = (self.dead.clone(), self.exclusive.clone());
-        let frame = Frame::new(system, places, grammar, known, firing, error);
+        let frame = Frame::new(system, places, grammar, known, firing, error, self.budget);
         Question { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
@@ -498,6 +499,12 @@ impl<'e> Learner<'e, '_> {
         }
         Ok(sets)
     }
+}
+
+/// There is no proof; an error may be found all the same.
+fn unsupported(why: String, scout: &mut dyn Scout) -> Outcome {
+    let _found = scout.finds(QUICK_STATES) || scout.finds(THOROUGH_STATES);
+    Outcome::Unsupported(why)
 }
 
 fn firings(dropped: Vec<(InteractionFiring, Proof)>) -> Vec<InteractionFiring> {

@@ -151,7 +151,7 @@ pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certifi
         forged
     };
     let empty = |proof: &mut Proof| {
-        *proof = Proof { parts: Vec::new(), sets: Vec::new(), configurations: Vec::new() };
+        *proof = Proof::default();
     };
     let claim_everything = |proof: &mut Proof| {
         let sets = proof.sets.clone();
@@ -335,7 +335,7 @@ fn edits_of_dropped(system: &System, certificate: &Certificate, edits: &mut Vec<
         edits.extend((index + 1 < count).then_some(Edit::SwapDropped(index)));
         edits.extend((0..count).filter(|other| *other != index).map(|other| Edit::StealProof(index, other)));
     }
-    let nothing = Proof { parts: Vec::new(), sets: Vec::new(), configurations: Vec::new() };
+    let nothing = Proof::default();
     let is_dropped = |forged: &DroppedInteraction| {
         let key = |d: &DroppedInteraction| (d.rule.clone(), d.interaction, d.combination.clone());
         certificate.dropped.iter().any(|dropped| key(dropped) == key(forged))
@@ -367,7 +367,7 @@ pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
                 combination.extend(found);
             }
             if combination.len() == definition.participants.len() {
-                let proof = Proof { parts: Vec::new(), sets: Vec::new(), configurations: Vec::new() };
+                let proof = Proof::default();
                 let rule = rule.label.clone();
                 combinations.push(DroppedInteraction {
                     rule,

@@ -55,7 +55,7 @@ pub(crate) fn repair(
 ) -> Outcome {
     let Some(sets) = all_sets(system, kinds, limits.sets) else { return Outcome::GaveUp };
     let marked: HashMap<&str, (i64, i64)> = kinds.iter().map(|(kind, _, marked)| (*kind, *marked)).collect();
-    let start = Proof { parts: all_parts(system, kinds), sets, configurations: Vec::new() };
+    let start = Proof { parts: all_parts(system, kinds), sets, ..Proof::default() };
     let mut certificate = Certificate {
         format: "paramcheck-certificate".to_owned(),
         version: data::VERSION,

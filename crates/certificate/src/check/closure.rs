@@ -8,17 +8,18 @@
 //! exclusive view is there (such a marking is not reachable), or where the error cannot come true any more.
 
 mod collective;
+mod structure;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::collective::{Scale, Summary};
 use super::kind::Kind;
-use super::pairs::Seen;
 use super::premises;
 use super::question::{Followed, Item, Question};
 use super::rejection::{Fault, Nearest, Rejection, Section};
 use super::resolve::{Claim, PartId, Resolved, Set, SetId, parameter_types, unpassed_parameters};
 use super::table::{BLANK, Entry, EntrySetId, Joiner, Meter, Plan, Rows, Shown, Store, Table};
+use super::terms::Event;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::rule::{Atom, InstanceAtom, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -35,7 +36,7 @@ pub(super) fn check(
     section: Section,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let mut closure = Closure::new(question, followed, resolved, section, budget);
+    let mut closure = Closure::new(question, followed, resolved, section, budget)?;
     for rule in premises::occurring_rules(question.system) {
         closure.check_rule(rule)?;
     }
@@ -103,6 +104,9 @@ struct Closure<'a> {
     covers: Covers,
     /// The listed sets, by all but their summaries.
     alike: FxHashMap<Set, Vec<SetId>>,
+    /// The terms of each configuration, and those of no component at all.
+    terms: Vec<u32>,
+    nothing: u32,
 }
 
 impl<'a> Closure<'a> {
@@ -112,8 +116,10 @@ impl<'a> Closure<'a> {
         resolved: &'a Resolved,
         section: Section,
         budget: &'a Budget,
-    ) -> Self {
-        let mut store = Store::new();
+    ) -> Result<Self, Rejection> {
+        let mut store = Store::new(question);
+        let terms = structure::listed(question, resolved, &mut store)
+            .map_err(|fault| Rejection::Proof { section, fault })?;
         let mut configurations: IndexVec<PredicateId, Rows> =
             question.system.predicates.iter().map(|_| Rows::default()).collect();
         let mut covers = Covers::default();
@@ -131,15 +137,27 @@ impl<'a> Closure<'a> {
                 Entry { kind, parts, initial, marked: claim.marked, summary: summaries[claim.set as usize] }
             });
             let entries = store.entry_set(entries);
-            let shown =
-                Shown { places: configuration.places.clone(), error, seen: Seen::default(), ready: BLANK };
+            let shown = Shown::bare(configuration.places.clone(), error);
             covers.entry((configuration.predicate, shown.clone())).or_default().push(position);
             let ready = store.summaries.intern(configuration.ready.clone());
-            let shown = Shown { ready, seen: configuration.seen.clone(), ..shown };
+            let shown = Shown { ready, seen: configuration.seen.clone(), terms: terms[position], ..shown };
             configurations[configuration.predicate].entry(shown).or_default().insert(entries);
         }
-        let meter = Meter::new(budget);
-        Closure { question, followed, resolved, section, store, meter, configurations, covers, alike }
+        let mut meter = Meter::new(budget);
+        let nothing = store.terms.leaf(None, &mut meter)?;
+        Ok(Closure {
+            question,
+            followed,
+            resolved,
+            section,
+            store,
+            meter,
+            configurations,
+            covers,
+            alike,
+            terms,
+            nothing,
+        })
     }
 
     fn fault(&self, fault: Fault) -> Rejection {
@@ -149,7 +167,8 @@ impl<'a> Closure<'a> {
     fn check_rule(&mut self, rule_id: RuleId) -> Result<(), Rejection> {
         let rule = &self.question.system.rules[rule_id];
         let mut items = self.question.items(rule_id);
-        let result = self.fold(rule_id, rule, &mut items)?;
+        let mut result = self.fold(rule_id, rule, &mut items)?;
+        self.end(&mut result, rule)?;
         let heads: Vec<VariableId> = (0..rule.parameter_count).map(VariableId::new).collect();
         if !items.is_empty() || result.variables != heads {
             let problem = "some variable has no owner".to_owned();
@@ -159,7 +178,7 @@ impl<'a> Closure<'a> {
         for (shown, entry_sets) in result.rows {
             let ready = shown.ready;
             let Some(seen) = self.question.exclusive.views.of_node(rule.head, &shown.seen) else { continue };
-            let key = (rule.head, Shown { ready: BLANK, seen: Seen::default(), ..shown });
+            let key = (rule.head, Shown::bare(shown.places, shown.error));
             let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
             if let Some(followed) = self.followed {
                 candidates.extend(self.with_nearer_error(&key));
@@ -170,6 +189,7 @@ impl<'a> Closure<'a> {
                     .retain(|&one| followed.ready.stands_for(rule.head, listed(one), ready, wants_step));
             }
             candidates.retain(|&one| self.resolved.configurations[one].seen.is_within(&seen));
+            self.keep_above(&mut candidates, shown.terms)?;
             for entries in entry_sets {
                 self.meter.tick()?;
                 let available =
@@ -243,7 +263,7 @@ impl<'a> Closure<'a> {
         let is_parameter = |variable: VariableId| variable.index() < rule.parameter_count;
         let everything = self.unit();
         let mut waiting = Vec::new();
-        let mut atoms = self.atom_tables(rule_id, rule);
+        let mut atoms = self.atom_tables(rule_id, rule)?;
         if let Some(followed) = self.followed {
             for (at, table) in atoms.iter_mut().enumerate() {
                 *table =
@@ -260,6 +280,7 @@ impl<'a> Closure<'a> {
         }
         let mut result = everything;
         let mut occurrences = Occurrences::of(&waiting);
+        let mut positions: Vec<usize> = (0..waiting.len()).collect();
         while !waiting.is_empty() {
             let mut best: Option<((usize, usize), usize)> = None;
             for (chosen, table) in waiting.iter().enumerate() {
@@ -278,6 +299,7 @@ impl<'a> Closure<'a> {
             let is_needed = |variable| is_parameter(variable) || occurrences.is_beside(variable, &[]);
             let plan = Plan::new(&result.variables, &table.variables, items, is_needed);
             result = self.join(rule_id, &result, &table, &plan)?;
+            self.close_gap(&mut result, positions.remove(chosen), &positions)?;
             let views = &self.question.exclusive.views;
             if views.has_pieces() {
                 // More atoms take no view away.
@@ -308,23 +330,25 @@ impl<'a> Closure<'a> {
         });
         let entries = self.store.entry_set(entries);
         let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let shown = Shown { places: [].into(), error, seen: Seen::default(), ready: BLANK };
+        let shown = Shown { terms: self.nothing, ..Shown::bare([].into(), error) };
         let rows = Rows::from_iter([(shown, FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
 
     /// One table per atom, and one per borrowed parameter that no atom knows.
-    fn atom_tables(&mut self, rule_id: RuleId, rule: &Rule) -> Vec<Table> {
+    fn atom_tables(&mut self, rule_id: RuleId, rule: &Rule) -> Result<Vec<Table>, Stop> {
         let mut tables = Vec::new();
         for (at, atom) in rule.atoms.iter().enumerate() {
-            tables.push(match atom {
-                Atom::Instance(instance) => self.instance_table(rule_id, at, instance),
+            let mut table = match atom {
+                Atom::Instance(instance) => self.instance_table(rule_id, at, instance)?,
                 Atom::Predicate(call) => self.predicate_table(rule, at, call),
-            });
+            };
+            self.happen(&mut table, || Event::Atom(at, atom.variables().to_vec()))?;
+            tables.push(table);
         }
         let unpassed: Vec<VariableId> = unpassed_parameters(self.question.system, rule).collect();
         tables.extend(unpassed.into_iter().map(|variable| self.guess_table(rule_id, rule, variable)));
-        tables
+        Ok(tables)
     }
 
     /// The configurations of a predicate, its parameters named as the atom does. Another rule may pass
@@ -344,7 +368,7 @@ impl<'a> Closure<'a> {
     }
 
     /// What a component created here can show: any of its initial states, any current state.
-    fn instance_table(&mut self, rule: RuleId, at: usize, instance: &InstanceAtom) -> Table {
+    fn instance_table(&mut self, rule: RuleId, at: usize, instance: &InstanceAtom) -> Result<Table, Stop> {
         let component = instance.component;
         let definition = &self.question.system.types[component];
         let choices = self.choices(rule, instance.variable, component, true);
@@ -357,6 +381,8 @@ impl<'a> Closure<'a> {
             if !self.store.errors.is_possible(error) {
                 continue;
             }
+            let creator = self.question.system.rules[rule].head;
+            let terms = self.store.terms.leaf(Some((creator, (component, state))), &mut self.meter)?;
             for initial in &instance.initial {
                 let entries = choices.iter().filter_map(|(kind, id)| {
                     let part = self.resolved.parts.get(*id);
@@ -367,11 +393,11 @@ impl<'a> Closure<'a> {
                 });
                 let entries = self.store.entry_set(entries);
                 let seen = self.question.exclusive.views.of_component(rule, instance, state).at(at);
-                let shown = Shown { places: [(component, state)].into(), error, seen, ready: BLANK };
+                let shown = Shown { places: [(component, state)].into(), error, seen, ready: BLANK, terms };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
-        Table { variables: vec![instance.variable], rows }
+        Ok(Table { variables: vec![instance.variable], rows })
     }
 
     /// What a component created elsewhere can show: any type the parameter can be, any state. It is
@@ -388,12 +414,7 @@ impl<'a> Closure<'a> {
                 .filter(|entry| entry.kind.is_useful(0, 0));
             let entries = self.store.entry_set(entries);
             for state in system.types[*component].states.indices() {
-                let shown = Shown {
-                    places: [(*component, state)].into(),
-                    error,
-                    seen: Seen::default(),
-                    ready: BLANK,
-                };
+                let shown = Shown { terms: self.nothing, ..Shown::bare([(*component, state)].into(), error) };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
@@ -427,7 +448,8 @@ impl<'a> Closure<'a> {
             // What is still pending ends here.
             let enabled = self.followed.map(|all| all.ready.hits_at_root(Scale::Ready, &configuration.ready));
             let error = self.question.enabling(&configuration.error, &enabled.unwrap_or_default());
-            if !error.is_some_and(|error| self.question.formula.holds(&error)) {
+            let holds = |formula| self.store.terms.holds(self.terms[position], formula);
+            if !error.is_some_and(|error| self.question.formula.holds(&error, holds)) {
                 continue;
             }
             let is_refuted = configuration.refuting.iter().any(|claim| {

@@ -6,9 +6,12 @@
 //! subtree can never take back: `live`, `unfinished` and patterns go from false to true, counts grow.
 //! It answers yes too often (each literal is judged alone), never no wrongly.
 
+use std::sync::Arc;
+
 use super::rejection::Rejection;
 use crate::data::ErrorState;
 use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::structure::StructuralFormula;
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 
@@ -26,6 +29,8 @@ pub(super) struct Formula {
     sums: Vec<Sum>,
     /// Its comparisons from left to right.
     counts: Vec<Count>,
+    /// Its different structural formulas, in the order of first mention. None is negated.
+    structures: Vec<Arc<StructuralFormula>>,
     /// Whether it mentions `deadlock`.
     mentions_deadlock: bool,
 }
@@ -63,6 +68,7 @@ enum Atom {
     Deadlock,
     Pattern(usize),
     Count(usize),
+    Structure(usize),
 }
 
 impl Count {
@@ -109,6 +115,7 @@ impl Formula {
             pattern_count: 0,
             sums: Vec::new(),
             counts: Vec::new(),
+            structures: Vec::new(),
             mentions_deadlock: false,
         };
         let mut tasks = vec![Task::Visit(formula, true)];
@@ -138,8 +145,13 @@ impl Formula {
                         result.pattern_count - 1
                     }))
                 }
+                // A greater term is nearer to the error only where its formula counts positively.
+                ErrorFormula::Structure(_) if !positive => {
+                    return Err(Rejection::Unsupported { what: "a structural formula under a negation" });
+                }
+                ErrorFormula::Structure(structure) => Atom::Structure(result.structure_of(structure)),
                 // Replaced above.
-                ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
+                ErrorFormula::Components(_) => {
                     return Err(Rejection::Unsupported { what: "a formula over components (`wsks`)" });
                 }
                 ErrorFormula::Not(inner) => {
@@ -175,6 +187,19 @@ impl Formula {
         }
     }
 
+    /// The number of a structural formula.
+    fn structure_of(&mut self, structure: &Arc<StructuralFormula>) -> usize {
+        self.structures.iter().position(|known| known == structure).unwrap_or_else(|| {
+            self.structures.push(Arc::clone(structure));
+            self.structures.len() - 1
+        })
+    }
+
+    /// The structural formulas, by their numbers.
+    pub(super) fn structures(&self) -> &[Arc<StructuralFormula>] {
+        &self.structures
+    }
+
     /// The error "the pattern occurred", for a pattern of the caller's choice.
     pub(super) fn single_pattern() -> Formula {
         Formula {
@@ -183,6 +208,7 @@ impl Formula {
             pattern_count: 1,
             sums: Vec::new(),
             counts: Vec::new(),
+            structures: Vec::new(),
             mentions_deadlock: false,
         }
     }
@@ -276,9 +302,11 @@ impl Formula {
         above.map(|(value, sum)| format!("the count {value} should have been saturated at {}", sum.cap))
     }
 
-    /// Whether the marking of a whole instance with this error state is an error.
-    pub(super) fn holds(&self, state: &ErrorState) -> bool {
+    /// Whether the marking of a whole instance with this error state is an error. `structure` says which
+    /// structural formulas hold.
+    pub(super) fn holds(&self, state: &ErrorState, structure: impl Fn(usize) -> bool) -> bool {
         self.evaluate(|atom, wanted| match atom {
+            Atom::Structure(index) => structure(index),
             Atom::Deadlock => (!state.live && state.unfinished) == wanted,
             Atom::Pattern(bit) => state.patterns.get(bit).is_none_or(|occurred| *occurred == wanted),
             Atom::Count(index) => {
@@ -288,9 +316,11 @@ impl Formula {
     }
 
     /// Whether the marking of a subtree with this error state may be part of an error (true when in
-    /// doubt). If it is false for a subtree it is false for everything around it.
-    pub(super) fn can_hold(&self, state: &ErrorState) -> bool {
+    /// doubt). If it is false for a subtree it is false for everything around it. `structure` says the
+    /// same of each structural formula.
+    pub(super) fn can_hold(&self, state: &ErrorState, structure: impl Fn(usize) -> bool) -> bool {
         self.evaluate(|atom, wanted| match (atom, wanted) {
+            (Atom::Structure(index), _) => structure(index),
             (Atom::Deadlock, true) => !state.live,
             (Atom::Deadlock, false) | (Atom::Pattern(_), true) => true,
             (Atom::Pattern(bit), false) => state.patterns.get(bit).is_none_or(|occurred| !occurred),

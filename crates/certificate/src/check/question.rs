@@ -17,6 +17,7 @@ use super::rejection::Rejection;
 use super::resolve::{Part, Place};
 use crate::data::{Choices, ErrorState};
 use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::error::structure::Relation;
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
@@ -116,6 +117,11 @@ pub(super) enum Item {
         /// The pre-places of its dropped transitions.
         dropped: Vec<Vec<Place>>,
     },
+    /// Tie the components that an interaction names, whatever their states.
+    Tie {
+        /// Their ports and variables.
+        named: Vec<(PortId, VariableId)>,
+    },
     /// Be where two components never are at once.
     Exclusive {
         /// The states that exclude each other.
@@ -157,6 +163,11 @@ impl Question<'_> {
             let (ports, variables) = interaction.participants.iter().copied().unzip();
             let dropped = self.dropped_of(rule_id, id).map(pre_places).collect();
             items.push((variables, Item::Interaction { id, ports, dropped }));
+        }
+        let mut relations = self.formula.structures().iter().flat_map(|formula| formula.relations());
+        if relations.any(|relation| matches!(relation, Relation::Meets(..))) {
+            let named = rule.interactions.iter().map(|interaction| interaction.participants.clone());
+            items.extend(named.map(|named| (named.iter().map(|one| one.1).collect(), Item::Tie { named })));
         }
         let mut exclusive: BTreeMap<[VariableId; 2], FxHashSet<(StateId, StateId)>> = BTreeMap::new();
         for ((one, state), (other, at)) in self.exclusive.private.get(&rule_id).into_iter().flatten() {
@@ -212,7 +223,7 @@ impl Question<'_> {
                 if places.iter().zip(ports).all(offered) { Effect::Live } else { Effect::Nothing }
             }
             Item::Bound { places: listed } if listed.contains(places) => Effect::Impossible,
-            Item::Bound { .. } => Effect::Nothing,
+            Item::Bound { .. } | Item::Tie { .. } => Effect::Nothing,
             Item::Exclusive { states } => match places {
                 [(_, one), (_, other)] if states.contains(&(*one, *other)) => Effect::Impossible,
                 _ => Effect::Nothing,

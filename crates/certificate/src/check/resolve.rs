@@ -81,8 +81,10 @@ pub(super) struct Configuration {
     pub(super) predicate: PredicateId,
     /// Per parameter the place.
     pub(super) places: Box<[Place]>,
-    /// The error state, without its readiness.
+    /// The error state, without its readiness and its terms.
     pub(super) error: ErrorState,
+    /// Its terms, by their positions in [`Resolved::terms`].
+    pub(super) terms: Vec<usize>,
     /// The pieces of views.
     pub(super) seen: Seen,
     /// Its readiness for collectives.
@@ -100,6 +102,8 @@ pub(super) struct Resolved {
     pub(super) sets: Interner<Set>,
     /// The choices for what a set of a kind contains of a rule's variable.
     pub(super) choices: FxHashMap<(RuleId, VariableId), Vec<(Kind, PartId)>>,
+    /// The terms as they are listed; [`terms`](super::terms) reads them.
+    pub(super) terms: Vec<data::terms::Term>,
     /// The configurations, in the order of the document.
     pub(super) configurations: Vec<Configuration>,
 }
@@ -218,6 +222,7 @@ pub(super) fn resolve(
         parts: Interner::default(),
         sets: Interner::default(),
         choices: FxHashMap::default(),
+        terms: proof.terms.clone(),
         configurations: Vec::with_capacity(proof.configurations.len()),
     };
     let malformed = |list: &str, position: usize| {
@@ -364,7 +369,8 @@ impl Resolver<'_> {
         let (interior, pending) = (std::mem::take(&mut error.interior), std::mem::take(&mut error.pending));
         let ready = self.summary(Scale::Ready, predicate, [&interior, &pending])?;
         let seen = self.views.read(&configuration.seen)?;
-        Ok(Configuration { predicate, places: places.into(), error, seen, ready, refuting })
+        let terms = std::mem::take(&mut error.terms);
+        Ok(Configuration { predicate, places: places.into(), error, terms, seen, ready, refuting })
     }
 
     fn arity(&self, predicate: PredicateId, found: usize) -> Result<(), String> {

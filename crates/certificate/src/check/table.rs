@@ -19,6 +19,7 @@ use super::kind::Kind;
 use super::pairs::Seen;
 use super::question::{Effect, Item, Question};
 use super::resolve::{Part, PartId, Place};
+use super::terms::{Event, NO_TERMS, Terms};
 use crate::data::ErrorState;
 use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_text::index::Idx;
@@ -56,6 +57,15 @@ pub(super) struct Shown {
     pub(super) seen: Seen,
     /// The number of its readiness for collectives.
     pub(super) ready: u32,
+    /// The number of its terms.
+    pub(super) terms: u32,
+}
+
+impl Shown {
+    /// Places and an error state, and nothing else.
+    pub(super) fn bare(places: Box<[Place]>, error: u32) -> Self {
+        Shown { places, error, seen: Seen::default(), ready: BLANK, terms: NO_TERMS }
+    }
 }
 
 /// The lines of a table: all that show the same together.
@@ -109,7 +119,7 @@ impl ErrorStates {
 
     /// The number of `state`.
     pub(super) fn number(&mut self, question: &Question<'_>, state: ErrorState) -> u32 {
-        let can_hold = question.formula.can_hold(&state);
+        let can_hold = question.formula.can_hold(&state, |_| true);
         let number = self.states.intern(state);
         if number as usize == self.possible.len() {
             self.possible.push(can_hold);
@@ -143,6 +153,8 @@ impl ErrorStates {
 pub(super) struct Store {
     /// Error states.
     pub(super) errors: ErrorStates,
+    /// Terms of structural formulas.
+    pub(super) terms: Terms,
     /// Entries; the meaning of their parts depends on the table they are in.
     pub(super) entries: Interner<Entry>,
     /// Sets of entries, ascending.
@@ -154,16 +166,22 @@ pub(super) struct Store {
 
 impl Store {
     /// Nothing yet.
-    pub(super) fn new() -> Self {
+    pub(super) fn new(question: &Question<'_>) -> Self {
         let mut summaries = Interner::default();
         summaries.intern(Summary::new());
         Store {
             errors: ErrorStates::new(),
+            terms: Terms::new(question.formula.structures()),
             entries: Interner::default(),
             entry_sets: Interner::default(),
             summaries,
             products: FxHashMap::default(),
         }
+    }
+
+    /// Whether the error may still come true with this error state and these terms.
+    pub(super) fn can_hold(&self, question: &Question<'_>, error: u32, terms: u32) -> bool {
+        question.formula.can_hold(self.errors.get(error), |formula| self.terms.can_hold(terms, formula))
     }
 
     /// The factors of two groups of atoms of one rule, multiplied.
@@ -339,10 +357,14 @@ impl Joiner<'_, '_> {
                 places.extend(plan.new.iter().map(|position| partner.places[*position]));
                 let sum = self.store.errors.add(self.question, shown.error, partner.error);
                 let Some(error) = self.error_after(plan, &places, sum) else { continue };
+                let Some(terms) = self.terms_after(plan, &places, error, [shown.terms, partner.terms])?
+                else {
+                    continue;
+                };
                 let places = plan.keep.iter().map(|position| places[*position]).collect();
                 let ready = self.store.times(Scale::Ready, shown.ready, partner.ready);
                 let result = rows
-                    .entry(Shown { places, error, seen: shown.seen.with(&partner.seen), ready })
+                    .entry(Shown { places, error, seen: shown.seen.with(&partner.seen), ready, terms })
                     .or_default();
                 for left in entries {
                     for right in *partner_entries {
@@ -372,6 +394,30 @@ impl Joiner<'_, '_> {
             error = self.store.errors.add(self.question, error, state);
         }
         self.store.errors.is_possible(error).then_some(error)
+    }
+
+    /// The terms of two rows together, with the ties of the plan; `None` if the error cannot come true any more.
+    fn terms_after(
+        &mut self,
+        plan: &Plan,
+        places: &[Place],
+        error: u32,
+        [left, right]: [u32; 2],
+    ) -> Result<Option<u32>, Stop> {
+        if self.question.formula.structures().is_empty() {
+            return Ok(Some(NO_TERMS));
+        }
+        let mut terms = self.store.terms.join(left, right, self.meter)?;
+        for (positions, item) in &plan.items {
+            let Item::Tie { named } = item else { continue };
+            let types = positions.iter().map(|position| &self.question.system.types[places[*position].0]);
+            if types.zip(named).all(|(component, (port, _))| component.transitions_on(*port).next().is_some())
+            {
+                terms = self.store.terms.after(terms, &Event::Interaction(named.clone()), self.meter)?;
+            }
+        }
+        let terms = self.store.terms.after(terms, &Event::Keep(plan.variables.clone()), self.meter)?;
+        Ok(self.store.can_hold(self.question, error, terms).then_some(terms))
     }
 
     /// All joins of an entry of `left` with one of `right`.

@@ -21,6 +21,7 @@ use super::grammar::{Grammar, SymbolId, SymbolKind};
 use super::level;
 use super::place::Places;
 use super::sets::{PartId, Sets};
+use super::structure::TermTable;
 
 /// The certificate of a proof that rests on dropped interactions.
 pub(crate) fn certificate(
@@ -89,7 +90,8 @@ pub(crate) fn proof(
     budget: &Budget,
 ) -> Result<Proof, Stop> {
     let mut pace = budget.pace();
-    let mut proof = Proof { parts: parts(system, grammar, sets), sets: vec![], configurations: vec![] };
+    let mut proof = Proof { parts: parts(system, grammar, sets), ..Proof::default() };
+    let mut table = TermTable::default();
     for (id, predicate) in system.predicates.enumerate() {
         let symbol = SymbolId::new(id.index());
         // Only the sets that some configuration speaks of are worth listing.
@@ -130,8 +132,8 @@ pub(crate) fn proof(
                 Place { component: definition.name.clone(), state: definition.states[state].name.clone() }
             });
             let error = fixpoint.error_of(symbol, configuration);
-            let [interior, pending] =
-                fixpoint.frame().readiness_of(id, fixpoint.configuration(symbol, configuration).cell);
+            let cell = fixpoint.configuration(symbol, configuration).cell;
+            let [interior, pending] = fixpoint.frame().readiness_of(id, cell);
             proof.configurations.push(Configuration {
                 predicate: predicate.name.clone(),
                 places: shown.collect(),
@@ -140,6 +142,7 @@ pub(crate) fn proof(
                     unfinished: error.unfinished,
                     patterns: error.patterns,
                     counts: error.counts,
+                    terms: fixpoint.frame().terms_of(symbol, cell, &mut table),
                     interior,
                     pending,
                 },
@@ -148,7 +151,7 @@ pub(crate) fn proof(
             });
         }
     }
-    Ok(proof)
+    Ok(Proof { terms: table.terms, ..proof })
 }
 
 fn parameter_set(system: &System, sets: &Sets<'_>, kind: InvariantKind, part: PartId) -> ParameterSet {

@@ -3,11 +3,15 @@
 //! The state records whether a transition of the subtree is enabled, whether a component is unfinished,
 //! which groups of patterns occurred, and each count, saturated just above its bound. Where the
 //! formula can't become true whatever joins later (`hopeless`), the marking is given up at once; for
-//! deadlock that is the pruning that keeps configurations few.
+//! deadlock that is the pruning that keeps configurations few. The terms of structural formulas are
+//! beside this state ([`structure`](super::structure)); here only their values are asked for.
+
+use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
 use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::structure::{Set, StructuralFormula};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
@@ -47,6 +51,7 @@ enum Node {
     Deadlock,
     Count { sum: usize, comparison: Comparison, bound: u64 },
     Pattern(usize),
+    Structure(usize),
     Not(Box<Node>),
     And(Vec<Node>),
     Or(Vec<Node>),
@@ -66,6 +71,7 @@ pub(crate) struct ErrorAutomaton {
     tracks_deadlock: bool,
     groups: Vec<Group>,
     compared: Vec<Sum>,
+    structures: Vec<Arc<StructuralFormula>>,
     /// The states met: flags, a mask of patterns, the counts.
     states: Interner<u64>,
     hopeless: Vec<bool>,
@@ -77,9 +83,9 @@ pub(crate) struct ErrorAutomaton {
 const LIVE: u64 = 1;
 const UNFINISHED: u64 = 2;
 
-/// A row of the table of states.
+/// A row of the table of states, and whether each structural formula may be true.
 #[derive(Clone, Copy)]
-struct View<'a>(&'a [u64]);
+struct View<'a>(&'a [u64], &'a dyn Fn(usize) -> bool);
 
 impl View<'_> {
     fn has(self, flag: u64) -> bool {
@@ -127,6 +133,7 @@ impl ErrorAutomaton {
             tracks_deadlock: false,
             groups: vec![],
             compared: vec![],
+            structures: vec![],
             states: Interner::new(2),
             hopeless: vec![],
             scratch: vec![],
@@ -158,8 +165,19 @@ impl ErrorAutomaton {
                     self.groups.len() - 1
                 }))
             }
+            ErrorFormula::Structure(formula) => {
+                let known = self.structures.iter().position(|other| other == formula);
+                Node::Structure(known.unwrap_or_else(|| {
+                    self.structures.push(Arc::clone(formula));
+                    self.structures.len() - 1
+                }))
+            }
+            // The order of terms is that of formulas that count positively.
+            ErrorFormula::Not(inner) if inner.has_structure() => {
+                return Err(Unsupported("a structural formula under a negation".to_owned()));
+            }
             // `counting` has left none.
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
+            ErrorFormula::Components(_) => {
                 return Err(Unsupported("a formula over components where counts are expected".to_owned()));
             }
             ErrorFormula::Not(inner) => Node::Not(Box::new(self.number(inner)?)),
@@ -172,9 +190,16 @@ impl ErrorAutomaton {
         })
     }
 
-    /// Whether some sum of the formula counts this state.
+    /// Whether some sum of the formula counts this state, or a structural formula names it.
     pub(crate) fn counts(&self, component: TypeId, state: StateId) -> bool {
+        let names = |set: &Set| matches!(set, Set::States(places) if places.contains(&(component, state)));
         self.compared.iter().flat_map(|sum| &sum.weights).any(|one| (one.0, one.1) == (component, state))
+            || self.structures.iter().flat_map(|formula| formula.sets()).any(names)
+    }
+
+    /// The different structural formulas, in the order of first mention.
+    pub(crate) fn structures(&self) -> &[Arc<StructuralFormula>] {
+        &self.structures
     }
 
     /// The groups of patterns mentioned; bit i of a pattern mask is group i.
@@ -195,13 +220,13 @@ impl ErrorAutomaton {
     fn intern(&mut self, row: &[u64]) -> ErrorStateId {
         let id = self.states.intern(row);
         if self.hopeless.len() < self.states.len() {
-            self.hopeless.push(!possible(&self.formula, View(row), true));
+            self.hopeless.push(!possible(&self.formula, View(row, &|_| true), true));
         }
         ErrorStateId(id)
     }
 
     fn view(&self, id: ErrorStateId) -> View<'_> {
-        View(self.states.get(id.0))
+        View(self.states.get(id.0), &|_| true)
     }
 
     /// The state with this id.
@@ -278,16 +303,21 @@ impl ErrorAutomaton {
         self.hopeless[id.0 as usize]
     }
 
-    /// Whether a whole instance in this state is an error.
-    pub(crate) fn is_error(&self, id: ErrorStateId) -> bool {
-        may_be(&self.formula, self.view(id), true)
+    /// The same, given which structural formulas may still come true.
+    pub(crate) fn is_hopeless_with(&self, id: ErrorStateId, is_possible: &dyn Fn(usize) -> bool) -> bool {
+        !possible(&self.formula, View(self.states.get(id.0), is_possible), true)
+    }
+
+    /// Whether a whole instance in this state is an error, given which structural formulas hold.
+    pub(crate) fn is_error(&self, id: ErrorStateId, holds: &dyn Fn(usize) -> bool) -> bool {
+        may_be(&self.formula, View(self.states.get(id.0), holds), true)
     }
 }
 
 fn denies_deadlock(node: &Node, is_negated: bool) -> bool {
     match node {
         Node::Deadlock => is_negated,
-        Node::Count { .. } | Node::Pattern(_) => false,
+        Node::Count { .. } | Node::Pattern(_) | Node::Structure(_) => false,
         Node::Not(inner) => denies_deadlock(inner, !is_negated),
         Node::And(parts) | Node::Or(parts) => parts.iter().any(|part| denies_deadlock(part, is_negated)),
     }
@@ -300,6 +330,7 @@ fn may_be(node: &Node, state: View<'_>, wanted: bool) -> bool {
         Node::Deadlock => (!state.has(LIVE) && state.has(UNFINISHED)) == wanted,
         Node::Count { sum, comparison, bound } => compares(*comparison, state.count(*sum), *bound, wanted),
         Node::Pattern(index) => state.pattern(*index) == wanted,
+        Node::Structure(index) => state.1(*index) == wanted,
         Node::Not(inner) => may_be(inner, state, !wanted),
         Node::And(parts) if wanted => parts.iter().all(|part| may_be(part, state, true)),
         Node::And(parts) => parts.iter().any(|part| may_be(part, state, false)),
@@ -331,6 +362,7 @@ fn possible(node: &Node, state: View<'_>, wanted: bool) -> bool {
                 (Equal, false) | (NotEqual, true) => true,
             }
         }
+        Node::Structure(index) => !wanted || state.1(*index),
         Node::Not(inner) => possible(inner, state, !wanted),
         Node::And(parts) if wanted => parts.iter().all(|part| possible(part, state, true)),
         Node::And(parts) => parts.iter().any(|part| possible(part, state, false)),

@@ -6,7 +6,7 @@
 //! error of, so of two configurations of one cell the one with the larger Q is dropped, unless it
 //! comes from a smaller tree. Configurations are settled in the order of their trees' size (Knuth's
 //! generalisation of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
-//! instance. Cells that differ only in their readiness for collectives are compared too: one *kin*.
+//! instance. Cells that differ only in readiness for collectives or in terms are compared too: one *kin*.
 //!
 //! Lists of configurations are chained through the configurations: there may be a million cells with one
 //! each.
@@ -207,6 +207,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 pause.step(compared, budget)?;
             }
         }
+        self.frame.check_complete()?;
         let mut failing = std::mem::take(&mut self.failing);
         failing.sort_by_key(|&id| self.configuration(self.frame.grammar().root, id).size);
         Ok(failing)
@@ -242,6 +243,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 }
             }
         }
+        self.frame.check_complete()?;
         Ok(needed.iter().map(|ids| ids.iter().copied().collect()).collect())
     }
 

@@ -1,7 +1,7 @@
 //! What parts of markings make together, whatever sets have been learnt: places and error states.
 //!
-//! A *cell* of a symbol is the places of its slots, an error state and its readiness for collectives: what a
-//! configuration shows beside its Q.
+//! A *cell* of a symbol is the places of its slots, an error state, its readiness for collectives and its
+//! terms: what a configuration shows beside its Q.
 //!
 //! Which cells exist, and which cell two parts' cells make by a production, depends on the system, the
 //! error, the dropped interactions and the states that exclude each other alone. So the fixpoints of a
@@ -26,6 +26,7 @@ use super::grammar::{Grammar, Production, ProductionId, SlotInteraction, SymbolI
 use super::intern::Interner;
 use super::place::{PlaceId, Places};
 use super::readiness::{Enabled, Readiness};
+use super::structure::{Structure, TermTable, TermsId};
 use super::summaries::{NOTHING, SummaryId};
 
 /// The number of a cell of a symbol.
@@ -60,10 +61,10 @@ struct SymbolFrame {
     cells: Vec<(u32, ErrorStateId)>,
     /// The first cell with these places and this error state: the *kin* of all that have them.
     ids: FxHashMap<(u32, ErrorStateId), CellId>,
-    /// Per cell its kin, its readiness, and what it has of exclusive views.
-    ready: Vec<(CellId, SummaryId, Seen)>,
+    /// Per cell its kin, its readiness, what it has of exclusive views, and its terms.
+    ready: Vec<(CellId, SummaryId, Seen, TermsId)>,
     /// The cells that are not the first of their kin.
-    further: FxHashMap<(CellId, SummaryId, Seen), CellId>,
+    further: FxHashMap<(CellId, SummaryId, Seen, TermsId), CellId>,
     /// Per cell and production in which the symbol is a part (as left, then as right), the key of what must
     /// agree with the other part.
     keys: Vec<u32>,
@@ -89,6 +90,7 @@ pub(crate) struct Frame<'a> {
     suspect: Option<&'a InteractionFiring>,
     error: ErrorAutomaton,
     readiness: Option<Readiness<'a>>,
+    structure: Option<Structure<'a>>,
     symbols: IndexVec<SymbolId, SymbolFrame>,
     productions: IndexVec<ProductionId, ProductionFrame>,
     leaves: Vec<Leaf>,
@@ -105,6 +107,7 @@ impl<'a> Frame<'a> {
         (dead, exclusive): (DeadInteractions, Exclusive),
         suspect: Option<&'a InteractionFiring>,
         error: ErrorAutomaton,
+        budget: &Budget,
     ) -> Self {
         let symbols = grammar.symbols.iter().map(|symbol| SymbolFrame {
             places: Interner::new(symbol.slots),
@@ -129,6 +132,7 @@ impl<'a> Frame<'a> {
             dead,
             exclusive,
             suspect,
+            structure: Structure::new(system, grammar, error.structures(), budget),
             error,
             readiness: None,
             symbols,
@@ -163,6 +167,20 @@ impl<'a> Frame<'a> {
         &self.error
     }
 
+    /// The terms, if the error has a structural formula.
+    pub(crate) fn structure(&self) -> Option<&Structure<'a>> {
+        self.structure.as_ref()
+    }
+
+    /// Makes sure that no cell is missing because its terms were not made.
+    ///
+    /// # Errors
+    /// Why the budget ended; [`Stop::Work`] for a limit on terms.
+    pub(crate) fn check_complete(&self) -> Result<(), Stop> {
+        let failure = self.structure().and_then(Structure::failure);
+        failure.map_or(Ok(()), |failure| Err(failure.stop().unwrap_or(Stop::Work)))
+    }
+
     /// The grammar.
     pub(crate) fn grammar(&self) -> &'a Grammar {
         self.grammar
@@ -193,11 +211,13 @@ impl<'a> Frame<'a> {
     pub(crate) fn is_error(&mut self, cell: CellId) -> bool {
         let root = &self.symbols[self.grammar.root];
         let enabled = self.readiness.as_ref().map(|readiness| readiness.at_root(root.ready[cell as usize].1));
+        let terms = root.ready[cell as usize].3;
         let error = self.enabling(root.cells[cell as usize].1, enabled.unwrap_or_default());
-        error.is_some_and(|error| self.error.is_error(error))
+        let holds = |formula| self.structure().is_none_or(|all| all.holds(terms, formula));
+        error.is_some_and(|error| self.error.is_error(error, &holds))
     }
 
-    /// The first cell that differs from `cell` in nothing but readiness and pieces of views.
+    /// The first cell that differs from `cell` in nothing but readiness, pieces of views and terms.
     pub(crate) fn kin(&self, symbol: SymbolId, cell: CellId) -> CellId {
         self.symbols[symbol].ready[cell as usize].0
     }
@@ -207,12 +227,20 @@ impl<'a> Frame<'a> {
         if one == other {
             return true;
         }
-        let [(_, ready, seen), other] = [one, other].map(|cell| self.symbols[symbol].ready[cell as usize]);
+        let [(_, ready, seen, terms), other] =
+            [one, other].map(|cell| self.symbols[symbol].ready[cell as usize]);
         self.exclusive.is_within(seen, other.2)
             && self
                 .readiness
                 .as_ref()
                 .is_none_or(|all| ready == other.1 || all.is_nearer(symbol, ready, other.1))
+            && (terms == other.3 || self.structure().is_some_and(|all| all.is_nearer(terms, other.3)))
+    }
+
+    /// The terms of a cell of a predicate, by their positions in `table`.
+    pub(crate) fn terms_of(&self, symbol: SymbolId, cell: CellId, table: &mut TermTable) -> Vec<usize> {
+        let terms = self.symbols[symbol].ready[cell as usize].3;
+        self.structure().map(|all| all.write(terms, table)).unwrap_or_default()
     }
 
     /// The pieces of exclusive views that a cell of a predicate has.
@@ -277,7 +305,26 @@ impl<'a> Frame<'a> {
         let seen = self.exclusive.join(id, seen(production.left, left), other)?;
         let (ready, enabled) = self.collectives(id, left, right).unwrap_or_default();
         let error = self.enabling(error, enabled)?;
-        (!self.error.is_hopeless(error)).then(|| self.cell(production.result, places, error, (ready, seen)))
+        let terms = self.terms(id, [left, right], error)?;
+        Some(self.cell(production.result, places, error, (ready, seen, terms)))
+    }
+
+    /// The terms that two cells make; `None` if they are hopeless with this error state.
+    fn terms(&mut self, id: ProductionId, cells: [CellId; 2], error: ErrorStateId) -> Option<TermsId> {
+        if self.error.is_hopeless(error) {
+            return None;
+        }
+        let Some(structure) = &mut self.structure else { return Some(0) };
+        let production = &self.grammar.productions[id];
+        let parts = [(production.left, cells[0]), (production.right.unwrap_or(production.left), cells[1])];
+        let parts = parts.map(|(symbol, cell)| {
+            let state = &self.symbols[symbol];
+            (state.ready[cell as usize].3, state.places.get(state.cells[cell as usize].0))
+        });
+        let type_at = |side: usize, slot: usize| self.places.get(parts[side].1[slot]).0;
+        let terms = structure.join(id, parts.map(|part| part.0), type_at)?;
+        (!self.error.is_hopeless_with(error, &|formula| structure.is_possible(terms, formula)))
+            .then_some(terms)
     }
 
     /// The readiness that two cells make, and what finishes enabled; `None` if no collective matters.
@@ -300,24 +347,25 @@ impl<'a> Frame<'a> {
         (!enabled.dropped).then(|| self.error.mark(error, enabled.step, u64::from(enabled.suspect)))
     }
 
-    /// The cell of places, an error state, a readiness and pieces of views.
+    /// The cell of places, an error state, a readiness, pieces of views and terms.
     fn cell(
         &mut self,
         symbol: SymbolId,
         places: u32,
         error: ErrorStateId,
-        (ready, seen): (SummaryId, Seen),
+        (ready, seen, terms): (SummaryId, Seen, TermsId),
     ) -> CellId {
         let state = &mut self.symbols[symbol];
         let cell = state.cells.len() as CellId;
         let kin = *state.ids.entry((places, error)).or_insert(cell);
-        let is_first = kin == cell || state.ready[kin as usize] == (kin, ready, seen);
-        let known = if is_first { kin } else { *state.further.entry((kin, ready, seen)).or_insert(cell) };
+        let is_first = kin == cell || state.ready[kin as usize] == (kin, ready, seen, terms);
+        let known =
+            if is_first { kin } else { *state.further.entry((kin, ready, seen, terms)).or_insert(cell) };
         if known != cell {
             return known;
         }
         state.cells.push((places, error));
-        state.ready.push((kin, ready, seen));
+        state.ready.push((kin, ready, seen, terms));
         let definition = &self.grammar.symbols[symbol];
         let places = state.places.get(places);
         let as_left = definition.as_left.iter().map(|&production| (production, true));
@@ -376,8 +424,10 @@ impl<'a> Frame<'a> {
         if self.error.is_hopeless(error) {
             return;
         }
+        let (kind, at) = (self.grammar.symbols[symbol].kind, self.places.get(place));
+        let Some(terms) = self.structure.as_mut().map_or(Some(0), |all| all.leaf(kind, at)) else { return };
         let places = self.symbols[symbol].places.intern(&[place]);
-        let cell = self.cell(symbol, places, error, (NOTHING, seen));
+        let cell = self.cell(symbol, places, error, (NOTHING, seen, terms));
         self.leaves.push(Leaf { symbol, place, start, cell });
     }
 

@@ -245,7 +245,7 @@ fn hopeless_errors_never_come_true() {
                 for state in next {
                     if !reached.contains(&state) {
                         assert!(
-                            !automaton.is_hopeless(id) || !automaton.is_error(state),
+                            !automaton.is_hopeless(id) || !automaton.is_error(state, &|_| true),
                             "{formula:?} was hopeless and came true"
                         );
                         reached.push(state);
@@ -254,7 +254,7 @@ fn hopeless_errors_never_come_true() {
             }
         }
         for &id in &reached {
-            assert!(!(automaton.is_hopeless(id) && automaton.is_error(id)), "{formula:?}");
+            assert!(!(automaton.is_hopeless(id) && automaton.is_error(id, &|_| true)), "{formula:?}");
         }
     }
 }

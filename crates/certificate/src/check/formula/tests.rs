@@ -89,13 +89,13 @@ fn what_can_come_true_is_never_given_up() {
         let formula = Formula::new(&error).unwrap();
         let states = states(&formula);
         for state in &states {
-            let later = states.iter().any(|more| formula.holds(&formula.add(state, more)));
+            let later = states.iter().any(|more| formula.holds(&formula.add(state, more), |_| true));
             if later {
-                assert!(formula.can_hold(state), "{error:?} {state:?}");
+                assert!(formula.can_hold(state, |_| true), "{error:?} {state:?}");
             }
             // What a subtree gives up, everything around it gives up.
-            if !formula.can_hold(state) {
-                assert!(states.iter().all(|more| !formula.can_hold(&formula.add(state, more))));
+            if !formula.can_hold(state, |_| true) {
+                assert!(states.iter().all(|more| !formula.can_hold(&formula.add(state, more), |_| true)));
             }
         }
     }
@@ -112,8 +112,8 @@ fn single_atoms_are_given_up_in_time() {
         let formula = Formula::new(&error).unwrap();
         let states = states(&formula);
         for state in &states {
-            let later = states.iter().any(|more| formula.holds(&formula.add(state, more)));
-            assert_eq!(formula.can_hold(state), later, "{error:?} {state:?}");
+            let later = states.iter().any(|more| formula.holds(&formula.add(state, more), |_| true));
+            assert_eq!(formula.can_hold(state, |_| true), later, "{error:?} {state:?}");
         }
     }
 }
@@ -133,8 +133,8 @@ fn comparisons_of_one_sum_share_its_value() {
     assert!(formula.fault_in(&state(5, 4)).is_none() && formula.fault_in(&state(6, 4)).is_some());
     for (first, second) in (0..=5).flat_map(|first| (0..=4).map(move |second| (first, second))) {
         let expected = first >= 1 && second < 3 && first <= 4 && first != 2;
-        assert_eq!(formula.holds(&state(first, second)), expected);
-        assert_eq!(formula.can_hold(&state(first, second)), second < 3 && first <= 4);
+        assert_eq!(formula.holds(&state(first, second), |_| true), expected);
+        assert_eq!(formula.can_hold(&state(first, second), |_| true), second < 3 && first <= 4);
     }
 }
 
@@ -144,15 +144,15 @@ fn exact_at_the_root() {
     let formula = Formula::new(&both).unwrap();
     let state =
         |live, unfinished, sum| ErrorState { live, unfinished, counts: vec![sum], ..ErrorState::default() };
-    assert!(formula.holds(&state(false, true, 1)));
-    assert!(!formula.holds(&state(true, true, 1)));
-    assert!(!formula.holds(&state(false, false, 1)));
-    assert!(!formula.holds(&state(false, true, 2)));
+    assert!(formula.holds(&state(false, true, 1), |_| true));
+    assert!(!formula.holds(&state(true, true, 1), |_| true));
+    assert!(!formula.holds(&state(false, false, 1), |_| true));
+    assert!(!formula.holds(&state(false, true, 2), |_| true));
     for comparison in COMPARISONS {
         for (bound, sum) in (0..3).flat_map(|bound| (0..=bound + 1).map(move |sum| (bound, sum))) {
             let formula = Formula::new(&count(0, comparison, bound)).unwrap();
             let state = ErrorState { counts: vec![sum], ..ErrorState::default() };
-            assert_eq!(formula.holds(&state), comparison.holds(sum, bound));
+            assert_eq!(formula.holds(&state, |_| true), comparison.holds(sum, bound));
         }
     }
 }
@@ -247,5 +247,5 @@ fn deep_formulas_do_not_exhaust_the_stack() {
     }
     let formula = Formula::new(&deep).unwrap();
     let state = ErrorState { unfinished: true, ..ErrorState::default() };
-    assert!(formula.holds(&state) && formula.can_hold(&state));
+    assert!(formula.holds(&state, |_| true) && formula.can_hold(&state, |_| true));
 }

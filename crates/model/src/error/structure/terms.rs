@@ -184,39 +184,42 @@ impl Terms {
 
     /// If so, every context in which `low` makes the formula true does the same for `high`.
     pub fn is_below(&self, low: TermId, high: TermId) -> bool {
-        if low == high || low == TermId::FALSE || high == TermId::TRUE {
-            return true;
-        }
-        if low == TermId::TRUE || high == TermId::FALSE {
-            return false;
-        }
-        if let Some(&known) = self.order.borrow().get(&(low, high)) {
-            return known;
-        }
-        let result = match (self.get(low), self.get(high)) {
+        // Pairs of whole terms are too many to remember; those of their parts come again and again.
+        match (self.get(low), self.get(high)) {
             (Term::Literal(of, low), Term::Literal(_, high)) => {
                 let is_negated = matches!(self.formula.subformulas[*of], Subformula::Literal(_, false));
-                return if is_negated { high.is_below(low) } else { low.is_below(high) };
+                if is_negated { high.is_below(low) } else { low.is_below(high) }
             }
             (Term::Parts { parts: low, .. }, Term::Parts { parts: high, .. }) => {
-                low.iter().zip(high).all(|(&low, &high)| self.is_below(low, high))
+                low.iter().zip(high).all(|(&low, &high)| self.is_part_below(low, high))
             }
             (
                 Term::Choices { is_all, elsewhere, here: low },
                 Term::Choices { elsewhere: other, here: high, .. },
             ) => {
                 let (each, some) = if *is_all { (high, low) } else { (low, high) };
-                elsewhere.zip(*other).is_none_or(|(low, high)| self.is_below(low, high))
+                elsewhere.zip(*other).is_none_or(|(low, high)| self.is_part_below(low, high))
                     && each.iter().all(|&one| some.iter().any(|&best| self.is_as_good(*is_all, best, one)))
             }
-            _ => false,
-        };
+            _ => low == TermId::FALSE || high == TermId::TRUE,
+        }
+    }
+
+    /// The same, remembered.
+    fn is_part_below(&self, low: TermId, high: TermId) -> bool {
+        if low == high || low.min(high) <= TermId::TRUE {
+            return low == high || low == TermId::FALSE || high == TermId::TRUE;
+        }
+        if let Some(&known) = self.order.borrow().get(&(low, high)) {
+            return known;
+        }
+        let result = self.is_below(low, high);
         remember(&mut self.order.borrow_mut(), (low, high), result)
     }
 
     /// Whether a quantifier that has the choice `one` has no need of `other`.
     fn is_as_good(&self, is_all: bool, one: TermId, other: TermId) -> bool {
-        if is_all { self.is_below(one, other) } else { self.is_below(other, one) }
+        if is_all { self.is_part_below(one, other) } else { self.is_part_below(other, one) }
     }
 
     fn leaf(&mut self, component: Option<Component>) -> Result<TermId, NoTerm> {
