@@ -169,6 +169,11 @@ fn stars() {
 }
 
 #[test]
+fn examples_of_structure() {
+    examples("examples/structure");
+}
+
+#[test]
 fn trees() {
     examples("examples/trees");
 }

@@ -122,7 +122,7 @@ fn every_model_is_listed_and_every_listed_model_exists() {
 }
 
 /// One test per family, so that they run side by side; this list must be complete.
-const FAMILIES: [&str; 10] = [
+const FAMILIES: [&str; 11] = [
     "",
     "chains",
     "classic",
@@ -131,6 +131,7 @@ const FAMILIES: [&str; 10] = [
     "philosophers",
     "rings",
     "stars",
+    "structure",
     "trees",
     "unknown",
 ];
@@ -185,6 +186,11 @@ fn rings() {
 #[test]
 fn stars() {
     check_family("stars");
+}
+
+#[test]
+fn structure() {
+    check_family("structure");
 }
 
 #[test]

@@ -22,6 +22,7 @@ use super::support::flow::Flow;
 use super::support::standalone::{is_satisfiable, run, witness};
 
 mod collectives;
+mod structure;
 
 /// Decides the file that `paramcheck emit` writes for an error, everything else as it is by default.
 #[cfg(feature = "cli")]

@@ -37,6 +37,7 @@ mod components;
 mod counting;
 mod error;
 mod invariant;
+mod structure;
 mod tree;
 
 use binding::{Closure, Label, LabelKey};

@@ -221,3 +221,8 @@ fn the_page_about_unknown_shows_its_models() {
     let missing: Vec<_> = models("unknown").difference(&shown).cloned().collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
+
+#[test]
+fn the_usual_questions_about_structure_are_those_of_the_examples() {
+    pretty_assertions::assert_eq!(models_shown("docs/language.md", false), models("structure"));
+}

@@ -73,6 +73,7 @@ pub(super) const ALL: &[&str] = &[
     "error: deadlock",
     "error: name of an error",
     "error: name of a pattern group",
+    "error: arrangement",
     "wsks: in",
     "wsks: notin",
     "wsks: sub",
@@ -88,6 +89,15 @@ pub(super) const ALL: &[&str] = &[
     "wsks: all1",
     "wsks: ex2",
     "wsks: all2",
+    "wsks: left",
+    "wsks: right",
+    "wsks: next",
+    "wsks: first",
+    "wsks: last",
+    "wsks: above",
+    "wsks: below",
+    "wsks: within",
+    "wsks: meets",
     "borrowed parameter",
     "owned parameter",
 ];
@@ -271,7 +281,10 @@ impl Found {
     fn wsks(&mut self, formula: &WsksFormula) {
         match formula {
             WsksFormula::Constant(..) => {}
-            WsksFormula::Structural(atom) => self.note(true, atom.position.word()),
+            WsksFormula::Structural(atom) => {
+                let word = Some(atom.position.word());
+                self.note(true, ALL.iter().find(|one| one.strip_prefix("wsks: ") == word).unwrap());
+            }
             WsksFormula::Atom(atom) => {
                 self.note(
                     true,

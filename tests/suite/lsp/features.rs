@@ -177,6 +177,11 @@ fn completions() {
         ("after # and a type", format!("{head}error e = #Hub.‸")),
         ("in an error", format!("{head}error some = #busy > 1; error e = !‸")),
         ("in a formula", format!("{head}error e = wsks {{ ex1 v: ‸ }};")),
+        ("a relation", format!("{head}error e = wsks {{ ex1 v: v ‸ }};")),
+        ("a port that meets", format!("{head}error e = wsks {{ ex1 v: v.‸ }};")),
+        ("after within", format!("{head}error e = wsks {{ ex1 v: v within ‸ }};")),
+        ("after some", format!("{head}error e = wsks {{ true }} & some ‸")),
+        ("in an arrangement", format!("{head}error e = some Node.busy ‸")),
         ("after system", format!("{head}system ‸")),
         ("after critical", format!("{head}critical ‸")),
         ("in a component", format!("{head}component New {{ states s, t; ‸")),
@@ -230,6 +235,24 @@ fn completions() {
         show(&mut editor, "c.chor", what, &format!("{CHOREOGRAPHY}{begun}"));
     }
     insta::assert_snapshot!(all);
+    editor.end();
+}
+
+#[test]
+fn renaming_reaches_into_relations() {
+    let text = "component C { states busy; init busy; busy -out-> busy; }
+        Pair() <- new x, y . <out(x) out(y)> (C(x), C(y));
+        error e = some busy within Pair some Pair
+            & wsks { ex1 who, z: z.out meets who.out & who next z in Pair & who last in busy };";
+    let mut editor = Editor::start(&["--time-limit", "0"]);
+    editor.open("m.rws", text);
+    for name in ["busy", "out", "Pair", "who"] {
+        let (line, character) = place(text, name, 0, 1);
+        let position = json!({ "line": line, "character": character });
+        let params = json!({ "textDocument": { "uri": uri("m.rws") }, "position": position, "newName": "n" });
+        let edit = editor.request("textDocument/rename", params).unwrap();
+        assert_eq!(edited(text, edit["changes"][uri("m.rws")].as_array().unwrap()), text.replace(name, "n"));
+    }
     editor.end();
 }
 

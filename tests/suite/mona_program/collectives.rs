@@ -97,21 +97,23 @@ fn tabulated(store: &mut Store, bits: &[FormulaId], higher: u32, table: &dyn Fn(
 }
 
 /// A tree of the normalised system, and the net of the original that it stands for.
-struct Instance<'a> {
+pub(super) struct Instance<'a> {
     system: &'a System,
     tree: RewritingTree,
-    net: Net,
+    pub(super) net: Net,
 }
 
 impl<'a> Instance<'a> {
-    /// One of the largest that are small enough and have a collective.
-    fn of(system: &'a System, normal: &Normalized, random: &mut Random) -> Option<Self> {
+    /// One of the largest that are small enough and, if the system has collectives, have one.
+    pub(super) fn of(system: &'a System, normal: &Normalized, random: &mut Random) -> Option<Self> {
         (1..=6).rev().find_map(|size| {
             let all = trees(&normal.system, size).take(30).map(|tree| {
                 let net = unfold(system, &normal.undo(&tree, &Vec::new()).0);
                 Instance { system, tree, net }
             });
-            let fits = |net: &Net| net.place_count() <= MAX_PLACES && !net.collectives().is_empty();
+            let fits = |net: &Net| {
+                net.place_count() <= MAX_PLACES && net.collectives().is_empty() != system.has_collectives()
+            };
             let mut all = all.filter(|one| fits(&one.net)).collect_vec();
             (!all.is_empty()).then(|| all.swap_remove(random.below(all.len())))
         })
@@ -119,7 +121,7 @@ impl<'a> Instance<'a> {
 
     /// Whether, on this tree and given `context`, `formula` says of the places in `tuple` what `table` does.
     /// `None` if that is too much for `mona`.
-    fn agrees(
+    pub(super) fn agrees(
         &self,
         encoder: &mut Encoder<'_>,
         (tuple, context): (&Places, FormulaId),

@@ -111,31 +111,60 @@ fn term(place: &mut Place<'_>) {
 
 fn error(place: &mut Place<'_>, item: &[Word]) {
     let text = place.text;
-    let is_inside = item.iter().any(|word| word.text(text) == "{");
-    match place.back(0) {
-        "error" => {}
-        "#" | "." => term(place),
-        _ if is_inside => {
-            place.keywords(&["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"]);
-            let binder = |word: &str| matches!(word, "ex1" | "all1" | "ex2" | "all2");
-            let mut is_list = false;
-            for word in item {
-                match word.text(text) {
-                    word if binder(word) => is_list = true,
-                    ":" => is_list = false,
-                    name if is_list && word.kind == WordKind::Name => {
-                        place.add(name, CompletionItemKind::VARIABLE, "variable");
-                    }
-                    _ => {}
-                }
-            }
-            term(place);
-        }
-        "=" | "&" | "|" | "!" | "(" => {
+    let brace = item.iter().rposition(|word| matches!(word.text(text), "{" | "}"));
+    if let Some(open) = brace.filter(|&at| item[at].text(text) == "{") {
+        return formula(place, &item[open..]);
+    }
+    let is_behind_set = place.back(if place.back(1) == "." { 3 } else { 1 }) == "some";
+    match (place.back(1), place.back(0)) {
+        ("error", _) | (_, "error") => {}
+        (_, "#" | ".") => term(place),
+        (_, "=" | "&" | "|" | "!" | "(") => {
             place.symbols(Kind::Error);
-            place.keywords(&["deadlock", "wsks"]);
+            place.keywords(&["deadlock", "wsks", "some"]);
         }
+        _ if is_behind_set => place.keywords(&["left of", "right of", "above", "below", "within", "meets"]),
+        (_, "some") => set(place),
+        (_, "left" | "right") => place.keywords(&["of"]),
+        ("within", _) | (_, "of" | "above" | "below" | "meets") => place.keywords(&["some"]),
+        (_, "within") => place.symbols(Kind::Predicate),
         _ => {}
+    }
+}
+
+/// A set of components by its name.
+fn set(place: &mut Place<'_>) {
+    term(place);
+    place.symbols(Kind::Predicate);
+}
+
+/// Within `wsks { … }`, of which `inside` is written.
+fn formula(place: &mut Place<'_>, inside: &[Word]) {
+    let (mut bound, mut is_list) = (Vec::new(), false);
+    for word in inside {
+        match word.text(place.text) {
+            "ex1" | "all1" | "ex2" | "all2" => is_list = true,
+            ":" => is_list = false,
+            name if is_list && word.kind == WordKind::Name => bound.push(name),
+            _ => {}
+        }
+    }
+    match (place.back(1), place.back(0)) {
+        (name, ".") if bound.contains(&name) => place.symbols(Kind::Port),
+        (_, ".") => term(place),
+        (".", _) if bound.contains(&place.back(2)) => place.keywords(&["meets"]),
+        (_, "within") => place.symbols(Kind::Predicate),
+        (_, name) if bound.contains(&name) => {
+            place.keywords(&["in", "notin", "sub"]);
+            place.keywords(&[
+                "left", "right", "next", "first in", "last in", "above", "below", "within", "meets",
+            ]);
+        }
+        _ => {
+            place.keywords(&["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"]);
+            bound.iter().for_each(|name| place.add(name, CompletionItemKind::VARIABLE, "variable"));
+            set(place);
+        }
     }
 }
 

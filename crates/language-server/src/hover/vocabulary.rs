@@ -3,7 +3,7 @@
 use crate::document::Language;
 
 /// Per word of rewriting systems what it begins.
-const REWRITING: [(&str, &str); 19] = [
+const REWRITING: [(&str, &str); 25] = [
     (
         "component",
         "**component** NAME `{ … }`: a component type, a finite automaton. `busy -out-> idle;` is a transition on the port `out`, `a -> b;` one that fires alone.",
@@ -36,11 +36,29 @@ const REWRITING: [(&str, &str); 19] = [
         "all",
         "**all** `p`: everybody else whose type has the port takes part. Who is in a state without it blocks.",
     ),
-    ("some", "**some** `p`: any one other component takes part by this port."),
+    (
+        "some",
+        "**some** `p`: any one other component takes part by this port. In an error, `some a left of some b`: there are such components, all different.",
+    ),
     ("in", "`all p` **in** `A`: below the atoms of `A` in this rule. In `wsks { … }`: is a member of."),
-    ("left", "**left of** `x`: whose atom stands before that of `x` when all rules are written out."),
-    ("right", "**right of** `x`: whose atom stands after that of `x` when all rules are written out."),
-    ("within", "**within** `P`: only below the nearest rule of `P`, this one included."),
+    (
+        "left",
+        "**left of** `x`: whose atom stands before that of `x` when all rules are written out. In `wsks { … }`: `y left x`.",
+    ),
+    (
+        "right",
+        "**right of** `x`: whose atom stands after that of `x` when all rules are written out. In `wsks { … }`: `y right x`.",
+    ),
+    (
+        "within",
+        "**within** `P`: only below the nearest rule of `P`, this one included. In an error, `x within P y`: that rule is the same for both.",
+    ),
+    ("next", "`x` **next** `y`: x is left of y, and nobody is between. With `in S`: among those in S."),
+    ("first", "`x` **first in** `S`: x is in S, and nobody in S is left of it."),
+    ("last", "`x` **last in** `S`: x is in S, and nobody in S is right of it."),
+    ("above", "`x` **above** `y`: y is created below a predicate atom of the rule that creates x."),
+    ("below", "`x` **below** `y`: x is created below a predicate atom of the rule that creates y."),
+    ("meets", "`x` **meets** `y`: an interaction names both. `x.p meets y.q`: by these ports."),
 ];
 
 /// Per word of processes what it begins.

@@ -15,6 +15,7 @@ use std::rc::Rc;
 
 use crate::encoding::Encoder;
 use crate::encoding::cast::Group;
+use crate::encoding::components::Component;
 use crate::flow::{Case, FiringMove};
 use crate::formula::{FormulaId, SetVariable, TermId};
 use crate::tracks::Places;
@@ -31,6 +32,8 @@ pub(super) enum Property {
     IsIn(Places, Vec<(TypeId, StateId)>),
     /// It is in the group, whose members are of these types, ascending.
     BelongsTo(Group, Vec<TypeId>),
+    /// It is this one, which is of one of these types, ascending.
+    Is(Component, Vec<TypeId>),
 }
 
 impl Property {
@@ -51,7 +54,7 @@ impl Property {
     /// The types that can have it, ascending.
     fn types(&self) -> Vec<TypeId> {
         match self {
-            Property::IsOf(types) | Property::BelongsTo(_, types) => types.clone(),
+            Property::IsOf(types) | Property::BelongsTo(_, types) | Property::Is(_, types) => types.clone(),
             Property::IsIn(_, places) => {
                 let mut types: Vec<TypeId> = places.iter().map(|place| place.0).collect();
                 types.dedup();
@@ -276,6 +279,7 @@ impl Encoder<'_> {
     fn property_text(&self, property: &Property) -> (String, String) {
         let system = self.system;
         match property {
+            Property::Is((_, j), _) => ("met".to_owned(), format!("is number {} of the node given", j + 1)),
             Property::BelongsTo(..) => ("named".to_owned(), "is the one in P".to_owned()),
             Property::IsOf(types) => {
                 let names: Vec<&str> =
@@ -295,7 +299,8 @@ impl Encoder<'_> {
     fn created(&mut self, property: &Property, j: usize, component: TypeId) -> FormulaId {
         match property {
             Property::IsOf(types) if types.contains(&component) => self.store.truth(),
-            Property::IsOf(_) => self.store.falsity(),
+            Property::Is((node, position), _) if *position == j => self.store.equal(self.node, *node),
+            Property::IsOf(_) | Property::Is(..) => self.store.falsity(),
             Property::BelongsTo(group, _) => self.is_among(group, j),
             Property::IsIn(places, wanted) => {
                 let tracks: Vec<SetVariable> = wanted

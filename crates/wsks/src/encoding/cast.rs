@@ -192,12 +192,12 @@ impl Encoder<'_> {
     }
 
     /// The reachable rules that are no pieces of others.
-    fn original_rules(&self) -> Vec<RuleId> {
+    pub(super) fn original_rules(&self) -> Vec<RuleId> {
         self.rules().into_iter().filter(|&rule| self.normalized.original.rules.get(rule).is_some()).collect()
     }
 
     /// The subtree of this seat of x begins at a node of `set`.
-    fn begins_in(&mut self, seat: &Seat, set: SetVariable) -> FormulaId {
+    pub(super) fn begins_in(&mut self, seat: &Seat, set: SetVariable) -> FormulaId {
         let Seat::Subtree(path) = seat else { return self.store.falsity() };
         let node = path.iter().fold(self.node, |node, &child| self.store.child(node, child));
         self.store.member(node, set)

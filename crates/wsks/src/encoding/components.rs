@@ -10,10 +10,8 @@ use rustc_hash::FxHashMap;
 
 use crate::encoding::{EncodeError, Encoder};
 use crate::formula::{FormulaId, NodeVariable, SetVariable, TermId};
-use paramcheck_model::component::StateId;
-use paramcheck_model::error::wsks::{
-    ComponentFormula, MAX_VARIABLES, Order, Part, PartId, SetTerm, StateSetId, Variable,
-};
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::wsks::{ComponentFormula, Order, Part, PartId, Quantifier, SetTerm, Variable};
 use paramcheck_model::rule::RuleId;
 use paramcheck_text::index::Idx;
 
@@ -21,19 +19,45 @@ use paramcheck_text::index::Idx;
 pub(super) const MAX_PARTS: usize = 20_000;
 
 /// Per variable in scope the position of its component in its rule; `None` for sets.
-type Positions = Vec<Option<usize>>;
+pub(super) type Positions = Vec<Option<usize>>;
+
+/// A node, and the position of a component among those that it creates.
+pub(super) type Component = (TermId, usize);
+
+/// The variables of a formula, in the version that is being encoded.
+#[derive(Default)]
+pub(super) struct Scope {
+    /// The node variables of component variables.
+    nodes: FxHashMap<Variable, NodeVariable>,
+    /// The set variables of set variables, one per position.
+    sets: FxHashMap<Variable, Vec<SetVariable>>,
+    positions: Positions,
+    /// How many versions of parts were encoded.
+    versions: usize,
+}
+
+impl Scope {
+    /// The positions of the variables that a part depends on.
+    pub(super) fn positions_of(&self, is_free: impl Fn(Variable) -> bool) -> Positions {
+        let positions = self.positions.iter().enumerate();
+        positions.map(|(number, j)| j.filter(|_| Variable::new(number).is_some_and(&is_free))).collect()
+    }
+
+    /// Counts a version of a part against the limit.
+    pub(super) fn count_version(&mut self) -> Result<(), EncodeError> {
+        self.versions += 1;
+        if self.versions > MAX_PARTS { Err(EncodeError::Components) } else { Ok(()) }
+    }
+}
+
+/// A quantifier, its variable, and what that is called.
+type Binder<'n> = (Quantifier, Variable, &'n str);
 
 /// A formula in the course of being encoded.
 struct Translation<'f> {
     formula: &'f ComponentFormula,
-    /// The node variables of component variables, by their number.
-    nodes: Vec<Option<NodeVariable>>,
-    /// The set variables of set variables, one per position.
-    sets: Vec<Option<Vec<SetVariable>>>,
     /// Encoded parts, by the positions of their free component variables.
     known: FxHashMap<(PartId, Positions), FormulaId>,
-    /// How many parts were encoded.
-    count: usize,
 }
 
 impl Encoder<'_> {
@@ -42,14 +66,8 @@ impl Encoder<'_> {
     /// # Errors
     /// There are too many versions of its parts.
     pub(super) fn components(&mut self, formula: &ComponentFormula) -> Result<FormulaId, EncodeError> {
-        let mut translation = Translation {
-            formula,
-            nodes: vec![None; MAX_VARIABLES],
-            sets: vec![None; MAX_VARIABLES],
-            known: FxHashMap::default(),
-            count: 0,
-        };
-        let whole = self.component_part(&mut translation, formula.whole(), &mut Positions::new())?;
+        let mut translation = Translation { formula, known: FxHashMap::default() };
+        let whole = self.component_part(&mut translation, formula.whole(), &mut Scope::default())?;
         Ok(self.define(whole, "components", "The formula over components holds in X."))
     }
 
@@ -58,78 +76,60 @@ impl Encoder<'_> {
         &mut self,
         translation: &mut Translation<'_>,
         id: PartId,
-        positions: &mut Positions,
+        scope: &mut Scope,
     ) -> Result<FormulaId, EncodeError> {
         let formula = translation.formula;
-        let relevant = |number: usize, position: &Option<usize>| {
-            position.filter(|_| Variable::new(number).is_some_and(|variable| formula.is_free(variable, id)))
-        };
-        let key = (id, positions.iter().enumerate().map(|(number, j)| relevant(number, j)).collect());
+        let key = (id, scope.positions_of(|variable| formula.is_free(variable, id)));
         if let Some(&known) = translation.known.get(&key) {
             return Ok(known);
         }
-        translation.count += 1;
-        if translation.count > MAX_PARTS {
-            return Err(EncodeError::Components);
-        }
+        scope.count_version()?;
+        let is_in = |encoder: &mut Self, set: &SetTerm, component| match *set {
+            SetTerm::States(set) => encoder.is_in_states(&formula.sets()[set].states, component),
+            SetTerm::Variable(variable) => encoder.is_in_variable(scope, variable, component),
+        };
         let result = match &formula.parts()[id] {
             Part::Constant(true) => self.store.truth(),
             Part::Constant(false) => self.store.falsity(),
             Part::In(x, set) => {
-                let (node, j) = self.component_variable(translation, *x, positions);
-                self.is_in(translation, *set, node, j)
+                let x = self.component_variable(scope, *x);
+                is_in(self, set, x)
             }
-            Part::Same(x, y) => {
-                let one = self.component_variable(translation, *x, positions);
-                let two = self.component_variable(translation, *y, positions);
-                if one.1 == two.1 { self.store.equal(one.0, two.0) } else { self.store.falsity() }
-            }
-            Part::SameSet(left, right) => self.for_all_components(|encoder, node, j| {
-                let left = encoder.is_in(translation, *left, node, j);
-                let right = encoder.is_in(translation, *right, node, j);
+            Part::Same(x, y) => self.are_same(scope, *x, *y),
+            Part::SameSet(left, right) => self.for_all_components(|encoder, one| {
+                let [left, right] = [left, right].map(|set| is_in(encoder, set, one));
                 encoder.store.iff(left, right)
             }),
-            Part::Subset(left, right) => self.for_all_components(|encoder, node, j| {
-                let left = encoder.is_in(translation, *left, node, j);
-                let right = encoder.is_in(translation, *right, node, j);
+            Part::Subset(left, right) => self.for_all_components(|encoder, one| {
+                let [left, right] = [left, right].map(|set| is_in(encoder, set, one));
                 encoder.store.implies(left, right)
             }),
             Part::Not(part) => {
-                let part = self.component_part(translation, *part, positions)?;
+                let part = self.component_part(translation, *part, scope)?;
                 self.store.not(part)
             }
             Part::And(parts) => {
-                let parts = self.component_parts(translation, parts, positions)?;
+                let parts = self.component_parts(translation, parts, scope)?;
                 self.store.and(parts)
             }
             Part::Or(parts) => {
-                let parts = self.component_parts(translation, parts, positions)?;
+                let parts = self.component_parts(translation, parts, scope)?;
                 self.store.or(parts)
             }
             Part::Implies(left, right) => {
-                let left = self.component_part(translation, *left, positions)?;
-                let right = self.component_part(translation, *right, positions)?;
+                let left = self.component_part(translation, *left, scope)?;
+                let right = self.component_part(translation, *right, scope)?;
                 self.store.implies(left, right)
             }
             Part::Iff(left, right) => {
-                let left = self.component_part(translation, *left, positions)?;
-                let right = self.component_part(translation, *right, positions)?;
+                let left = self.component_part(translation, *left, scope)?;
+                let right = self.component_part(translation, *right, scope)?;
                 self.store.iff(left, right)
             }
             Part::Quantified { quantifier, variable, name, body } => {
-                let quantified = match quantifier.order {
-                    Order::First => {
-                        let bound = (*variable, name.as_str(), *body);
-                        self.quantified_component(translation, quantifier.is_universal, bound, positions)?
-                    }
-                    Order::Second => {
-                        let bound = (*variable, name.as_str(), *body);
-                        self.quantified_set(translation, quantifier.is_universal, bound, positions)?
-                    }
-                };
-                // So its automaton knows only markings of rewriting trees.
-                let (rtree, mark) = (self.rtree(), self.mark());
-                self.store.and([rtree, mark, quantified])
+                self.quantifier(scope, (*quantifier, *variable, name), |encoder, scope| {
+                    encoder.component_part(translation, *body, scope)
+                })?
             }
         };
         translation.known.insert(key, result);
@@ -140,36 +140,42 @@ impl Encoder<'_> {
         &mut self,
         translation: &mut Translation<'_>,
         parts: &[PartId],
-        positions: &mut Positions,
+        scope: &mut Scope,
     ) -> Result<Vec<FormulaId>, EncodeError> {
-        parts.iter().map(|&part| self.component_part(translation, part, positions)).collect()
+        parts.iter().map(|&part| self.component_part(translation, part, scope)).collect()
+    }
+
+    /// A quantifier over what `body` encodes.
+    pub(super) fn quantifier(
+        &mut self,
+        scope: &mut Scope,
+        binder: Binder<'_>,
+        body: impl FnMut(&mut Self, &mut Scope) -> Result<FormulaId, EncodeError>,
+    ) -> Result<FormulaId, EncodeError> {
+        let quantified = match binder.0.order {
+            Order::First => self.quantified_component(scope, binder, body)?,
+            Order::Second => self.quantified_set(scope, binder, body)?,
+        };
+        // So its automaton knows only markings of rewriting trees.
+        let (rtree, mark) = (self.rtree(), self.mark());
+        Ok(self.store.and([rtree, mark, quantified]))
     }
 
     /// ∃x or ∀x with a body: one node, and a version of the body per position.
     fn quantified_component(
         &mut self,
-        translation: &mut Translation<'_>,
-        is_universal: bool,
-        (variable, name, body): (Variable, &str, PartId),
-        positions: &mut Positions,
+        scope: &mut Scope,
+        (Quantifier { is_universal, .. }, variable, name): Binder<'_>,
+        mut body: impl FnMut(&mut Self, &mut Scope) -> Result<FormulaId, EncodeError>,
     ) -> Result<FormulaId, EncodeError> {
-        let node = match translation.nodes.get(variable.index()).copied().flatten() {
-            Some(node) => node,
-            None => {
-                let node = self.store.new_node(name);
-                if let Some(place) = translation.nodes.get_mut(variable.index()) {
-                    *place = Some(node);
-                }
-                node
-            }
-        };
+        let node = *scope.nodes.entry(variable).or_insert_with(|| self.store.new_node(name));
         let term = self.store.node(node);
         let mut versions = Vec::new();
         for j in 0..self.tracks.marking.len() {
             let exists = self.has_component(term, j);
-            positions.push(Some(j));
-            let version = self.component_part(translation, body, positions);
-            positions.pop();
+            scope.positions.push(Some(j));
+            let version = body(self, scope);
+            scope.positions.pop();
             let version = version?;
             versions.push(if is_universal {
                 self.store.implies(exists, version)
@@ -189,23 +195,13 @@ impl Encoder<'_> {
     /// ∃X or ∀X with a body: a set of nodes per position, within those that have such a component.
     fn quantified_set(
         &mut self,
-        translation: &mut Translation<'_>,
-        is_universal: bool,
-        (variable, name, body): (Variable, &str, PartId),
-        positions: &mut Positions,
+        scope: &mut Scope,
+        (Quantifier { is_universal, .. }, variable, name): Binder<'_>,
+        mut body: impl FnMut(&mut Self, &mut Scope) -> Result<FormulaId, EncodeError>,
     ) -> Result<FormulaId, EncodeError> {
-        let sets = match translation.sets.get(variable.index()).cloned().flatten() {
-            Some(sets) => sets,
-            None => {
-                let count = self.tracks.marking.len();
-                let sets: Vec<SetVariable> =
-                    (1..=count).map(|number| self.store.new_set(format!("{name}{number}"))).collect();
-                if let Some(place) = translation.sets.get_mut(variable.index()) {
-                    *place = Some(sets.clone());
-                }
-                sets
-            }
-        };
+        let numbers = 1..=self.tracks.marking.len();
+        let new = || numbers.map(|number| self.store.new_set(format!("{name}{number}"))).collect();
+        let sets = scope.sets.entry(variable).or_insert_with(new).clone();
         let mut inside = Vec::new();
         for (j, &set) in sets.iter().enumerate() {
             let member = self.store.member(self.node, set);
@@ -214,9 +210,9 @@ impl Encoder<'_> {
         }
         let inside = self.store.and(inside);
         let inside = self.everywhere(inside);
-        positions.push(None);
-        let body = self.component_part(translation, body, positions);
-        positions.pop();
+        scope.positions.push(None);
+        let body = body(self, scope);
+        scope.positions.pop();
         let body = body?;
         Ok(if is_universal {
             let implied = self.store.implies(inside, body);
@@ -227,15 +223,15 @@ impl Encoder<'_> {
         })
     }
 
-    /// What holds at every component, given as a node and a position.
-    fn for_all_components(
+    /// What holds at every component.
+    pub(super) fn for_all_components(
         &mut self,
-        mut says: impl FnMut(&mut Self, TermId, usize) -> FormulaId,
+        mut says: impl FnMut(&mut Self, Component) -> FormulaId,
     ) -> FormulaId {
         let mut parts = Vec::new();
         for j in 0..self.tracks.marking.len() {
             let exists = self.has_component(self.node, j);
-            let says = says(self, self.node, j);
+            let says = says(self, (self.node, j));
             parts.push(self.store.implies(exists, says));
         }
         let all = self.store.and(parts);
@@ -243,15 +239,16 @@ impl Encoder<'_> {
     }
 
     /// The node and position of a component variable.
-    fn component_variable(
-        &mut self,
-        translation: &Translation<'_>,
-        variable: Variable,
-        positions: &Positions,
-    ) -> (TermId, usize) {
-        let node = translation.nodes.get(variable.index()).copied().flatten().unwrap_or(self.x);
-        let j = positions.get(variable.index()).copied().flatten().unwrap_or(0);
+    pub(super) fn component_variable(&mut self, scope: &Scope, variable: Variable) -> Component {
+        let node = scope.nodes.get(&variable).copied().unwrap_or(self.x);
+        let j = scope.positions.get(variable.index()).copied().flatten().unwrap_or(0);
         (self.store.node(node), j)
+    }
+
+    /// x = y
+    pub(super) fn are_same(&mut self, scope: &Scope, x: Variable, y: Variable) -> FormulaId {
+        let [x, y] = [x, y].map(|variable| self.component_variable(scope, variable));
+        if x.1 == y.1 { self.store.equal(x.0, y.0) } else { self.store.falsity() }
     }
 
     /// The node has a j-th component.
@@ -260,28 +257,16 @@ impl Encoder<'_> {
         self.labelled_any(node, rules)
     }
 
-    /// The j-th component of the node, which it has, is in a set.
-    fn is_in(&mut self, translation: &Translation<'_>, set: SetTerm, node: TermId, j: usize) -> FormulaId {
-        match set {
-            SetTerm::States(states) => self.is_in_states(translation.formula, states, node, j),
-            SetTerm::Variable(variable) => {
-                let sets = translation.sets.get(variable.index()).and_then(Option::as_ref);
-                match sets.and_then(|sets| sets.get(j)) {
-                    Some(&set) => self.store.member(node, set),
-                    None => self.store.falsity(),
-                }
-            }
+    /// A component, which exists, is in the set of a variable.
+    pub(super) fn is_in_variable(&mut self, scope: &Scope, set: Variable, (node, j): Component) -> FormulaId {
+        match scope.sets.get(&set).and_then(|sets| sets.get(j)) {
+            Some(&set) => self.store.member(node, set),
+            None => self.store.falsity(),
         }
     }
 
-    fn is_in_states(
-        &mut self,
-        formula: &ComponentFormula,
-        set: StateSetId,
-        node: TermId,
-        j: usize,
-    ) -> FormulaId {
-        let states = &formula.sets()[set].states;
+    /// A component, which exists, is in one of these states.
+    pub(super) fn is_in_states(&mut self, states: &[(TypeId, StateId)], (node, j): Component) -> FormulaId {
         let instances = self.instances();
         let mut whole: Vec<RuleId> = Vec::new();
         // Rules by the number of the state that is looked for.

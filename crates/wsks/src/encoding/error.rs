@@ -1,5 +1,5 @@
 //! Error sets: deadlocks, counts, local patterns and their Boolean combinations. (Formulas over components:
-//! `components`.)
+//! `components` and `structure`.)
 
 use crate::encoding::binding::{Needed, Property};
 use crate::encoding::{EncodeError, Encoder};
@@ -46,7 +46,7 @@ impl Encoder<'_> {
                 Step::Enter(ErrorFormula::Count(count)) => self.count(count)?,
                 Step::Enter(ErrorFormula::Pattern(group)) => self.pattern(*group),
                 Step::Enter(ErrorFormula::Components(formula)) => self.components(formula)?,
-                Step::Enter(ErrorFormula::Structure(_)) => return Err(EncodeError::Components),
+                Step::Enter(ErrorFormula::Structure(formula)) => self.structure(formula)?,
                 Step::Not => {
                     let part = done.pop().unwrap_or_else(|| self.store.truth());
                     self.store.not(part)

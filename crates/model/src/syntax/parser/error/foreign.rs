@@ -113,7 +113,10 @@ fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
         ),
     };
     let token = input.peek();
-    let message = format!("errors have no {}: they count components", input.found());
+    let message = match input.word() {
+        "some" => "`some` stands only with a relation, as in `some a left of some b`".to_owned(),
+        _ => format!("errors have no {}: they count components", input.found()),
+    };
     Some(
         Diagnostic::new(&codes::syntax::UNEXPECTED, message, token.span, "expected a count such as `#busy`")
             .help(help + "; formulas with variables are written `wsks { … }`"),

@@ -1,0 +1,95 @@
+//! The formulas of errors that speak of structure, decided by the stand-alone `mona`: the cases with known
+//! answers, and random errors against their definition, for every marking of small instances.
+
+use itertools::Itertools;
+use paramcheck_model::component::StateId;
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::marking::{Marking, evaluate};
+use paramcheck_nets::instance::net::{Component, Net};
+use paramcheck_text::index::Idx;
+use paramcheck_wsks::encoding::Encoder;
+use paramcheck_wsks::normalize::normalize;
+
+use super::collectives::Instance;
+use super::{decide, expectations, kinds};
+use crate::suite::support::random::{self, Random};
+use crate::suite::support::{self, seeds};
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+fn traps_and_mutexes_prove_what_they_should() {
+    let mut decided = 0;
+    for (file, system, error, expected) in expectations("structure") {
+        // Each has its turn.
+        let names = ["trap", "mutex", "trap+mutex"][decided % 3];
+        let suffices = expected["alone"][names] == true;
+        if error != "deadlock" {
+            assert_eq!(
+                !decide(&file, &system, &error, &kinds(names)),
+                suffices,
+                "{file}: {error} by {names}"
+            );
+            decided += 1;
+        }
+    }
+    assert!(decided > 60, "{decided}");
+}
+
+/// The marking that has these places, a bit for each, if they are one.
+fn marking(net: &Net, places: u32) -> Option<Marking> {
+    let state = |(id, one): (_, &Component)| {
+        let states = (0..one.state_count).map(StateId::new);
+        states.filter(|&state| places >> net.place(id, state) & 1 == 1).exactly_one().ok()
+    };
+    net.components().enumerate().map(state).collect()
+}
+
+/// Compares the errors of a system on one instance. How many `mona` got done with.
+fn compare(text: &str, system: &System, seed: u64) -> usize {
+    let normal = normalize(system);
+    let Some(instance) = Instance::of(system, &normal, &mut Random::new(seed)) else { return 0 };
+    let net = &instance.net;
+    let answers = system.errors.iter().filter_map(|error| {
+        let encoder = &mut Encoder::new(&normal, &[]).unwrap();
+        let (tuple, mark) = (encoder.tracks.marking.clone(), encoder.mark());
+        let formula = encoder.error(&error.formula).unwrap();
+        let holds = |places| {
+            marking(net, places).is_some_and(|one| evaluate(system, net, &error.formula, &one).unwrap())
+        };
+        let agrees = instance.agrees(encoder, (&tuple, mark), formula, &holds);
+        assert_ne!(agrees, Some(false), "seed {seed}, {}:\n{text}", error.name);
+        agrees
+    });
+    answers.count()
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+fn formulas_agree_with_the_definition() {
+    let (mut compared, mut asked) = (0, 0);
+    for seed in seeds(10, 10) {
+        let (text, system) = random::structure::system(seed);
+        compared += compare(&text, &system, seed);
+        asked += system.errors.len();
+    }
+    println!("{compared} of {asked}");
+    assert!(compared > asked / 2);
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+fn relations_stay_what_they_were_where_rules_are_split() {
+    // A `Mute` lacks the port, so its interactions vanish.
+    let text = "component Node { states a, b; init a; a -p-> b; b -q-> a; }
+         component Mute { states a, b; init a; a -q-> b; }
+         Main() <- new x, m . (Leaf(x), Mute(m), Leaf(m), Node(x), Deep(x));
+         Deep(h) <- new y . <q(y) q(h)> (Leaf(y), Node(y));
+         Leaf(h) <- new y . <q(y) p(h)> Node(y);
+         error left = some a left of some b;
+         error above = some a above some b;
+         error within = some a within Deep some b;
+         error meets = some b meets some b;
+         error ports = wsks { ex1 x, y: x in a & y in b & x.p meets y };
+         error created = wsks { b = Main };";
+    assert_eq!(compare(text, &support::system(text), 0), 6);
+}
