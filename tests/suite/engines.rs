@@ -87,8 +87,8 @@ fn corpus() -> Vec<(String, System)> {
             }
         }
     }
-    // Collectives have a test of their own.
-    models.retain(|(_, system)| !system.has_collectives());
+    // Collectives and structure have tests of their own.
+    models.retain(|(name, system)| !system.has_collectives() && !name.starts_with("examples/structure"));
     // Those of the paper are among the examples once more, with comments.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
@@ -281,12 +281,26 @@ fn engines_agree_on_random_systems() {
 fn engines_agree_on_collectives() {
     let mut systems = super::formulas::models(&["collectives"]);
     systems.extend(random_collectives(15));
+    compare_small(systems, support::errors);
+}
+
+#[test]
+fn engines_agree_on_structure() {
+    let mut systems = super::formulas::models(&["structure"]);
+    for seed in support::seeds(12, 12) {
+        let (text, system) = random::structure::system(seed);
+        systems.push((format!("seed {seed}\n{text}"), system));
+    }
+    compare_small(systems, |system| system.errors.iter().cloned().collect());
+}
+
+/// Compares the engines on these errors of those systems that are small: one kind per question, each in its turn.
+fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<NamedError>) {
     systems.retain(|(_, system)| support::is_small(system));
-    // One kind per question, each in its turn.
     let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
     let mut questions = Vec::new();
     for (name, system) in &systems {
-        for (error, kind) in support::errors(system).into_iter().zip(&mut kinds) {
+        for (error, kind) in errors(system).into_iter().zip(&mut kinds) {
             questions.push(Case { name, system, error, kinds: vec![kind] });
         }
     }
