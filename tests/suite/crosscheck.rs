@@ -340,6 +340,7 @@ fn no_folder_of_examples_is_left_out() {
         "philosophers",
         "rings",
         "stars",
+        "structure",
         "trees",
         "unknown",
     ];
