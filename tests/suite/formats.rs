@@ -207,6 +207,19 @@ fn all_agree_on_structure() {
     assert!(count >= 2);
 }
 
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+fn tables_of_thousands_of_cases_are_read() {
+    let system = system(
+        "component C { states a, b; init a; a -take-> b; } component L { states f, h; init f; f -give-> h; }
+         S() <- new l . (L(l), R(l)); R(l) <- new x . <take(x) give(l)> (C(x), R(l)) | new x . C(x);
+         error three = some b left of some b left of some b;",
+    );
+    let explored = Explored::new("three of 39", &system, trees(&system, 40).next().unwrap()).unwrap();
+    spin::check(&explored);
+    nusmv::check(&explored);
+}
+
 /// The cases that are tried unless `PARAMCHECK_SYSTEMS` is set: outcomes, picks with a broadcast, regions.
 const COLLECTIVES: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
 

@@ -1,8 +1,9 @@
 //! Errors that speak of structure, in single instances: the ways to evaluate them, reductions, enumeration.
 
 use itertools::Itertools;
-use paramcheck_model::component::StateId;
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
+use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{Reduction, explore_net};
@@ -197,6 +198,22 @@ fn large_instances_are_decided() {
         assert_eq!(evaluate(&system, &net, &error(&system, "odd"), &marking), Some(truths[0]));
     }
     assert_eq!(ground(&system, &net, error(&system, "odd").structural_formulas().next().unwrap()), None);
+}
+
+#[test]
+fn an_error_means_the_same_where_components_remember() {
+    let system = case("structure/flip-two.rs");
+    let (net, mut random) = (first_net(&system, 3), Random::new(1));
+    for error in &system.errors {
+        let with = with_history(&system, error, TypeId::new(0), History::Visited(StateId::new(1))).unwrap();
+        let split = first_net(&with.system, 3);
+        for _ in 0..50 {
+            let marking = any_marking(&net, &mut random);
+            let copies = marking.iter().map(|&state| *random.pick(&with.copies[state])).collect();
+            let found = evaluate(&with.system, &split, &with.error.formula, &copies);
+            assert_eq!(found, evaluate(&system, &net, &error.formula, &marking), "{}", error.name);
+        }
+    }
 }
 
 #[test]

@@ -9,6 +9,7 @@
 use std::collections::VecDeque;
 
 use crate::component::{ComponentType, State, StateId, Transition, TransitionId, TypeId};
+use crate::error::structure::{self, Set, StructuralFormula, Subformula};
 use crate::error::{Count, ErrorFormula, NamedError};
 use crate::rule::Atom;
 use crate::system::System;
@@ -55,7 +56,7 @@ impl History {
 pub struct WithHistory {
     /// The system. It has no errors of its own.
     pub system: System,
-    /// The error, about the new states.
+    /// The error, about the new states. What speaks of structure keeps its text, where a state means all its copies.
     pub error: NamedError,
     /// Per state of the component type its copies, at least one if a component can come there at all.
     pub copies: IndexVec<StateId, Vec<StateId>>,
@@ -203,6 +204,22 @@ impl Split {
         all
     }
 
+    /// A structural formula in terms of the copies. Rules and ports stay, and so do the relations.
+    fn structural(&self, formula: &StructuralFormula) -> StructuralFormula {
+        let mut formula = formula.clone();
+        let sets = formula.subformulas.iter_mut().flat_map(|subformula| match subformula {
+            Subformula::Literal(structure::Atom::In(_, set), _) => vec![set],
+            Subformula::Literal(structure::Atom::Subset(small, large), _) => vec![small, large],
+            _ => Vec::new(),
+        });
+        for set in sets {
+            if let Set::States(places) = set {
+                *places = self.places(places);
+            }
+        }
+        formula
+    }
+
     /// The error in terms of the copies; `None` of formulas over components.
     fn formula(&self, formula: &ErrorFormula) -> Option<ErrorFormula> {
         let all = |parts: &[ErrorFormula]| -> Option<Vec<ErrorFormula>> {
@@ -210,7 +227,8 @@ impl Split {
         };
         Some(match formula {
             ErrorFormula::Deadlock | ErrorFormula::Pattern(_) => formula.clone(),
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
+            ErrorFormula::Components(_) => return None,
+            ErrorFormula::Structure(formula) => ErrorFormula::Structure(self.structural(formula).into()),
             ErrorFormula::Not(inner) => ErrorFormula::Not(Box::new(self.formula(inner)?)),
             ErrorFormula::And(parts) => ErrorFormula::And(all(parts)?),
             ErrorFormula::Or(parts) => ErrorFormula::Or(all(parts)?),

@@ -27,7 +27,10 @@ pub(super) fn advice(commands: &Commands<'_>, settling: &Settling) -> Advice {
         Some(History::CameBy(_)) => "split-state",
         _ => "history-state",
     };
-    let text = format!("{whats}; then `{}` is proved, by {proof}", commands.question.error);
+    let mut text = format!("{whats}; then `{}` is proved, by {proof}", commands.question.error);
+    if settling.error.formula.has_structure() {
+        text += ". Where it names a state, let it name all that take its place";
+    }
     let mut advice = Advice::new(code, text);
     if is_writable(commands.system, memories) {
         let types = memories.iter().map(|memory| print_component(&settling.system, memory.component));
@@ -69,6 +72,10 @@ fn is_writable(system: &System, memories: &[Memory]) -> bool {
 /// The call that asks about the model with these types: about the error by its name, if it says the same of the
 /// new states. There is none where the error can't be written as an option.
 fn command(commands: &Commands<'_>, settling: &Settling) -> Option<String> {
+    // Its text is about the old states.
+    if settling.error.formula.has_structure() {
+        return None;
+    }
     let formula = print_formula(&settling.system, &settling.error.formula);
     let error = if formula == commands.question.formula {
         commands.error()

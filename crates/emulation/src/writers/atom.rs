@@ -73,6 +73,9 @@ pub(super) trait Atoms {
     }
 }
 
+/// More operands are grouped by parentheses: Spin and NuSMV recurse along a chain, and crash at some thousands.
+const MAX_CHAIN: usize = 512;
+
 /// `inside` is the connective that this is a part of. Recursion is bounded by what parsers allow.
 fn write(
     atoms: &(impl Atoms + ?Sized),
@@ -103,11 +106,15 @@ fn write(
         text.push_str(words.constants[1 - connective]);
         return Ok(());
     }
+    let is_long = parts.len() > MAX_CHAIN;
     let is_apart = inside.is_some_and(|outer| outer != connective);
     text.push_str(if is_apart { "(" } else { "" });
     for (position, part) in parts.iter().enumerate() {
         text.push_str(if position > 0 { words.connectives[connective] } else { "" });
+        text.push_str(if is_long && position % MAX_CHAIN == 0 { "(" } else { "" });
         write(atoms, part, words, Some(connective), text)?;
+        let ends_group = (position + 1) % MAX_CHAIN == 0 || position + 1 == parts.len();
+        text.push_str(if is_long && ends_group { ")" } else { "" });
     }
     text.push_str(if is_apart { ")" } else { "" });
     Ok(())

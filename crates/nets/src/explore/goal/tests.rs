@@ -62,5 +62,6 @@ fn formulas_that_imply_dead_markings_are_recognised() {
     assert!(!implies_dead(&ErrorFormula::Or(vec![mixed, deadlock.clone()])));
     assert!(implies_dead(&ErrorFormula::Or(vec![deadlock.clone(), deadlock.clone()])));
     assert!(!implies_dead(&ErrorFormula::Not(Box::new(deadlock))));
-    assert!(depends_on_order(&formula("sets")) && !depends_on_order(&formula("count")));
+    let net = unfold(&system, &(1..).find_map(|size| trees(&system, size).next()).expect("an instance"));
+    assert!(depends_on_order(&net, &formula("sets")) && !depends_on_order(&net, &formula("count")));
 }
