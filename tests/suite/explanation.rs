@@ -134,6 +134,30 @@ fn sums_of_trees_are_said_as_inequalities() {
     }
 }
 
+#[test]
+fn what_is_said_of_structure_is_true_and_enough() {
+    for (model, name, large) in [("cluster-leaders", "rivals", 22), ("two-servers", "same", 22)] {
+        let system = support::case(&format!("structure/{model}.rs"));
+        let error = system.error_named(name).expect("it is defined");
+        let Status::Proved(proved) = decide(&system, &error, &Options::default()).expect("no bug").status
+        else {
+            panic!("{name} is proved")
+        };
+        let mut certificate = proved.certificate.expect("the direct engine gives one");
+        let found = explain(&system, &error, &certificate, None, &Budget::unlimited()).expect("words");
+        assert!(assert_true(&system, &found, name) > 0);
+        assert_excludes(&system, &error, &found, name);
+        // The markings of this one are searched by a solver.
+        let tree = trees(&system, large).take(2).last();
+        for is_enough in [true, false] {
+            let found =
+                explain(&system, &error, &certificate, tree.as_ref(), &Budget::unlimited()).expect("words");
+            assert_eq!(found.explanation.reason.is_enough, Some(is_enough), "{name}");
+            certificate.proof.sets.clear();
+        }
+    }
+}
+
 /// The explanation, if the error is proved.
 fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
     let options = Options { max_states: 2_000, invariants: invariants.clone(), ..Options::default() };
