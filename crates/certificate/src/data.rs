@@ -12,6 +12,7 @@
 //! an error. Parts and sets claim nothing; configurations do. `docs/certificate.md` has an example, what
 //! the checker verifies, and why that proves the claim.
 
+pub mod live;
 pub mod pairs;
 pub mod terms;
 

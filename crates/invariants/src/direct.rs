@@ -26,6 +26,7 @@ mod frame;
 mod grammar;
 mod intern;
 mod level;
+pub mod live;
 mod place;
 mod readiness;
 mod refute;

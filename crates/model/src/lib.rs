@@ -40,6 +40,7 @@ pub mod collective;
 pub mod component;
 pub mod error;
 pub mod history;
+pub mod live;
 pub mod lower;
 pub mod phases;
 pub mod property;

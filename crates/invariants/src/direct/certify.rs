@@ -66,7 +66,7 @@ impl InteractionFiring {
     }
 }
 
-fn named_move(system: &System, (component, transition): (TypeId, TransitionId)) -> Move {
+pub(super) fn named_move(system: &System, (component, transition): (TypeId, TransitionId)) -> Move {
     let definition = &system.types[component];
     let transition = &definition.transitions[transition];
     Move {

@@ -23,6 +23,7 @@ pub(crate) type Owner = (usize, usize);
 #[derive(Clone, Debug)]
 struct Step {
     symbol: SymbolId,
+    configuration: u32,
     production: Option<ProductionId>,
     children: Vec<usize>,
     /// The component at each slot; borrowed ones are known once their owner is.
@@ -64,6 +65,21 @@ impl Derivation {
         root: u32,
         budget: &Budget,
     ) -> Result<Self, Stop> {
+        Self::by(
+            (system, places, grammar),
+            |symbol, id| fixpoint.configuration(symbol, id).origin,
+            root,
+            budget,
+        )
+    }
+
+    /// The same for configurations of any sort; `origin` says how each was made.
+    pub(crate) fn by(
+        (system, places, grammar): (&System, &Places, &Grammar),
+        origin: impl Fn(SymbolId, u32) -> Origin,
+        root: u32,
+        budget: &Budget,
+    ) -> Result<Self, Stop> {
         let mut pace = budget.pace();
         let mut derivation =
             Derivation { steps: vec![], tree: RewritingTree { nodes: vec![] }, marking: vec![] };
@@ -76,18 +92,17 @@ impl Derivation {
             if let Some(parent) = pending.parent {
                 derivation.steps[parent].children.push(here);
             }
-            let configuration = fixpoint.configuration(pending.symbol, pending.configuration);
+            let Pending { symbol, configuration, .. } = pending;
             let slots = vec![None; grammar.symbols[pending.symbol].slots];
             let mut step =
-                Step { symbol: pending.symbol, production: None, children: vec![], slots, creates: None };
-            match configuration.origin {
+                Step { symbol, configuration, production: None, children: vec![], slots, creates: None };
+            match origin(symbol, configuration) {
                 Origin::Borrowed => {}
-                Origin::Instance { initial } => {
+                Origin::Instance { initial, place } => {
                     if let (SymbolKind::Instance { rule, atom, .. }, Some(node)) =
                         (grammar.symbols[pending.symbol].kind, pending.node)
                         && let Some(instance) = grammar.instance(system, rule, atom)
                     {
-                        let place = fixpoint.places_of(pending.symbol, pending.configuration)[0];
                         derivation.tree.nodes[node].initial[atom] = instance.initial[initial as usize];
                         derivation.marking[node][atom] = places.get(place).1;
                         step.slots[0] = Some((node, atom));
@@ -223,6 +238,23 @@ impl Derivation {
     /// and the steps that it joins.
     pub(crate) fn joins(&self) -> impl DoubleEndedIterator<Item = (Option<Owner>, &[usize])> {
         self.steps.iter().map(|step| (step.creates, step.children.as_slice()))
+    }
+
+    /// Per step its symbol, and the components in its slots.
+    pub(crate) fn slots(&self) -> impl Iterator<Item = (SymbolId, &[Option<Owner>])> {
+        self.steps.iter().map(|step| (step.symbol, step.slots.as_slice()))
+    }
+
+    /// Per step its symbol, its configuration, and the components in the slots of its parts; of a leaf, its own.
+    pub(crate) fn bindings(&self) -> impl Iterator<Item = (SymbolId, u32, Vec<Option<Owner>>)> {
+        self.steps.iter().map(|step| {
+            let parts = step
+                .children
+                .iter()
+                .map(|&child| &self.steps[child])
+                .chain(step.children.is_empty().then_some(step));
+            (step.symbol, step.configuration, parts.flat_map(|part| part.slots.iter().copied()).collect())
+        })
     }
 
     /// What a set of this instance shows at every step. `weight(node, atom, state)` is the weight that the

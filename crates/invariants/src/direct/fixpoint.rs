@@ -54,6 +54,8 @@ pub(crate) enum Origin {
     Instance {
         /// Position in `InstanceAtom::initial`.
         initial: u32,
+        /// Where it is.
+        place: PlaceId,
     },
     /// A guess for a borrowed component.
     Borrowed,
@@ -308,7 +310,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let start_state = start.map(|(start, _)| self.frame.places().get(start).1);
         let bits = self.sets.leaf_elements(symbol, component, start_state, state);
         let refuting = self.symbols[symbol].refuting.intern(&bits);
-        let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial });
+        let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial, place });
         self.insert(Joined { symbol, cell, refuting, size: u32::from(start.is_some()), origin });
     }
 

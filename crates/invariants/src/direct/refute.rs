@@ -6,6 +6,7 @@
 //! weights have clauses of their own, in [`weighted`], and so have collectives, in [`collective`].
 
 mod collective;
+pub(super) mod rank;
 mod weighted;
 
 use std::collections::BTreeSet;

@@ -1,0 +1,185 @@
+//! A fixpoint without a limit, written as a certificate: everything by name.
+
+use itertools::Itertools;
+
+use paramcheck_certificate::check::FORMAT;
+use paramcheck_certificate::data::live::{self as data, Claim, LiveCertificate, RulePart, Symbol, Word};
+use paramcheck_certificate::data::{ParameterSet, VERSION};
+use paramcheck_model::component::StateId;
+use paramcheck_model::live::{Fairness, Strength};
+use paramcheck_model::system::System;
+use paramcheck_text::index::IndexVec;
+
+use super::fixpoint::Fixpoint;
+use super::graph::members;
+use super::never::Together;
+use super::outline::{Motion, Outline, Slot, Tuple};
+use super::ranks::Trend;
+use super::{Question, Setting};
+use crate::direct::certify::named_move;
+use crate::direct::grammar::{SymbolId, SymbolKind};
+use crate::direct::sets::Part;
+use crate::direct::{Direct, level};
+use crate::summary::Site;
+
+/// The certificate, without its proofs of safety.
+pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> LiveCertificate {
+    let Question { engine, live, fairness, .. } = fixpoint.cells.question;
+    let system = engine.system;
+    let mut certificate = LiveCertificate {
+        format: FORMAT.to_owned(),
+        version: VERSION,
+        system: system.name().to_owned(),
+        live: live.name.clone(),
+        property: live.text.clone(),
+        fairness: (!live.form.is_possibility()).then(|| words(system, fairness)),
+        never: setting.never.iter().map(|one| together(system, one)).collect(),
+        never_proof: None,
+        ending: None,
+        precision: setting.precision,
+        preferred: setting.preferred.iter().map(|one| together(system, one)).collect(),
+        cuts: cuts(engine),
+        sets: Vec::new(),
+        configurations: Vec::new(),
+    };
+    let mut first = IndexVec::new();
+    for (id, symbol) in symbols(engine).enumerate() {
+        first.push(certificate.sets.len());
+        certificate.sets.extend(sets(fixpoint, id, symbol));
+    }
+    for one in fixpoint.configurations.iter().filter(|one| !one.is_dropped) {
+        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[one.symbol].kind else { continue };
+        let (learnt, first): (_, usize) = (&fixpoint.sets.symbols[one.symbol], first[one.symbol]);
+        let marked = learnt.elements_in(fixpoint.elements.get(one.elements)).map(|(set, count)| {
+            Claim::Marked { set: first + set, marked: level::claim(learnt.states[set].kind, count) }
+        });
+        let trends = (first + learnt.states.len()..).zip(&fixpoint.trends.get(one.trends)[1..]);
+        let kept = trends.filter(|(_, trend)| **trend != Trend::Lost);
+        let falls = kept.map(|(set, trend)| Claim::Falls { set, strict: *trend == Trend::Falls });
+        let Outline { slots, waits, activity, seen, owed, .. } = fixpoint.cells.outlines.get(one.choice.cell);
+        let place = |&(at, state): &(usize, StateId)| {
+            (at, system.types[slots[at].component].states[state].name.clone())
+        };
+        let tuples = |all: &[Tuple]| all.iter().map(|tuple| tuple.iter().map(place).collect()).collect();
+        certificate.configurations.push(data::Configuration {
+            predicate: system.predicates[predicate].name.clone(),
+            places: slots.iter().map(|one| slot(fixpoint.cells.question, one)).collect(),
+            waits: *waits,
+            activity: *activity,
+            seen: tuples(seen),
+            owed: tuples(owed),
+            claims: marked.chain(falls).collect(),
+        });
+    }
+    certificate
+}
+
+fn words(system: &System, fairness: &Fairness) -> data::Fairness {
+    let word = |strength| match strength {
+        Strength::Unfair => Word::Unfair,
+        Strength::Progress => Word::None,
+        Strength::Weak => Word::Weak,
+        Strength::Strong => Word::Strong,
+    };
+    let named = fairness.named.iter().map(|(&(component, id), &strength)| data::FairItem {
+        transition: named_move(system, (component, id)),
+        port: system.types[component].transitions[id].port.map(|port| system.ports[port].clone()),
+        word: word(strength),
+    });
+    data::Fairness { named: named.collect(), otherwise: word(fairness.otherwise) }
+}
+
+fn together(system: &System, one: &Together) -> data::Together {
+    let rule = &system.rules[one.rule];
+    let places = one.places.iter().map(|&(variable, component, state)| data::BoundPlace {
+        variable: rule.variables[variable].name.clone(),
+        component: system.types[component].name.clone(),
+        state: system.types[component].states[state].name.clone(),
+    });
+    data::Together { rule: rule.label.clone(), places: places.collect() }
+}
+
+fn cuts(Direct { system, grammar, .. }: &Direct<'_>) -> Vec<data::Cut> {
+    let part = |site| match site {
+        Site::Atom(position) => RulePart::Atom(position),
+        Site::Parameter(position) => RulePart::Parameter(position),
+    };
+    let by_rule = grammar.productions.as_slice().chunk_by(|one, other| one.rule == other.rule);
+    let cuts = by_rule.map(|productions| data::Cut {
+        rule: system.rules[productions[0].rule].label.clone(),
+        order: productions.iter().flat_map(|one| one.sites).flatten().map(part).collect(),
+    });
+    cuts.collect()
+}
+
+fn symbols(Direct { system, grammar, .. }: &Direct<'_>) -> IndexVec<SymbolId, Symbol> {
+    let mut named = IndexVec::new();
+    for symbol in grammar.symbols.iter() {
+        named.push(match symbol.kind {
+            SymbolKind::Predicate(id) => Symbol::Predicate(system.predicates[id].name.clone()),
+            SymbolKind::Instance { rule, variable, .. } | SymbolKind::Borrowed { rule, variable } => {
+                let rule = &system.rules[rule];
+                Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() }
+            }
+            SymbolKind::Prefix => {
+                let production = &grammar.productions[symbol.made_by[0]];
+                let before =
+                    if let Symbol::Prefix { parts, .. } = named[production.left] { parts } else { 1 };
+                Symbol::Prefix { rule: system.rules[production.rule].label.clone(), parts: before + 1 }
+            }
+        });
+    }
+    named
+}
+
+/// The sets of a symbol, then its rankings but the one without weights.
+fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at: &Symbol) -> Vec<data::Set> {
+    let part = |Part { component, weights }: &Part, is_weighted: bool| {
+        let component = &cells.question.engine.system.types[*component];
+        let inside = component.states.iter().zip(weights).filter(|(_, weight)| **weight != 0);
+        let (states, weights) =
+            inside.map(|(state, &weight)| (state.name.clone(), i64::from(weight))).unzip();
+        ParameterSet { component: component.name.clone(), states, weights: is_weighted.then_some(weights) }
+    };
+    let invariants = sets.symbols[id].states.iter().map(|state| data::Set {
+        at: at.clone(),
+        kind: state.kind.to_string(),
+        slots: state
+            .parts
+            .iter()
+            .map(|&one| Some(part(sets.parts.get(one), state.kind.is_weighted())))
+            .collect(),
+        initial: state.initial.into(),
+    });
+    let shown = match at {
+        Symbol::Leaf { .. } => ranks.at_leaves[id].list.iter().map(std::slice::from_ref).collect_vec(),
+        _ => ranks.shown[id].list.iter().map(Vec::as_slice).collect(),
+    };
+    let rankings = shown[1..].iter().map(|parts| data::Set {
+        at: at.clone(),
+        kind: data::RANK.to_owned(),
+        slots: parts.iter().map(|one| one.map(|one| part(ranks.parts.get(one), true))).collect(),
+        initial: 0,
+    });
+    invariants.chain(rankings).collect()
+}
+
+fn slot(question: &Question<'_>, slot: &Slot) -> data::Slot {
+    let component = &question.engine.system.types[slot.component];
+    let name = |state: StateId| component.states[state].name.clone();
+    data::Slot {
+        component: component.name.clone(),
+        motion: match slot.motion {
+            Motion::Stays(state) => data::Motion::Stays(name(state)),
+            Motion::Moves(state) => data::Motion::Moves(state.map(name)),
+            Motion::Closed => data::Motion::Closed,
+        },
+        visited: members(slot.visited).map(name).collect(),
+        avoided: members(slot.avoided).map(name).collect(),
+        ahead: members(slot.ahead).map(name).collect(),
+        touched: question.graphs[slot.component]
+            .ends(slot.touched)
+            .map(|(from, to)| (name(from), name(to)))
+            .collect(),
+    }
+}

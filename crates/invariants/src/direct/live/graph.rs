@@ -1,0 +1,101 @@
+//! The own graph of a component type: its states, and which lead to which others. Sets of both are bits.
+
+use itertools::Itertools;
+
+use paramcheck_model::component::{ComponentType, StateId, Transition};
+use paramcheck_text::index::Idx;
+
+/// A set of states.
+pub(super) type States = u64;
+
+/// A set of edges.
+pub(super) type Edges = u128;
+
+/// The set of one state.
+pub(super) fn bit(state: StateId) -> States {
+    1 << state.index()
+}
+
+/// The set of these states.
+pub(super) fn set_of(states: impl IntoIterator<Item = StateId>) -> States {
+    states.into_iter().fold(0, |all, state| all | bit(state))
+}
+
+/// The states of a set, ascending.
+pub(super) fn members(states: States) -> impl Iterator<Item = StateId> {
+    positions(states.into()).map(StateId::new)
+}
+
+fn positions(mut bits: u128) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let position = bits.trailing_zeros();
+        bits &= bits.checked_sub(1)?;
+        Some(position as usize)
+    })
+}
+
+/// An *edge* is a pair of different states with a transition between them.
+pub(super) struct Graph {
+    /// All states.
+    pub(super) states: States,
+    /// All edges.
+    pub(super) edges: Edges,
+    list: Vec<(StateId, StateId)>,
+}
+
+impl Graph {
+    /// `None` if there are more states or edges than bits.
+    pub(super) fn new(component: &ComponentType) -> Option<Self> {
+        let all = component.transitions.iter().map(|one| (one.from, one.to));
+        let list = all.filter(|(from, to)| from != to).sorted().dedup().collect_vec();
+        (component.states.len() <= States::BITS as usize && list.len() <= Edges::BITS as usize).then(|| {
+            Graph {
+                states: set_of(component.states.indices()),
+                edges: (0..list.len()).fold(0, |all, edge| all | 1 << edge),
+                list,
+            }
+        })
+    }
+
+    /// The edge of a transition; none if it only reads.
+    pub(super) fn edge(&self, transition: &Transition) -> Edges {
+        self.list.binary_search(&(transition.from, transition.to)).map_or(0, |edge| 1 << edge)
+    }
+
+    /// Source and target of some edges.
+    pub(super) fn ends(&self, edges: Edges) -> impl Iterator<Item = (StateId, StateId)> {
+        positions(edges).map(|edge| self.list[edge])
+    }
+
+    /// What is reached from `start` without being in `avoided`.
+    pub(super) fn reach(&self, start: States, avoided: States) -> States {
+        self.around(start & !avoided, self.edges, avoided).0
+    }
+
+    /// What `start` reaches, and what reaches it.
+    fn around(&self, start: States, edges: Edges, avoided: States) -> (States, States) {
+        let mut found = (start, start);
+        loop {
+            let before = found;
+            for (from, to) in self.ends(edges).map(|(from, to)| (bit(from) & !avoided, bit(to) & !avoided)) {
+                found.0 |= if found.0 & from == 0 { 0 } else { to };
+                found.1 |= if found.1 & to == 0 { 0 } else { from };
+            }
+            if found == before {
+                return found;
+            }
+        }
+    }
+
+    /// Whether `edges` have a closed walk, of one edge or more, through all that is `visited` and nothing `avoided`.
+    pub(super) fn has_tour(&self, visited: States, edges: Edges, avoided: States) -> bool {
+        let is_on_tour = |state| {
+            let (ahead, behind) = self.around(bit(state), edges, avoided);
+            ahead & behind != bit(state) && visited & !(ahead & behind) == 0
+        };
+        match members(visited).next() {
+            Some(state) => visited & avoided == 0 && is_on_tour(state),
+            None => members(self.states & !avoided).any(is_on_tour),
+        }
+    }
+}

@@ -1,0 +1,294 @@
+//! Junctions: where it is chosen which transitions go on firing. A production chooses among those of its
+//! interactions, the leaf of an instance atom among the internal ones.
+//!
+//! An [`Outline`] of the parts comes in; what the result can show goes out, with the steps that fire.
+
+use itertools::Itertools;
+use rustc_hash::FxHashSet;
+use smallvec::SmallVec;
+
+use paramcheck_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_model::live::Strength;
+use paramcheck_model::rule::{RuleId, VariableId};
+
+use super::graph::{Edges, bit, members};
+use super::outline::Outline;
+use super::{Effort, Question, Setting};
+use crate::direct::grammar::{Production, SymbolId};
+use crate::firing::firings;
+use crate::outcome::Halt;
+
+/// So many steps after the marking of a limit are looked at, for what stays possible.
+const LOOK_AHEAD: usize = 2;
+
+/// Among fewer choices than that, it does not pay to look for equal ones.
+const MIN_TO_MERGE: usize = 16;
+
+/// What one participant does.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Move {
+    pub(super) slot: usize,
+    pub(super) component: TypeId,
+    pub(super) from: StateId,
+    pub(super) to: StateId,
+    pub(super) edge: Edges,
+}
+
+/// A net transition, over slots.
+pub(super) struct Step {
+    pub(super) moves: Vec<Move>,
+    pub(super) strength: Strength,
+    /// Whether it takes or gives places that are never together.
+    pub(super) is_excluded: bool,
+    /// The marking of a limit is one at which a step fires that has the highest; at least 1.
+    pub(super) priority: u32,
+    /// The first step of the junction that changes the same; none if it only reads.
+    effect: Option<u32>,
+}
+
+impl Step {
+    pub(super) fn before(&self) -> impl Iterator<Item = (usize, StateId)> {
+        self.moves.iter().map(|one| (one.slot, one.from))
+    }
+
+    pub(super) fn after(&self) -> impl Iterator<Item = (usize, StateId)> {
+        self.moves.iter().map(|one| (one.slot, one.to))
+    }
+}
+
+/// Positions of steps of a junction.
+pub(super) type Fired = SmallVec<[u32; 6]>;
+
+/// The steps of a production or a leaf.
+pub(super) struct Junction {
+    pub(super) steps: Vec<Step>,
+    /// The internal transitions of their participants, if it is to look ahead.
+    internal: Vec<Step>,
+    /// Places that are never together.
+    never: Vec<Vec<(usize, TypeId, StateId)>>,
+    result: SymbolId,
+    output: Vec<usize>,
+}
+
+impl Junction {
+    /// That of a production.
+    pub(super) fn of_production(question: &Question<'_>, setting: &Setting, production: &Production) -> Self {
+        let (system, at) = (question.engine.system, (production.rule, &production.variables[..]));
+        let parties =
+            production.interactions.iter().map(|one| one.participants.iter().map(|it| it.1).collect_vec());
+        let parties = parties.collect_vec();
+        let mut junction = Self::empty(setting, at, &parties, production.result, production.output.clone());
+        for (interaction, slots) in production.interactions.iter().zip(&parties) {
+            for firing in firings(system, production.rule, interaction.id) {
+                junction.steps.push(junction.step(question, setting, at, slots, &firing.combination));
+            }
+        }
+        for &slot in parties.iter().flatten().unique().filter(|_| question.live.form.is_possibility()) {
+            for &component in &system.rules[production.rule].variables[at.1[slot]].types {
+                for (id, _) in system.types[component].internal_transitions() {
+                    junction.internal.push(junction.step(question, setting, at, &[slot], &[(component, id)]));
+                }
+            }
+        }
+        junction
+    }
+
+    /// That of a leaf, which `creates` a component of some type, or borrows one.
+    pub(super) fn of_leaf(
+        question: &Question<'_>,
+        setting: &Setting,
+        (leaf, rule, variable): (SymbolId, RuleId, VariableId),
+        creates: Option<TypeId>,
+    ) -> Self {
+        let at = (rule, &[variable][..]);
+        let mut junction = Self::empty(setting, at, &[vec![0]], leaf, vec![0]);
+        if let Some(component) = creates {
+            for (id, _) in question.engine.system.types[component].internal_transitions() {
+                junction.steps.push(junction.step(question, setting, at, &[0], &[(component, id)]));
+            }
+        }
+        junction
+    }
+
+    /// Without steps, but with what is never together in one of these lists of slots.
+    fn empty(
+        setting: &Setting,
+        (rule, variables): (RuleId, &[VariableId]),
+        parties: &[Vec<usize>],
+        result: SymbolId,
+        output: Vec<usize>,
+    ) -> Self {
+        let never = setting.never.iter().filter(|one| one.rule == rule).filter_map(|one| {
+            parties.iter().find_map(|party| {
+                let slot = |variable| party.iter().copied().find(|&slot| variables[slot] == variable);
+                one.places
+                    .iter()
+                    .map(|&(variable, component, state)| Some((slot(variable)?, component, state)))
+                    .collect()
+            })
+        });
+        Junction { steps: Vec::new(), internal: Vec::new(), never: never.collect(), result, output }
+    }
+
+    /// The step that would come next.
+    fn step(
+        &self,
+        question: &Question<'_>,
+        setting: &Setting,
+        (rule, variables): (RuleId, &[VariableId]),
+        slots: &[usize],
+        parts: &[(TypeId, TransitionId)],
+    ) -> Step {
+        let moves = slots.iter().zip(parts).map(|(&slot, &(component, id))| {
+            let one = &question.engine.system.types[component].transitions[id];
+            Move { slot, component, from: one.from, to: one.to, edge: question.graphs[component].edge(one) }
+        });
+        let moves = moves.collect_vec();
+        let is_never = |state: fn(&Move) -> StateId| {
+            let has = |place: &_| moves.iter().any(|one| (one.slot, one.component, state(one)) == *place);
+            self.never.iter().any(|places| places.iter().all(has))
+        };
+        let before =
+            moves.iter().map(|one| (variables[one.slot], one.component, one.from)).sorted().collect_vec();
+        let preferred = setting.preferred.iter().position(|one| one.rule == rule && one.places == before);
+        let changes = |one: &&Move| one.from != one.to;
+        let alike =
+            self.steps.iter().position(|it| it.moves.iter().filter(changes).eq(moves.iter().filter(changes)));
+        Step {
+            strength: question.fairness.of(parts.iter().copied()),
+            is_excluded: is_never(|one| one.from) || is_never(|one| one.to),
+            priority: preferred.map_or(1, |position| position as u32 + 2),
+            effect: moves.iter().find(changes).map(|_| alike.unwrap_or(self.steps.len()) as u32),
+            moves,
+        }
+    }
+
+    /// All that the result can show, each with steps that fire for it: once per set of their effects at least.
+    pub(super) fn choices(
+        &self,
+        question: &Question<'_>,
+        mut outline: Outline,
+        effort: &mut Effort<'_>,
+    ) -> Result<Vec<(Outline, Fired)>, Halt> {
+        let Some(forced) =
+            self.keep_apart(&mut outline).and_then(|()| self.look_ahead(question, &mut outline))
+        else {
+            return Ok(Vec::new());
+        };
+        let may_be = |one: &Move| outline.slots[one.slot].may_be(one.component, one.from);
+        let open = (0..).zip(&self.steps).filter(|(_, step)| step.moves.iter().all(may_be));
+        let (allowed, others): (SmallVec<[_; 8]>, SmallVec<[_; 8]>) =
+            open.partition(|(_, step)| outline.allows(step));
+        // Whether a component can still go round, by the context and by the steps from the `next` on.
+        let goes_round = |outline: &Outline, at: usize, next: usize| {
+            let slot = &outline.slots[at];
+            let later = allowed[next..].iter().flat_map(|(_, step)| &step.moves).filter(|one| one.slot == at);
+            !slot.moves() || {
+                let edges = later.fold(self.above(question, at, slot.component), |all, one| all | one.edge);
+                question.graphs[slot.component].has_tour(slot.visited, slot.touched | edges, slot.avoided)
+            }
+        };
+        if others.iter().any(|(_, step)| outline.neglect(step).is_none())
+            || !(0..outline.slots.len()).all(|at| goes_round(&outline, at, 0))
+        {
+            return Ok(Vec::new());
+        }
+        let mut choices = vec![(outline, Fired::new())];
+        for (position, &(id, step)) in allowed.iter().enumerate() {
+            let is_left =
+                |outline: &Outline| step.moves.iter().all(|one| goes_round(outline, one.slot, position + 1));
+            for (mut without, fired) in std::mem::take(&mut choices) {
+                effort.spend(1)?;
+                let mut with = without.clone();
+                if !forced.contains(&id) && without.neglect(step).is_some() && is_left(&without) {
+                    choices.push((without, fired.clone()));
+                }
+                if with.fire(step).is_some() && is_left(&with) {
+                    choices.push((with, fired.into_iter().chain([id]).collect()));
+                }
+            }
+            if choices.len() >= MIN_TO_MERGE && step.effect != Some(id) {
+                let mut known = FxHashSet::default();
+                choices.retain(|(outline, fired)| known.insert((outline.clone(), self.effects(fired))));
+            }
+        }
+        let is_closed = |at: usize| question.contexts[self.result][at].is_closed();
+        Ok(choices
+            .into_iter()
+            .map(|(outline, fired)| (outline.keeping(&self.output, is_closed), fired))
+            .collect())
+    }
+
+    /// Steps that are to rankings what these are; ascending.
+    pub(super) fn effects(&self, fired: &Fired) -> Fired {
+        fired.iter().filter_map(|&id| self.steps[id as usize].effect).sorted_unstable().dedup().collect()
+    }
+
+    /// The edges along which the context of the result may take the component in a slot.
+    fn above(&self, question: &Question<'_>, slot: usize, component: TypeId) -> Edges {
+        match self.output.iter().position(|&kept| kept == slot).map(|at| &question.contexts[self.result][at])
+        {
+            Some(open) if open.is_borrowed => question.graphs[component].edges,
+            Some(open) => open.by_ports[component],
+            None => 0,
+        }
+    }
+
+    fn keep_apart(&self, outline: &mut Outline) -> Option<()> {
+        for places in &self.never {
+            if places.iter().all(|&(slot, component, state)| outline.slots[slot].may_be(component, state)) {
+                outline.owe(places.iter().map(|&(slot, _, state)| (slot, state)), false)?;
+            }
+        }
+        Some(())
+    }
+
+    /// The steps that must fire because the marking enables them soon. What stays possible is judged in a part of
+    /// the state space that no step leaves, and all steps of which fire.
+    fn look_ahead(&self, question: &Question<'_>, outline: &mut Outline) -> Option<Fired> {
+        let mut forced = Fired::new();
+        if !question.live.form.is_possibility() {
+            return Some(forced);
+        }
+        let mut markings: Vec<SmallVec<[_; 6]>> =
+            vec![outline.slots.iter().map(|slot| slot.motion.state()).collect()];
+        for (at, slot) in outline.slots.iter().enumerate() {
+            for state in members(slot.ahead) {
+                let mut marking = markings[0].clone();
+                marking[at] = Some(state);
+                markings.push(marking);
+            }
+        }
+        let mut done = 0;
+        for _ in 0..=LOOK_AHEAD {
+            for at in std::mem::replace(&mut done, markings.len())..markings.len() {
+                for (id, step) in (0..).zip(self.steps.iter().chain(&self.internal)) {
+                    let is_there = |one: &Move| {
+                        markings[at][one.slot] == Some(one.from)
+                            && outline.slots[one.slot].component == one.component
+                    };
+                    if !step.moves.iter().all(is_there) {
+                        continue;
+                    }
+                    if !forced.contains(&id) {
+                        outline.allows(step).then(|| forced.push(id))?;
+                        outline.see(step.after())?;
+                    }
+                    let mut next = markings[at].clone();
+                    step.after().for_each(|(slot, to)| next[slot] = Some(to));
+                    if !markings.contains(&next) {
+                        markings.push(next);
+                    }
+                }
+            }
+        }
+        for marking in &markings {
+            let kept = self.output.iter().zip(&question.contexts[self.result]);
+            let moved = kept.filter(|&(&at, open)| !open.is_closed() && marking[at] != markings[0][at]);
+            if let Ok((&at, _)) = moved.exactly_one() {
+                outline.slots[at].ahead |= marking[at].map_or(0, bit);
+            }
+        }
+        Some(forced)
+    }
+}

@@ -1,0 +1,159 @@
+//! The loop about limits: a fixpoint, the limits that it leaves, and what refutes them in their instances.
+
+use itertools::Itertools;
+
+use paramcheck_certificate::data::live::{LiveCertificate, Precision};
+use paramcheck_nets::instance::marking;
+use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_text::limits::Stop;
+
+use super::cells::Cells;
+use super::fixpoint::Fixpoint;
+use super::ranks::Ranks;
+use super::{Effort, Limit, Question, Setting, certify};
+use crate::direct::Direct;
+use crate::direct::dead::DeadInteractions;
+use crate::direct::derivation::{Derivation, Owner};
+use crate::direct::fixpoint::Origin;
+use crate::direct::refute::{self, rank::ranking};
+use crate::direct::sets::{Interned, Part, Sets};
+use crate::outcome::Halt;
+
+/// A limit that a fixpoint has left.
+struct Failure {
+    derivation: Derivation,
+    net: Net,
+    limit: Limit,
+}
+
+/// Learns until no limit is left, or one that nothing refutes. The certificate lacks its proofs of safety.
+pub(super) fn settle(
+    question: &Question<'_>,
+    setting: &Setting,
+    joins: u64,
+) -> Result<Result<LiveCertificate, Limit>, Halt> {
+    let engine = question.engine;
+    let effort = &mut Effort { left: joins.min(engine.max_effort), unchecked: 0, budget: question.budget };
+    let mut cells = Cells::new(question, setting, effort)?;
+    let mut sets =
+        Sets::new(engine.system, &engine.grammar, DeadInteractions::default(), Interned::default());
+    let mut ranks = Ranks::new(question);
+    loop {
+        let mut fixpoint = Fixpoint::new(&mut cells, &sets, &ranks);
+        let failing = fixpoint.run(effort)?;
+        if failing.is_empty() {
+            return Ok(Ok(certify::certificate(setting, &fixpoint)));
+        }
+        let failures: Vec<_> = failing.into_iter().map(|root| Failure::new(&fixpoint, root)).try_collect()?;
+        for (position, failure) in failures.into_iter().enumerate() {
+            effort.spend(failure.net.place_count())?;
+            let mut is_new = failure.learn_ranking(question, &mut ranks)?;
+            if is_new.is_none() && setting.precision > Precision::Moves {
+                is_new = failure.learn_set(question, &mut sets)?;
+            }
+            // The first has something to teach. Were that ever wrong, an open question is better than no end.
+            debug_assert!(position > 0 || is_new != Some(false));
+            if is_new.is_none_or(|is_new| !is_new && position == 0) {
+                return Ok(Err(failure.limit));
+            }
+        }
+    }
+}
+
+impl Failure {
+    fn new(fixpoint: &Fixpoint<'_, '_>, root: u32) -> Result<Self, Halt> {
+        let (cells, question) = (&fixpoint.cells, fixpoint.cells.question);
+        if fixpoint.get(root).size as usize > super::MAX_INSTANCE {
+            return Err(Halt::Effort);
+        }
+        let Direct { system, places, grammar, .. } = question.engine;
+        let derivation = Derivation::by(
+            (system, places, grammar),
+            |_, id| fixpoint.get(id).origin,
+            root,
+            question.budget,
+        )?;
+        let net = question.unfold(system, &derivation.tree)?;
+        let marking = marking::from_tree(&net, &derivation.marking).ok_or(Halt::Effort)?;
+        let mut limit =
+            Limit { tree: derivation.tree.clone(), marking, recurring: Vec::new(), waiting: None };
+        for (symbol, id, bound) in derivation.bindings() {
+            let configuration = fixpoint.get(id);
+            let junction = match configuration.origin {
+                Origin::Joined { production, .. } => &cells.productions[production],
+                _ if cells.outlines.get(configuration.choice.cell).waits => {
+                    limit.waiting = limit.waiting.or(component(&net, bound[0]));
+                    &cells.at_leaves[&symbol]
+                }
+                _ => &cells.at_leaves[&symbol],
+            };
+            for &step in cells.steps.get(configuration.choice.fired) {
+                let moves = junction.steps[step as usize].moves.iter();
+                let moves =
+                    moves.filter_map(|one| Some((component(&net, bound[one.slot])?, one.from, one.to)));
+                let moves = moves.sorted().collect_vec();
+                let near = moves.iter().take(1).flat_map(|one| net.transitions_of(one.0));
+                limit.recurring.extend(near.filter(|&&id| {
+                    let own = net.transitions()[id].moves.iter();
+                    own.map(|one| (one.component, one.from, one.to)).sorted().eq(moves.iter().copied())
+                }));
+            }
+        }
+        limit.recurring = limit.recurring.into_iter().sorted().dedup().collect();
+        // Where no marking is followed, any state that is visited stands for it.
+        for (id, visited) in limit.visited(&net).enumerate() {
+            if !visited.contains(&limit.marking[id]) {
+                limit.marking[id] = visited[0];
+            }
+        }
+        Ok(Failure { derivation, net, limit })
+    }
+
+    /// Whether a ranking that refutes the limit is new; `None` if there is none.
+    fn learn_ranking(&self, question: &Question<'_>, ranks: &mut Ranks) -> Result<Option<bool>, Stop> {
+        let Failure { derivation, net, limit } = self;
+        let Some(weights) = ranking(net, &limit.recurring, question.budget)? else { return Ok(None) };
+        let part = |id: ComponentId| {
+            let component = net.components()[id].component_type;
+            let states = question.engine.system.types[component].states.indices();
+            Part { component, weights: states.map(|state| weights[net.place(id, state)]).collect() }
+        };
+        let mut is_new = false;
+        for (symbol, slots) in derivation.slots() {
+            let parts = slots.iter().filter_map(|&owner| component(net, owner)).map(part);
+            is_new |= ranks.learn(question, symbol, parts.collect());
+        }
+        Ok(Some(is_new))
+    }
+
+    /// The same for a set that refutes its marking.
+    fn learn_set(&self, question: &Question<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
+        let (Failure { derivation, net, limit }, system, budget) =
+            (self, question.engine.system, question.budget);
+        if derivation.is_refuted(system, sets, budget)? {
+            return Ok(Some(false));
+        }
+        let joins = derivation.joins().map(|(created, parts)| (component(net, created), parts)).collect();
+        for kind in
+            question.invariants.kinds().into_iter().chain(question.invariants.last_resort.iter().copied())
+        {
+            let Some(set) =
+                refute::find(net, &joins, &DeadInteractions::default(), kind, &limit.marking, budget)?
+            else {
+                continue;
+            };
+            let weight =
+                |node, atom, state| net.component_at(node, atom).map_or(0, |id| set[net.place(id, state)]);
+            if let Some(states) = derivation.states(system, sets, kind, weight, budget)? {
+                return Ok(Some(
+                    states.into_iter().fold(false, |any, (symbol, state)| sets.learn(symbol, state) | any),
+                ));
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn component(net: &Net, owner: Option<Owner>) -> Option<ComponentId> {
+    net.component_at(owner?.0, owner?.1)
+}

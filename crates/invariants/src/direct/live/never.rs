@@ -1,0 +1,188 @@
+//! Places that are never marked together: of one component, of two that an interaction names, or all that a
+//! transition takes.
+//!
+//! Nothing else refutes "this philosopher eats for ever, and the fork is free now and then". Whatever exploration
+//! does not meet is asked as one error. What a candidate has is given up, and the rest is asked again (Flanagan and
+//! Leino, *Houdini*, 2001).
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use rustc_hash::FxHashSet;
+
+use paramcheck_certificate::data::Certificate;
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::ErrorFormula;
+use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, RuleId, VariableId};
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::marking;
+use paramcheck_nets::instance::net::{Marking, Net};
+use paramcheck_text::index::Idx;
+
+use super::safety::{Safety, with_patterns};
+use super::{Limit, Question};
+use crate::firing::{InteractionFiring, firings};
+use crate::outcome::Halt;
+use crate::strategy::InvariantChoice;
+
+/// How often the question is put.
+const MAX_ROUNDS: usize = 40;
+/// How many markings of one instance are looked at.
+const MAX_MARKINGS: usize = 500;
+/// How many lists of places may be suspected.
+const MAX_SUSPECTS: usize = 20_000;
+
+/// Places of the components that variables of one node are bound to.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Together {
+    pub(super) rule: RuleId,
+    /// Ascending.
+    pub(super) places: Vec<(VariableId, TypeId, StateId)>,
+}
+
+impl Together {
+    /// The places that a firing takes.
+    pub(super) fn before(system: &System, firing: &InteractionFiring) -> Self {
+        let participants = &system.rules[firing.rule].interactions[firing.interaction].participants;
+        let places =
+            participants.iter().zip(&firing.combination).map(|(&(_, variable), &(component, id))| {
+                (variable, component, system.types[component].transitions[id].from)
+            });
+        Together { rule: firing.rule, places: places.sorted().collect() }
+    }
+
+    pub(super) fn pattern(&self, group: PatternGroupId) -> (RuleId, Pattern) {
+        let conditions =
+            self.places.iter().map(|&(variable, component, state)| (variable, vec![(component, state)]));
+        (self.rule, Pattern { group, conditions: conditions.collect() })
+    }
+}
+
+impl Question<'_> {
+    /// What these invariants prove never to be together, with the proof; `None` if that is nothing.
+    pub(super) fn never_together(
+        &self,
+        invariants: &InvariantChoice,
+        joins: u64,
+    ) -> Result<Option<(Vec<Together>, Certificate)>, Halt> {
+        let (system, group) = (self.engine.system, PatternGroupId::new(0));
+        let mut suspects = self.suspects()?;
+        // In `probe` a pattern per list of variables tells which components these are.
+        let scopes =
+            suspects.iter().map(|one| (one.rule, one.places.iter().map(|place| place.0).collect_vec()));
+        let scopes = scopes.unique().collect_vec();
+        let patterns = scopes.iter().enumerate().map(|(at, (rule, variables))| {
+            let conditions = variables.iter().map(|&it| (it, places(system, &system.rules[*rule], it)));
+            (*rule, Pattern { group: PatternGroupId::new(at), conditions: conditions.collect() })
+        });
+        let probe = with_patterns(system, &vec![""; scopes.len()], patterns);
+        let mut explored = FxHashSet::default();
+        for _ in 0..MAX_ROUNDS {
+            let never = minimal(&suspects);
+            if never.is_empty() {
+                break;
+            }
+            let asked = with_patterns(system, &["never"], never.iter().map(|one| one.pattern(group)));
+            let (tree, candidate) =
+                match self.ask(&asked, ("never", ErrorFormula::Pattern(group)), invariants, joins)? {
+                    Safety::Proved(proof) => return Ok(Some((never, *proof))),
+                    Safety::Candidate(tree, marking) => (tree, marking),
+                };
+            let net = self.unfold(&probe, &tree)?;
+            let reached = if explored.insert(tree) { some_markings(&net) } else { Vec::new() };
+            let markings = reached.into_iter().chain(marking::from_tree(&net, &candidate)).collect_vec();
+            for occurrence in net.patterns() {
+                self.budget.check()?;
+                let (rule, variables) = &scopes[occurrence.group.index()];
+                for marking in &markings {
+                    let bound = variables.iter().zip(&occurrence.conditions);
+                    let places =
+                        bound.map(|(&it, &(id, _))| (it, net.components()[id].component_type, marking[id]));
+                    suspects.remove(&Together { rule: *rule, places: places.collect() });
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    fn suspects(&self) -> Result<BTreeSet<Together>, Halt> {
+        let (system, mut suspects) = (self.engine.system, BTreeSet::new());
+        for (id, rule) in self.rules() {
+            let parties = rule.interactions.iter().map(|one| one.participants.iter().map(|it| it.1).sorted());
+            let tied = parties.flat_map(|party| party.clone().combinations(1).chain(party.combinations(2)));
+            let scopes = rule.instance_atoms().map(|atom| vec![atom.variable]).chain(tied).unique();
+            let bound = |it| {
+                places(system, rule, it).into_iter().map(move |(component, state)| (it, component, state))
+            };
+            let few = scopes.flat_map(|scope| scope.into_iter().map(bound).multi_cartesian_product());
+            let taken = rule.interactions.indices().flat_map(|interaction| firings(system, id, interaction));
+            for one in few
+                .map(|places| Together { rule: id, places })
+                .chain(taken.map(|it| Together::before(system, &it)))
+            {
+                if suspects.insert(one) && suspects.len() > MAX_SUSPECTS {
+                    return Err(Halt::Effort);
+                }
+            }
+        }
+        Ok(suspects)
+    }
+
+    /// The pre-places of those transitions of a limit that were not seen enabled among the states that it visits.
+    /// A marking at which one of these fires is the likeliest to be refuted.
+    pub(super) fn unlikely(&self, limit: &Limit) -> Result<Vec<Together>, Halt> {
+        let system = self.engine.system;
+        let net = self.unfold(system, &limit.tree)?;
+        let visited = limit.visited(&net);
+        // A look ahead refutes reachable markings too.
+        let mut markings = if self.live.form.is_possibility() { Vec::new() } else { some_markings(&net) };
+        markings
+            .retain(|marking| marking.iter().zip(&visited).all(|(state, visited)| visited.contains(state)));
+        markings.push(limit.marking.clone());
+        let unseen =
+            limit.recurring.iter().filter(|&&id| !markings.iter().any(|marking| net.is_enabled(id, marking)));
+        let before = unseen.map(|&id| &net.transitions()[id]).map(|transition| {
+            let rule = &system.rules[transition.rule];
+            let places = transition.moves.iter().enumerate().filter_map(|(at, one)| {
+                let component = &net.components()[one.component];
+                let variable = match transition.interaction {
+                    Some(interaction) => rule.interactions[interaction].participants[at].1,
+                    None => rule.instance_atoms().nth(component.atom)?.variable,
+                };
+                Some((variable, component.component_type, one.from))
+            });
+            Together { rule: transition.rule, places: places.sorted().collect() }
+        });
+        Ok(before.collect())
+    }
+}
+
+/// Where the component of a variable may be.
+fn places(system: &System, rule: &Rule, variable: VariableId) -> Vec<(TypeId, StateId)> {
+    let types = rule.variables[variable].types.iter();
+    types
+        .flat_map(|&component| system.types[component].states.indices().map(move |state| (component, state)))
+        .collect()
+}
+
+/// Those that do not follow from a shorter one.
+fn minimal(all: &BTreeSet<Together>) -> Vec<Together> {
+    let follows = |one: &Together| {
+        let mut parts =
+            (1..one.places.len().min(3)).flat_map(|size| one.places.iter().copied().combinations(size));
+        parts.any(|places| all.contains(&Together { rule: one.rule, places }))
+    };
+    all.iter().filter(|one| !follows(one)).cloned().collect()
+}
+
+/// The reachable markings nearest to the start.
+fn some_markings(net: &Net) -> Vec<Marking> {
+    let (mut found, mut known) = (vec![net.initial()], FxHashSet::from_iter([net.initial()]));
+    let mut next = 0;
+    while let Some(marking) = found.get(next).filter(|_| found.len() < MAX_MARKINGS).cloned() {
+        let successors = net.enabled(&marking).map(|id| net.transitions()[id].after(&marking));
+        found.extend(successors.filter(|one| known.insert(one.clone())).take(MAX_MARKINGS));
+        next += 1;
+    }
+    found
+}

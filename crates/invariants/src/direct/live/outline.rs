@@ -1,0 +1,237 @@
+//! What a part of a limit shows its context, whatever has been learnt; and what it means for that part that a
+//! transition goes on firing, or does not.
+//!
+//! Of a component it is only guessed whether it stays or moves. The states that it visits are those of the
+//! transitions that fire. Fairness and places that are never together say the same thing: that some states are
+//! not marked at once from some point on. They are *owed*, and must not be *seen*.
+
+use smallvec::SmallVec;
+
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::live::Strength;
+
+use super::graph::{Edges, States, bit};
+use super::junction::Step;
+
+/// What is guessed of a component.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Motion {
+    /// It stays there for ever.
+    Stays(StateId),
+    /// It moves for ever; its state in the marking that recurs, if that is followed.
+    Moves(Option<StateId>),
+    /// No context has anything to do with it.
+    Closed,
+}
+
+impl Motion {
+    /// The state in the marking that recurs, if it is known.
+    pub(super) fn state(self) -> Option<StateId> {
+        match self {
+            Motion::Stays(state) => Some(state),
+            Motion::Moves(state) => state,
+            Motion::Closed => None,
+        }
+    }
+}
+
+/// A component in sight. The sets are empty unless it moves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Slot {
+    pub(super) component: TypeId,
+    pub(super) motion: Motion,
+    /// States that it is in again and again.
+    pub(super) visited: States,
+    /// States that it is not.
+    pub(super) avoided: States,
+    /// Edges that it takes again and again.
+    pub(super) touched: Edges,
+    /// For what stays possible: states to which steps lead it from the marking, which leave all others in sight
+    /// where they were.
+    pub(super) ahead: States,
+}
+
+impl Slot {
+    pub(super) fn new(component: TypeId, motion: Motion) -> Self {
+        let visited = if let Motion::Moves(Some(state)) = motion { bit(state) } else { 0 };
+        Slot { component, motion, visited, avoided: 0, touched: 0, ahead: 0 }
+    }
+
+    pub(super) fn moves(&self) -> bool {
+        matches!(self.motion, Motion::Moves(_))
+    }
+
+    /// Whether it may be in this place late in the run.
+    pub(super) fn may_be(&self, component: TypeId, state: StateId) -> bool {
+        self.component == component && (self.moves() || self.motion == Motion::Stays(state))
+    }
+}
+
+/// Slots that move, ascending, each with a state.
+pub(super) type Tuple = SmallVec<[(usize, StateId); 3]>;
+
+/// The fields are those of a [configuration](paramcheck_certificate::data::live::Configuration).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Outline {
+    pub(super) slots: Vec<Slot>,
+    pub(super) waits: bool,
+    pub(super) activity: u32,
+    /// Ascending.
+    pub(super) seen: Vec<Tuple>,
+    /// Ascending.
+    pub(super) owed: Vec<Tuple>,
+    /// Whether `seen` and `owed` are kept.
+    pub(super) has_tuples: bool,
+}
+
+fn is_within<T: PartialEq>(part: &[T], whole: &[T]) -> bool {
+    part.iter().all(|one| whole.contains(one))
+}
+
+fn insert(all: &mut Vec<Tuple>, tuple: Tuple) {
+    if let Err(position) = all.binary_search(&tuple) {
+        all.insert(position, tuple);
+    }
+}
+
+/// Methods that give `None` have found that no run has such a limit.
+impl Outline {
+    fn moving(&self, places: impl Iterator<Item = (usize, StateId)>) -> Tuple {
+        let mut tuple: Tuple = places.filter(|&(slot, _)| self.slots[slot].moves()).collect();
+        tuple.sort_unstable();
+        tuple
+    }
+
+    /// These places are marked together again and again. Who stays must be where they say.
+    pub(super) fn see(&mut self, places: impl Iterator<Item = (usize, StateId)>) -> Option<()> {
+        let tuple = self.moving(places);
+        for &(slot, state) in &tuple {
+            let slot = &mut self.slots[slot];
+            (slot.avoided & bit(state) == 0).then(|| slot.visited |= bit(state))?;
+        }
+        if self.has_tuples && tuple.len() > 1 {
+            (!self.owed.iter().any(|owed| is_within(owed, &tuple))).then(|| insert(&mut self.seen, tuple))?;
+        }
+        Some(())
+    }
+
+    /// These places are not marked together from some point on. Who stays must be where they say. What is
+    /// said of several that move is remembered only if it `is_kept`.
+    pub(super) fn owe(
+        &mut self,
+        places: impl Iterator<Item = (usize, StateId)>,
+        is_kept: bool,
+    ) -> Option<()> {
+        let tuple = self.moving(places);
+        if tuple.iter().all(|&(slot, state)| self.slots[slot].motion.state() == Some(state)) {
+            return None;
+        }
+        if let [(slot, state)] = *tuple {
+            let slot = &mut self.slots[slot];
+            return (slot.visited & bit(state) == 0).then(|| slot.avoided |= bit(state));
+        }
+        if self.seen.iter().any(|seen| is_within(&tuple, seen)) {
+            return None;
+        }
+        if self.has_tuples && is_kept {
+            insert(&mut self.owed, tuple);
+        }
+        Some(())
+    }
+
+    /// Whether `step`, whose participants may be where it needs them, can fire late in the run.
+    pub(super) fn allows(&self, step: &Step) -> bool {
+        !step.is_excluded && step.moves.iter().all(|one| one.from == one.to || self.slots[one.slot].moves())
+    }
+
+    /// A step that is allowed fires again and again.
+    pub(super) fn fire(&mut self, step: &Step) -> Option<()> {
+        self.see(step.before())?;
+        self.see(step.after())?;
+        step.moves.iter().for_each(|one| self.slots[one.slot].touched |= one.edge);
+        let is_enabled =
+            step.before().all(|(slot, from)| self.slots[slot].motion.state().is_none_or(|it| it == from));
+        self.activity = self.activity.max(2 * step.priority + u32::from(is_enabled));
+        Some(())
+    }
+
+    /// A step, whose participants may be where it needs them, does not fire from some point on.
+    pub(super) fn neglect(&mut self, step: &Step) -> Option<()> {
+        match step.strength {
+            Strength::Unfair | Strength::Progress => Some(()),
+            Strength::Weak => step.moves.iter().any(|one| self.slots[one.slot].moves()).then_some(()),
+            Strength::Strong => self.owe(step.before(), true),
+        }
+    }
+
+    /// With the slots of `other` behind its own. Of those that are `shared` its own stand for both.
+    pub(super) fn beside(&self, other: &Outline, shared: &[(usize, usize)]) -> Option<Outline> {
+        let mut both = Outline {
+            slots: [&self.slots[..], &other.slots].concat(),
+            waits: self.waits || other.waits,
+            activity: self.activity.max(other.activity),
+            seen: self.seen.clone(),
+            owed: self.owed.clone(),
+            has_tuples: self.has_tuples,
+        };
+        for &(left, right) in shared {
+            let (own, more) = (&mut both.slots[left], other.slots[right]);
+            own.visited |= more.visited;
+            own.avoided |= more.avoided;
+            own.touched |= more.touched;
+            own.ahead |= more.ahead;
+            both.slots[self.slots.len() + right] = Slot::new(more.component, Motion::Closed);
+        }
+        let here = |&(slot, state): &(usize, StateId)| {
+            (shared.iter().find(|pair| pair.1 == slot).map_or(self.slots.len() + slot, |pair| pair.0), state)
+        };
+        other.seen.iter().try_for_each(|tuple| both.see(tuple.iter().map(here)))?;
+        other.owed.iter().try_for_each(|tuple| both.owe(tuple.iter().map(here), true))?;
+        Some(both)
+    }
+
+    /// What is left of it in these slots, of which some are closed from now on.
+    pub(super) fn keeping(&self, output: &[usize], is_closed: impl Fn(usize) -> bool) -> Outline {
+        let slot = |(at, &from): (usize, &usize)| match is_closed(at) {
+            true => Slot::new(self.slots[from].component, Motion::Closed),
+            false => self.slots[from],
+        };
+        let Outline { waits, activity, has_tuples, .. } = *self;
+        let slots = output.iter().enumerate().map(slot).collect();
+        let mut kept = Outline { slots, waits, activity, has_tuples, ..Outline::default() };
+        let there =
+            |&(slot, state): &(usize, StateId)| Some((output.iter().position(|&it| it == slot)?, state));
+        for tuple in &self.seen {
+            let left = kept.moving(tuple.iter().filter_map(there));
+            if left.len() > 1 {
+                insert(&mut kept.seen, left);
+            }
+        }
+        for tuple in &self.owed {
+            let left = kept.moving(tuple.iter().filter_map(there));
+            if left.len() == tuple.len() {
+                insert(&mut kept.owed, left);
+            }
+        }
+        kept
+    }
+
+    /// What outlines must agree in to be compared.
+    pub(super) fn kin(&self) -> Outline {
+        let slots = self.slots.iter().map(|&slot| Slot { avoided: 0, touched: 0, ahead: 0, ..slot });
+        Outline { slots: slots.collect(), activity: self.activity, ..Outline::default() }
+    }
+
+    /// Of two of one kin: whether every context that completes `other` to a limit completes this one.
+    pub(super) fn covers(&self, other: &Outline) -> bool {
+        let mut slots = self.slots.iter().zip(&other.slots);
+        (self.waits || !other.waits)
+            && slots.all(|(own, other)| {
+                own.avoided & !other.avoided == 0
+                    && own.ahead & !other.ahead == 0
+                    && other.touched & !own.touched == 0
+            })
+            && is_within(&self.seen, &other.seen)
+            && is_within(&self.owed, &other.owed)
+    }
+}

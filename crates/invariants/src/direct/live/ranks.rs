@@ -1,0 +1,162 @@
+//! Rankings across all instances: weights of places that nothing in a limit raises, and something lowers.
+//!
+//! As with [sets](crate::direct::sets), what a ranking of one instance shows at each symbol is learnt, and every
+//! combination of what was learnt counts. It shows the weights of those slots whose weight the context can
+//! change. One that shows none, and has fallen, refutes the limit in every context.
+
+use itertools::Itertools;
+
+use paramcheck_text::index::{Idx, IndexVec};
+
+use super::cells::{Cells, Numbered};
+use super::junction::{Fired, Junction};
+use super::{Effort, Question};
+use crate::direct::grammar::{ProductionId, SymbolId};
+use crate::direct::sets::Part;
+use crate::outcome::Halt;
+
+/// Per slot the number of its weights, if it shows any. They count only if the component has their type.
+pub(super) type Shown = Vec<Option<u32>>;
+
+/// What is known of a ranking in a part of a limit; the least first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Trend {
+    /// Something may raise it.
+    Lost,
+    /// Nothing raises it.
+    Level,
+    /// Nothing raises it, and something lowers it.
+    Falls,
+}
+
+/// What has been learnt.
+pub(super) struct Ranks {
+    pub(super) parts: Numbered<Part>,
+    /// Per symbol; the first shows nothing.
+    pub(super) shown: IndexVec<SymbolId, Numbered<Shown>>,
+    /// Per leaf the weights of its component, shown or not; the first are none.
+    pub(super) at_leaves: IndexVec<SymbolId, Numbered<Option<u32>>>,
+}
+
+/// Rankings of the parts of a junction that go together.
+pub(super) struct Combination {
+    parts: [usize; 2],
+    result: usize,
+    /// Per step of the junction.
+    trends: Vec<Trend>,
+}
+
+impl Ranks {
+    pub(super) fn new(question: &Question<'_>) -> Self {
+        let mut ranks =
+            Ranks { parts: Numbered::default(), shown: IndexVec::new(), at_leaves: IndexVec::new() };
+        for (id, symbol) in question.engine.grammar.symbols.enumerate() {
+            ranks.shown.push(Numbered::default());
+            ranks.at_leaves.push(Numbered::default());
+            ranks.shown[id].number(vec![None; symbol.slots]);
+            ranks.at_leaves[id].number(None);
+        }
+        ranks
+    }
+
+    /// Learns that a ranking has these weights at the slots of a symbol. `false` if that was known.
+    pub(super) fn learn(&mut self, question: &Question<'_>, symbol: SymbolId, parts: Vec<Part>) -> bool {
+        let count = |ranks: &Ranks| ranks.shown[symbol].list.len() + ranks.at_leaves[symbol].list.len();
+        let before = count(self);
+        let number =
+            |part: Part| part.weights.iter().any(|&weight| weight != 0).then(|| self.parts.number(part));
+        let parts: Shown = parts.into_iter().map(number).collect();
+        if question.engine.grammar.symbols[symbol].made_by.is_empty() {
+            self.at_leaves[symbol].number(parts[0]);
+        }
+        let shown = self.showing(question, symbol, parts.into_iter());
+        self.shown[symbol].number(shown);
+        count(self) > before
+    }
+
+    /// Without the weights that no port changes which the context may use.
+    fn showing(
+        &self,
+        question: &Question<'_>,
+        symbol: SymbolId,
+        parts: impl Iterator<Item = Option<u32>>,
+    ) -> Shown {
+        let slots = parts.zip(&question.contexts[symbol]).map(|(part, open)| {
+            let Part { component, weights } = self.parts.get(part?);
+            let mut edges = question.graphs[*component].ends(open.by_ports[*component]);
+            part.filter(|_| edges.any(|(from, to)| weights[from.index()] != weights[to.index()]))
+        });
+        slots.collect()
+    }
+
+    /// The combinations of a production.
+    pub(super) fn of_production(
+        &self,
+        cells: &Cells<'_>,
+        id: ProductionId,
+        effort: &mut Effort<'_>,
+    ) -> Result<Vec<Combination>, Halt> {
+        let (production, nothing) = (&cells.question.engine.grammar.productions[id], vec![Vec::new()]);
+        let rights = production.right.map_or(&nothing, |symbol| &self.shown[symbol].list);
+        let lefts = &self.shown[production.left].list;
+        effort.spend(lefts.len() * rights.len())?;
+        let all = lefts.iter().enumerate().cartesian_product(rights.iter().enumerate());
+        let fitting = all.filter(|((_, x), (_, y))| production.shared.iter().all(|&(l, r)| x[l] == y[r]));
+        let combine = |((left, x), (right, y)): ((usize, &Shown), (usize, &Shown))| {
+            let both = [&x[..], y].concat();
+            let kept = production.output.iter().map(|&slot| both[slot]);
+            let result =
+                self.shown[production.result].find(&self.showing(cells.question, production.result, kept))?;
+            let trends = self.trends(&cells.productions[id], &both);
+            Some(Combination { parts: [left, right], result: result as usize, trends })
+        };
+        Ok(fitting.filter_map(combine).collect())
+    }
+
+    /// Those of a leaf, which has no parts.
+    pub(super) fn of_leaf(&self, cells: &Cells<'_>, leaf: SymbolId) -> Vec<Combination> {
+        let combine = |&part: &Option<u32>| {
+            let result = self.shown[leaf].find(&self.showing(cells.question, leaf, [part].into_iter()))?;
+            let trends = self.trends(&cells.at_leaves[&leaf], &[part]);
+            Some(Combination { parts: [0, 0], result: result as usize, trends })
+        };
+        self.at_leaves[leaf].list.iter().filter_map(combine).collect()
+    }
+
+    fn trends(&self, junction: &Junction, parts: &[Option<u32>]) -> Vec<Trend> {
+        let trends = junction.steps.iter().map(|step| {
+            let changes = step.moves.iter().filter_map(|one| {
+                let Part { component, weights } = self.parts.get(parts[one.slot]?);
+                (*component == one.component)
+                    .then(|| i64::from(weights[one.to.index()] - weights[one.from.index()]))
+            });
+            match changes.sum::<i64>() {
+                1.. => Trend::Lost,
+                0 => Trend::Level,
+                _ => Trend::Falls,
+            }
+        });
+        trends.collect()
+    }
+
+    /// The trends at `symbol`, given those of the parts that there are and what fires. `None`: the limit is refuted.
+    pub(super) fn join(
+        &self,
+        symbol: SymbolId,
+        combinations: &[Combination],
+        parts: &[&[Trend]],
+        fired: &Fired,
+    ) -> Option<Vec<Trend>> {
+        let mut trends = vec![Trend::Lost; self.shown[symbol].list.len()];
+        for one in combinations {
+            let below = parts.iter().zip(one.parts).map(|(trends, at)| trends[at]);
+            let mut all = below.chain(fired.iter().map(|&step| one.trends[step as usize]));
+            if let Some(trend) =
+                all.try_fold(Trend::Level, |sum, more| (more != Trend::Lost).then(|| sum.max(more)))
+            {
+                trends[one.result] = trends[one.result].max(trend);
+            }
+        }
+        (trends[0] != Trend::Falls).then_some(trends)
+    }
+}

@@ -1,0 +1,148 @@
+//! What a live property asks of safety: where components may be late in a run that violates it, and that no such
+//! run ends.
+//!
+//! A run ends in one marking. So that is an error of the same system with other patterns, and all that proves
+//! errors is at hand.
+
+use paramcheck_certificate::data::Certificate;
+use paramcheck_model::error::{ErrorFormula, NamedError};
+use paramcheck_model::live::{Live, Places, Strength};
+use paramcheck_model::rule::{InstanceAtom, Pattern, PatternGroupId, RuleId};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_nets::instance::marking;
+use paramcheck_text::index::{Idx, IndexVec};
+
+use super::graph::{States, members, set_of};
+use super::never::Together;
+use super::{Limit, Question};
+use crate::direct::{Direct, Outcome};
+use crate::firing::firings;
+use crate::outcome::{Halt, Scout, Unfinished};
+use crate::strategy::InvariantChoice;
+
+/// The states that the component of an instance atom may be in, late in a run that violates the property.
+pub(super) struct Domain {
+    pub(super) anybody: States,
+    /// If it is the one that waits in vain.
+    pub(super) waiting: States,
+}
+
+/// The answer about an error.
+pub(super) enum Safety {
+    Proved(Box<Certificate>),
+    Candidate(RewritingTree, TreeMarking),
+}
+
+struct Blind;
+
+impl Scout for Blind {}
+
+/// `system` with these groups of patterns in place of its own, and without errors.
+pub(super) fn with_patterns(
+    system: &System,
+    groups: &[&str],
+    patterns: impl IntoIterator<Item = (RuleId, Pattern)>,
+) -> System {
+    let pattern_groups = groups.iter().map(|&name| name.to_owned()).collect();
+    let mut system = System { pattern_groups, errors: IndexVec::new(), ..system.clone() };
+    system.rules.iter_mut().for_each(|rule| rule.patterns.clear());
+    patterns.into_iter().for_each(|(rule, pattern)| system.rules[rule].patterns.push(pattern));
+    system
+}
+
+impl Question<'_> {
+    pub(super) fn domain(&self, never: &[Together], rule: RuleId, atom: &InstanceAtom) -> Domain {
+        let graph = &self.graphs[atom.component];
+        let own = |places: &Places| set_of(places.iter().filter(|it| it.0 == atom.component).map(|it| it.1));
+        let never = set_of(never.iter().filter_map(|one| match one.places[..] {
+            [(variable, component, state)]
+                if (one.rule, variable, component) == (rule, atom.variable, atom.component) =>
+            {
+                Some(state)
+            }
+            _ => None,
+        }));
+        let start = set_of(atom.initial.iter().copied());
+        let reached = graph.reach(start, never);
+        let (anybody, waiting) = match &self.live.form {
+            Live::Terminates => (reached, 0),
+            Live::Response { from, to } => (reached, graph.reach(reached & own(from), never | own(to))),
+            Live::Recurs(goal) | Live::PossibleSome(goal) => (reached & !own(goal), 0),
+            Live::Eventually(goal) => (graph.reach(start, never | own(goal)), 0),
+            Live::PossibleEach(goal) => (reached, if own(goal) == 0 { 0 } else { reached & !own(goal) }),
+        };
+        Domain { anybody, waiting }
+    }
+
+    /// The proof that no run ends in violation, or an end that these invariants leave.
+    pub(super) fn ending(
+        &self,
+        never: &[Together],
+        invariants: &InvariantChoice,
+        joins: u64,
+    ) -> Result<Result<Certificate, Limit>, Halt> {
+        let (system, [excused, waits]) = (self.engine.system, [0, 1].map(PatternGroupId::new));
+        let mut patterns = Vec::new();
+        for (id, rule) in self.rules() {
+            for firing in rule.interactions.indices().flat_map(|interaction| firings(system, id, interaction))
+            {
+                if self.fairness.of(firing.combination.iter().copied()) != Strength::Unfair {
+                    patterns.push(Together::before(system, &firing).pattern(excused));
+                }
+            }
+            for atom in rule.instance_atoms() {
+                let (domain, component) = (self.domain(never, id, atom), atom.component);
+                let internal = system.types[component].internal_transitions();
+                let owed =
+                    internal.filter(|(one, _)| self.fairness.of([(component, *one)]) != Strength::Unfair);
+                let no_end =
+                    set_of(owed.map(|(_, one)| one.from)) | (self.graphs[component].states & !domain.anybody);
+                for (group, states) in
+                    [(excused, no_end), (waits, domain.waiting)].into_iter().filter(|it| it.1 != 0)
+                {
+                    let places = members(states).map(|state| (component, state)).collect();
+                    patterns.push((id, Pattern { group, conditions: vec![(atom.variable, places)] }));
+                }
+            }
+        }
+        let mut formula = ErrorFormula::Not(Box::new(ErrorFormula::Pattern(excused)));
+        if self.is_about_each() {
+            formula = ErrorFormula::And(vec![formula, ErrorFormula::Pattern(waits)]);
+        }
+        let asked = with_patterns(system, &["excused", "waits"], patterns);
+        let (tree, marking) = match self.ask(&asked, ("ending", formula), invariants, joins)? {
+            Safety::Proved(proof) => return Ok(Ok(*proof)),
+            Safety::Candidate(tree, marking) => (tree, marking),
+        };
+        let net = self.unfold(&asked, &tree)?;
+        let marking = marking::from_tree(&net, &marking).ok_or(Halt::Effort)?;
+        let mut waiting =
+            net.patterns().iter().filter(|one| one.group == waits).flat_map(|one| &one.conditions);
+        let waiting = waiting.find(|(id, states)| states.contains(&marking[*id])).map(|(id, _)| *id);
+        Ok(Err(Limit { tree, marking, recurring: Vec::new(), waiting }))
+    }
+
+    pub(super) fn ask(
+        &self,
+        system: &System,
+        (name, formula): (&str, ErrorFormula),
+        invariants: &InvariantChoice,
+        joins: u64,
+    ) -> Result<Safety, Halt> {
+        let engine = Direct::within(system, self.budget)?.with_effort(joins.min(self.engine.max_effort));
+        match engine.decide(
+            &NamedError { name: name.to_owned(), formula },
+            invariants,
+            &mut Blind,
+            self.budget,
+        ) {
+            Outcome::Proved { evidence, .. } => Ok(Safety::Proved(evidence)),
+            Outcome::Candidate { tree, marking, .. } => Ok(Safety::Candidate(tree, marking)),
+            Outcome::Stopped { reason: Unfinished::Stopped(stop), .. } => Err(stop.into()),
+            Outcome::Stopped { .. } | Outcome::Unsettled { .. } | Outcome::Unsupported(_) => {
+                Err(Halt::Effort)
+            }
+        }
+    }
+}

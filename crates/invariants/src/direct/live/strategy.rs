@@ -1,0 +1,137 @@
+//! In which order a live property is tried: coarse limits first, and finer ones where a limit is left.
+
+use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::{LiveCertificate, Precision};
+use paramcheck_model::live::{Live, Strength};
+use paramcheck_text::limits::Stop;
+
+use super::{Limit, LiveOutcome, Question, Setting, learn};
+use crate::kind::InvariantKind;
+use crate::outcome::Halt;
+use crate::strategy::InvariantChoice;
+
+/// How many joins limits may take before it is asked which places are never together; these leave fewer.
+const MAX_FIRST: u64 = 20_000;
+/// How many they may take afterwards, in each precision.
+const MAX_JOINS: u64 = 10_000_000;
+/// How many joins a question of safety may take.
+const MAX_SAFETY: u64 = 2_000_000;
+/// How many transitions may be preferred.
+const MAX_PREFERRED: usize = 6;
+
+/// A question in progress.
+struct Attempts<'q> {
+    question: &'q Question<'q>,
+    is_real: &'q mut dyn FnMut(&Limit) -> bool,
+    setting: Setting,
+    never_proof: Option<Certificate>,
+    /// The last limit that nothing refuted.
+    left: Option<Limit>,
+    is_violated: bool,
+}
+
+pub(super) fn run(question: &Question<'_>, is_real: &mut dyn FnMut(&Limit) -> bool) -> LiveOutcome {
+    let setting = Setting { precision: Precision::Moves, never: Vec::new(), preferred: Vec::new() };
+    let mut attempts =
+        Attempts { question, is_real, setting, never_proof: None, left: None, is_violated: false };
+    match attempts.all() {
+        Ok(Some(certificate)) => LiveOutcome::Proved(Box::new(certificate)),
+        Ok(None) => LiveOutcome::Open { limit: attempts.left, stopped: None },
+        Err(stop) => LiveOutcome::Open { limit: attempts.left, stopped: Some(stop) },
+    }
+}
+
+/// `None` where the effort was not enough.
+fn within_effort<T>(result: Result<T, Halt>) -> Result<Option<T>, Stop> {
+    match result {
+        Ok(value) => Ok(Some(value)),
+        Err(Halt::Effort) => Ok(None),
+        Err(Halt::Stopped(stop)) => Err(stop),
+    }
+}
+
+impl Attempts<'_> {
+    fn all(&mut self) -> Result<Option<LiveCertificate>, Stop> {
+        let chosen = self.question.invariants;
+        let is_simple = |kind: &InvariantKind| kind.cost() < InvariantKind::Parity.cost();
+        let simple = InvariantChoice::only(chosen.kinds().into_iter().filter(is_simple));
+        let with_pairs = InvariantChoice { exclusive: chosen.exclusive, ..simple.clone() };
+        let mut proof = self.limits(MAX_FIRST)?.flatten();
+        if self.complete(&mut proof, &with_pairs)? {
+            return Ok(proof);
+        }
+        let all = InvariantChoice::only(chosen.kinds().into_iter().chain(chosen.last_resort.iter().copied()));
+        for (round, invariants) in
+            [simple, InvariantChoice { exclusive: chosen.exclusive, ..all }].iter().enumerate()
+        {
+            if self.is_violated {
+                break;
+            }
+            match within_effort(self.question.never_together(invariants, MAX_SAFETY))?.flatten() {
+                Some((never, proof)) if never != self.setting.never => {
+                    (self.setting.never, self.never_proof) = (never, Some(proof));
+                }
+                _ if round > 0 => break,
+                _ => {}
+            }
+            let mut proof = self.finer_and_finer()?;
+            if self.complete(&mut proof, &with_pairs)? || self.complete(&mut proof, chosen)? {
+                return Ok(proof);
+            }
+        }
+        Ok(None)
+    }
+
+    fn finer_and_finer(&mut self) -> Result<Option<LiveCertificate>, Stop> {
+        let fairness = &self.question.fairness;
+        let has_strong =
+            fairness.named.values().chain([&fairness.otherwise]).any(|one| *one == Strength::Strong);
+        (self.setting.precision, self.setting.preferred) = (Precision::Moves, Vec::new());
+        while let Some(proof) = self.limits(MAX_JOINS)? {
+            let Some(limit) = self.left.as_ref().filter(|_| proof.is_none() && !self.is_violated) else {
+                return Ok(proof);
+            };
+            let Setting { precision, preferred, .. } = &mut self.setting;
+            if *precision == Precision::Moves {
+                *precision = Precision::Marking;
+                continue;
+            }
+            let mut unlikely = within_effort(self.question.unlikely(limit))?.into_iter().flatten();
+            match unlikely.find(|one| !preferred.contains(one)) {
+                Some(one) if preferred.len() < MAX_PREFERRED => preferred.push(one),
+                _ if has_strong && *precision == Precision::Marking => {
+                    (*precision, *preferred) = (Precision::Tuples, Vec::new());
+                }
+                _ => break,
+            }
+        }
+        Ok(None)
+    }
+
+    /// The proof that no infinite run violates the property, if there is one; `None` if the joins are too few.
+    fn limits(&mut self, joins: u64) -> Result<Option<Option<LiveCertificate>>, Stop> {
+        let settled = within_effort(learn::settle(self.question, &self.setting, joins))?;
+        Ok(settled.map(|settled| settled.map_err(|limit| self.note(limit)).ok()))
+    }
+
+    /// Adds the proofs of safety to one about infinite runs; whether it is whole then.
+    fn complete(
+        &mut self,
+        proof: &mut Option<LiveCertificate>,
+        invariants: &InvariantChoice,
+    ) -> Result<bool, Stop> {
+        let Some(certificate) = proof.as_mut().filter(|_| !self.is_violated) else { return Ok(false) };
+        certificate.never_proof = self.never_proof.clone();
+        if self.question.live.form == Live::Terminates {
+            return Ok(true);
+        }
+        let ending = within_effort(self.question.ending(&self.setting.never, invariants, MAX_SAFETY))?;
+        certificate.ending = ending.and_then(|ending| ending.map_err(|limit| self.note(limit)).ok());
+        Ok(certificate.ending.is_some())
+    }
+
+    fn note(&mut self, limit: Limit) {
+        self.is_violated = (self.is_real)(&limit);
+        self.left = Some(limit);
+    }
+}
