@@ -8,11 +8,12 @@
 //! need not be fired), [`goal`] makes goals of error formulas. [`search`] puts these together with the
 //! reductions that are selected: `stubborn` sets and [`symmetry`], applied by `reduced`. [`sweep`] explores
 //! all instances of given sizes. [`runs`] gives an instance to the crate `temporal`, for properties of runs.
-//! [`trace`] holds firing sequences and replays them by the plain semantics.
+//! [`trace`] holds firing sequences and replays them by the plain semantics. [`fair`] decides live properties.
 //! Exploration alone never proves anything about all sizes.
 
 mod directed;
 pub mod engine;
+pub mod fair;
 pub mod goal;
 pub mod pack;
 pub mod petri;

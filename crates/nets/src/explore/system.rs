@@ -82,7 +82,7 @@ impl<const N: usize> State for [u64; N] {
 }
 
 /// A state of any number of words.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Wide(Box<[u64]>);
 
 impl State for Wide {

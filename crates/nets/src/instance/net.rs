@@ -65,7 +65,7 @@ pub struct Move {
 }
 
 /// A transition of the net.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct NetTransition {
     /// The node of the rewriting tree it comes from; for an internal transition, the component's.
     pub node: usize,
