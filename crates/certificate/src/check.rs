@@ -15,6 +15,7 @@ mod exclusive;
 mod formula;
 mod intern;
 mod kind;
+pub mod live;
 mod pairs;
 mod premises;
 mod question;
@@ -86,13 +87,17 @@ pub fn check(
 }
 
 fn check_header(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
-    let fields = [
+    compare([
         ("format", certificate.format.clone(), FORMAT.to_owned()),
         ("version", certificate.version.to_string(), certificate.version.clamp(1, data::VERSION).to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("error", certificate.error.clone(), error.name.clone()),
         ("formula", certificate.formula.clone(), print_formula(system, &error.formula)),
-    ];
+    ])
+}
+
+/// Compares fields of a header: name, what it is, what it should be.
+fn compare(fields: [(&'static str, String, String); 5]) -> Result<(), Rejection> {
     for (field, found, expected) in fields {
         if found != expected {
             return Err(Rejection::Header { field, found, expected });

@@ -72,6 +72,39 @@ pub enum Rejection {
         /// How it fails.
         fault: Box<Fault>,
     },
+    /// The proof of a live property assumes more of a net transition than is granted.
+    #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
+    Fairness {
+        /// The rule's label.
+        rule: String,
+        /// What the participants do.
+        transition: String,
+    },
+    /// A proof of safety fails that the proof of a live property rests on.
+    #[error("{field}: {reason}")]
+    Safety {
+        /// `never_proof` or `ending`.
+        field: &'static str,
+        /// How it fails.
+        reason: Box<Rejection>,
+    },
+    /// A rule produces a part of a limit that no configuration covers.
+    #[error("not closed under rule {rule}: no configuration for {limit} claims only what follows")]
+    LimitNotCovered {
+        /// The rule's label.
+        rule: String,
+        /// What the parameters do.
+        limit: String,
+    },
+    /// A configuration of the root is a whole limit, and nothing rules it out.
+    #[error("configurations[{configuration}] is a limit at the root, and none of its sets refutes it")]
+    LimitNotRefuted {
+        /// Its position.
+        configuration: usize,
+    },
+    /// The check of a live property was given up: nothing is known about the certificate.
+    #[error("the check was not finished: the certificate leaves too many limits to go through")]
+    TooManyLimits,
 }
 
 impl From<Stop> for Rejection {

@@ -182,7 +182,11 @@ pub(super) fn parameter_types(system: &System, predicate: PredicateId, position:
 }
 
 /// The states of a set with their weights, which are given for weighted kinds and only for them.
-fn weights(kind: Kind, states: Vec<StateId>, given: Option<&[i64]>) -> Result<Vec<(StateId, i64)>, String> {
+pub(super) fn weights(
+    kind: Kind,
+    states: Vec<StateId>,
+    given: Option<&[i64]>,
+) -> Result<Vec<(StateId, i64)>, String> {
     let weights = match given {
         None if kind.is_weighted() => return Err("the weights are missing".to_owned()),
         Some(_) if !kind.is_weighted() => return Err("this kind has no weights".to_owned()),

@@ -1,0 +1,295 @@
+//! Every choice of the steps of a junction that go on firing.
+//!
+//! The facts of the parts come in. Step after step fires or does not, which adds facts; a choice is given up when
+//! they contradict each other. What the other choices show at the result goes out.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::claims::Unions;
+use super::cut::{Context, Junction};
+use super::facts::{Facts, Motion, Slot, Tuple};
+use super::graph::{Edges, only, states_in};
+use super::read::Bound;
+use super::steps::{self, Step};
+use super::{Question, hold};
+use crate::check::Rejection;
+use crate::data::live::Precision;
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::live::Strength;
+
+/// How many steps in a row are taken from the marking of a limit, for what stays possible.
+const MAX_AHEAD: usize = 3;
+
+/// How many comparisons a choice is worth, beside its size.
+const WORK_PER_CHOICE: usize = 32;
+
+/// Places by slots; ascending.
+type Places = Vec<(usize, TypeId, StateId)>;
+
+/// Facts, and steps that do to rankings what those do that fire.
+pub(super) type Choice = (Facts, BTreeSet<usize>);
+
+/// A step, over the slots of the junction.
+struct Placed {
+    before: Places,
+    after: Places,
+    /// Those that change their state.
+    edges: Vec<(usize, Edges)>,
+    strength: Strength,
+    priority: usize,
+    /// Whether it takes or gives places that are never together.
+    is_dead: bool,
+    /// The first step that does the same to all rankings; none if it changes none.
+    effect: Option<usize>,
+}
+
+impl Placed {
+    /// What it takes and gives of those that move, unless it can't fire late in the run.
+    fn firing(&self, facts: &Facts) -> Option<[Tuple; 2]> {
+        if self.is_dead { None } else { Some([moving(facts, &self.before)?, moving(facts, &self.after)?]) }
+    }
+}
+
+/// Those of `places` whose components move, provided that all types fit and the others stay just there. Late in
+/// the run, that tuple is marked exactly when all the places are.
+fn moving(facts: &Facts, places: &Places) -> Option<Tuple> {
+    let fits = |&(at, component, state): &(usize, TypeId, StateId)| {
+        let slot = &facts.slots[at];
+        slot.component == component && (slot.is_moving() || slot.motion == Motion::Stays(state))
+    };
+    let tuple =
+        places.iter().filter(|place| facts.slots[place.0].is_moving()).map(|place| (place.0, place.2));
+    places.iter().all(fits).then(|| tuple.collect())
+}
+
+/// What all choices at one junction have in common.
+pub(super) struct Chooser<'a> {
+    question: &'a Question<'a>,
+    steps: Vec<Placed>,
+    /// The internal transitions of the participants, to look ahead.
+    internal: Vec<Placed>,
+    never: Vec<Places>,
+    /// Per slot and each type that it may have, the edges along which a context of the result may take it.
+    outside: Vec<BTreeMap<TypeId, Edges>>,
+    /// The slots of the result, and whether each is closed.
+    kept: Vec<(usize, bool)>,
+    keeps_tuples: bool,
+}
+
+impl<'a> Chooser<'a> {
+    /// `contexts` are those of the result.
+    pub(super) fn new(
+        question: &'a Question<'a>,
+        junction: &Junction<'_>,
+        steps: &[Step],
+        unions: &Unions<'_>,
+        contexts: &[Context],
+    ) -> Result<Self, Rejection> {
+        let (system, rule) = (question.system, &question.system.rules[junction.rule]);
+        question.spend(question.never.len())?;
+        let never = question.never.iter().filter(|one| {
+            one.rule == junction.rule && one.places.iter().all(|place| junction.variables.contains(&place.0))
+        });
+        let types = junction.variables.iter().map(|it| &rule.variables[*it].types);
+        let mut chooser = Chooser {
+            question,
+            steps: Vec::new(),
+            internal: Vec::new(),
+            never: never.map(|one| by_slots(junction, &one.places)).collect(),
+            outside: types.map(|types| types.iter().map(|component| (*component, 0)).collect()).collect(),
+            kept: junction
+                .slots(&junction.result)
+                .into_iter()
+                .zip(contexts.iter().map(Context::is_closed))
+                .collect(),
+            keeps_tuples: question.precision == Precision::Tuples,
+        };
+        for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
+            for (component, edges) in &mut chooser.outside[*slot] {
+                let open = system.types[*component].transitions.iter().filter(|one| context.may_fire(one));
+                open.for_each(|one| *edges |= question.graphs[*component].edge(one.from, one.to));
+            }
+        }
+        let mut first = BTreeMap::new();
+        for (at, step) in steps.iter().enumerate() {
+            let signs = unions.signs(at);
+            let effect = signs.iter().any(|sign| *sign != 0).then(|| *first.entry(signs).or_insert(at));
+            chooser.steps.push(Placed { effect, ..chooser.place(junction, step)? });
+        }
+        let named = junction.interactions().iter().flat_map(|one| &one.participants).map(|it| it.1);
+        for variable in named.collect::<BTreeSet<_>>() {
+            for step in
+                rule.variables[variable].types.iter().flat_map(|it| steps::internal(system, variable, *it))
+            {
+                chooser.internal.push(chooser.place(junction, &step)?);
+            }
+        }
+        Ok(chooser)
+    }
+
+    fn place(&self, junction: &Junction<'_>, step: &Step) -> Result<Placed, Rejection> {
+        let Question { graphs, fairness, preferred, .. } = self.question;
+        self.question.spend(self.never.len() + preferred.len())?;
+        let taken = step.before();
+        let (before, after) = (by_slots(junction, &taken), by_slots(junction, &step.after()));
+        let is_never =
+            |places: &Places| self.never.iter().any(|one| one.iter().all(|it| places.contains(it)));
+        let changes = step.0.iter().filter(|one| one.from != one.to);
+        let position = preferred.iter().position(|one| one.rule == junction.rule && one.places == taken);
+        Ok(Placed {
+            edges: changes
+                .map(|it| (junction.slot(it.variable), graphs[it.component].edge(it.from, it.to)))
+                .collect(),
+            strength: step.strength(fairness),
+            priority: position.map_or(1, |position| position + 2),
+            is_dead: is_never(&before) || is_never(&after),
+            effect: None,
+            before,
+            after,
+        })
+    }
+
+    /// All choices, given what the parts know together.
+    pub(super) fn choices(&self, mut facts: Facts) -> Result<BTreeSet<Choice>, Rejection> {
+        self.question.spend(WORK_PER_CHOICE + facts.size() + self.steps.len() + self.never.len())?;
+        let outside = facts
+            .slots
+            .iter()
+            .zip(&self.outside)
+            .map(|(slot, by_type)| by_type.get(&slot.component).copied());
+        // A borrower may have reckoned with a type that this rule never passes.
+        let Some(mut edges) = outside.collect::<Option<Vec<Edges>>>() else { return Ok(BTreeSet::new()) };
+        let Some(open) = self.open_steps(&mut facts) else { return Ok(BTreeSet::new()) };
+        let Some(forced) = self.look_ahead(&mut facts)? else { return Ok(BTreeSet::new()) };
+        // Per open step, last first: the edges that later steps or the context may still add.
+        let mut to_come = Vec::new();
+        for (at, _) in open.iter().rev() {
+            to_come.push(edges.clone());
+            self.steps[*at].edges.iter().for_each(|(slot, edge)| edges[*slot] |= edge);
+        }
+        if !self.is_possible(&facts, 0..edges.len(), &edges) {
+            return Ok(BTreeSet::new());
+        }
+        let mut choices = BTreeSet::from([(facts, BTreeSet::new())]);
+        for ((at, firing), edges) in open.iter().zip(to_come.iter().rev()) {
+            let step = &self.steps[*at];
+            let is_possible = |facts: &Facts| self.is_possible(facts, firing[0].iter().map(|it| it.0), edges);
+            for (mut facts, fired) in std::mem::take(&mut choices) {
+                self.question.spend(WORK_PER_CHOICE + facts.size())?;
+                hold(choices.len(), facts.size())?;
+                let with = self.fire(facts.clone(), step, firing);
+                if is_possible(&with) {
+                    choices.insert((with, fired.iter().copied().chain(step.effect).collect()));
+                }
+                if !forced.contains(at) && self.omit(&mut facts, step, &firing[0]) && is_possible(&facts) {
+                    choices.insert((facts, fired));
+                }
+            }
+        }
+        Ok(choices.into_iter().map(|(facts, fired)| (facts.restricted(&self.kept), fired)).collect())
+    }
+
+    /// The steps that may fire. Adds what holds whichever of them do; none if that is a contradiction.
+    fn open_steps(&self, facts: &mut Facts) -> Option<Vec<(usize, [Tuple; 2])>> {
+        let mut open = Vec::new();
+        for places in &self.never {
+            if moving(facts, places).is_some_and(|tuple| !facts.owe(&tuple, self.keeps_tuples)) {
+                return None;
+            }
+        }
+        for (at, step) in self.steps.iter().enumerate() {
+            let Some(before) = moving(facts, &step.before) else { continue };
+            if let Some(firing) = step.firing(facts) {
+                open.push((at, firing));
+            } else if !self.omit(facts, step, &before) {
+                return None;
+            }
+        }
+        Some(open)
+    }
+
+    /// The step fires again and again.
+    fn fire(&self, mut facts: Facts, step: &Placed, [before, after]: &[Tuple; 2]) -> Facts {
+        facts.see(before, self.keeps_tuples);
+        facts.see(after, self.keeps_tuples);
+        for (slot, edge) in &step.edges {
+            facts.slots[*slot].touched |= edge;
+        }
+        let is_disabled =
+            before.iter().any(|(slot, state)| facts.slots[*slot].marked().is_some_and(|it| it != *state));
+        facts.activity = facts.activity.max(2 * step.priority + usize::from(!is_disabled));
+        facts
+    }
+
+    /// The step, which is enabled whenever `before` is marked, stops firing. `false` if that is not fair.
+    fn omit(&self, facts: &mut Facts, step: &Placed, before: &Tuple) -> bool {
+        match step.strength {
+            Strength::Strong => facts.owe(before, self.keeps_tuples),
+            Strength::Weak => !before.is_empty(),
+            Strength::Progress | Strength::Unfair => true,
+        }
+    }
+
+    /// Whether nothing owed is seen, and those of `slots` that move can go round with the edges that are `to_come`.
+    fn is_possible(&self, facts: &Facts, mut slots: impl Iterator<Item = usize>, to_come: &[Edges]) -> bool {
+        let can_go_round = |at: usize| {
+            let Slot { component, visited, avoided, touched, .. } = facts.slots[at];
+            self.question.graphs[component].has_tour(touched | to_come[at], visited, avoided)
+        };
+        slots.all(|at| !facts.slots[at].is_moving() || can_go_round(at)) && !facts.has_clash()
+    }
+
+    /// For what stays possible, all that can fire after the marking does so again and again. Gives the steps that
+    /// are found to; none if one of them can't.
+    fn look_ahead(&self, facts: &mut Facts) -> Result<Option<BTreeSet<usize>>, Rejection> {
+        let mut forced = BTreeSet::new();
+        if !self.question.form.is_possibility() {
+            return Ok(Some(forced));
+        }
+        let start: Vec<_> = facts.slots.iter().map(Slot::marked).collect();
+        let mut newest = vec![start.clone()];
+        for (at, slot) in facts.slots.iter().enumerate() {
+            newest.extend(states_in(slot.ahead).map(|state| changed(&start, &[(at, slot.component, state)])));
+        }
+        let mut reached: BTreeSet<_> = newest.iter().cloned().collect();
+        for _ in 0..MAX_AHEAD {
+            for marking in std::mem::take(&mut newest) {
+                self.question.spend(self.steps.len() + self.internal.len())?;
+                hold(reached.len(), start.len())?;
+                for (at, step) in self.steps.iter().chain(&self.internal).enumerate() {
+                    if step
+                        .before
+                        .iter()
+                        .any(|it| (facts.slots[it.0].component, marking[it.0]) != (it.1, Some(it.2)))
+                    {
+                        continue;
+                    }
+                    if forced.insert(at) {
+                        let Some([_, after]) = step.firing(facts) else { return Ok(None) };
+                        facts.see(&after, self.keeps_tuples);
+                    }
+                    newest
+                        .extend(Some(changed(&marking, &step.after)).filter(|it| reached.insert(it.clone())));
+                }
+            }
+        }
+        for marking in reached {
+            let mut differing =
+                self.kept.iter().filter(|(at, is_closed)| !is_closed && marking[*at] != start[*at]);
+            if let (Some(&(at, _)), None) = (differing.next(), differing.next()) {
+                facts.slots[at].ahead |= marking[at].map_or(0, only);
+            }
+        }
+        Ok(Some(forced))
+    }
+}
+
+fn by_slots(junction: &Junction<'_>, places: &[Bound]) -> Places {
+    places.iter().map(|&(variable, component, state)| (junction.slot(variable), component, state)).collect()
+}
+
+fn changed(marking: &[Option<StateId>], places: &[(usize, TypeId, StateId)]) -> Vec<Option<StateId>> {
+    let mut marking = marking.to_vec();
+    places.iter().for_each(|&(slot, _, state)| marking[slot] = Some(state));
+    marking
+}

@@ -1,0 +1,224 @@
+//! Invariants and rankings, both called sets: which sets of the parts of a junction make a listed set of its result,
+//! and which claims follow.
+//!
+//! An invariant must be kept by all steps. A ranking must not be raised by those that go on firing.
+
+use std::collections::BTreeSet;
+
+use super::cut::{Context, Junction};
+use super::facts::Slot;
+use super::steps::Step;
+use super::{Question, hold};
+use crate::check::Rejection;
+use crate::check::intern::Interner;
+use crate::check::kind::Kind;
+use crate::check::resolve::Part;
+use paramcheck_model::component::StateId;
+use paramcheck_model::system::System;
+
+/// What an invariant or a ranking shows at a symbol.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Set {
+    /// None for a ranking.
+    pub(super) kind: Option<Kind>,
+    /// An invariant has a part at each.
+    pub(super) slots: Vec<Option<Part>>,
+    pub(super) initial: i64,
+}
+
+/// The sets of one symbol.
+pub(super) type Sets = Interner<Set>;
+
+/// At each symbol, the number of the ranking that shows no weights.
+pub(super) const BLANK: u32 = 0;
+
+impl Set {
+    /// A ranking without the weights that no port of these contexts changes; an invariant as it is.
+    pub(super) fn shown(mut self, system: &System, contexts: &[Context]) -> Set {
+        for (slot, context) in self.slots.iter_mut().zip(contexts).filter(|_| self.kind.is_none()) {
+            slot.take_if(|part| {
+                let transitions = system.types[part.component].transitions.iter();
+                let mut open = transitions.filter(|one| one.port.is_some() && context.may_fire(one));
+                open.all(|one| part.weight(one.from) == part.weight(one.to))
+            });
+        }
+        self
+    }
+
+    /// Whether a claim about it implies those with smaller values.
+    fn is_lower_bound(&self) -> bool {
+        self.kind.is_none_or(Kind::is_lower_bound)
+    }
+}
+
+/// Sets of one symbol, ascending, with values: what is marked of an invariant; of a ranking 1 if it falls, else 0.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Claims(Vec<(u32, i64)>);
+
+impl Claims {
+    /// Those that can be of use; of lower bounds the best. That no weights are not raised goes without saying.
+    pub(super) fn new(sets: &Sets, mut all: Vec<(u32, i64)>) -> Claims {
+        all.push((BLANK, 0));
+        all.retain_mut(|(set, value)| {
+            let Set { kind, initial, .. } = sets.get(*set);
+            if let Some(Kind::Linear(bound)) = kind {
+                *value = (*value).min(*bound);
+            }
+            kind.is_none_or(|kind| kind.is_marked(*value) && kind.is_useful(*initial, *value))
+        });
+        all.sort_unstable_by_key(|&(set, value)| (set, -value));
+        all.dedup_by(|next, kept| next == kept || (next.0 == kept.0 && sets.get(kept.0).is_lower_bound()));
+        Claims(all)
+    }
+
+    /// Those of a bare component that began in `start`. A borrowed one has none: it counts where it is created.
+    pub(super) fn of_component(sets: &Sets, slot: &Slot, start: Option<StateId>) -> Claims {
+        let value = |set: &Set| {
+            let Some(kind) = set.kind else { return Some(0) };
+            let part = set.slots[0].as_ref().filter(|part| part.component == slot.component)?;
+            let state = slot.marked()?;
+            let (initial, now) = start.map_or((0, 0), |start| (part.weight(start), part.weight(state)));
+            (kind.initial_of(initial) == set.initial).then(|| kind.marked_of(initial, now))
+        };
+        Claims::new(sets, (0..).zip(sets.iter()).filter_map(|(id, set)| Some((id, value(set)?))).collect())
+    }
+
+    pub(super) fn size(&self) -> usize {
+        self.0.len()
+    }
+
+    fn values(&self, set: u32) -> impl Iterator<Item = i64> {
+        let rest = &self.0[self.0.partition_point(|claim| claim.0 < set)..];
+        rest.iter().take_while(move |claim| claim.0 == set).map(|claim| claim.1)
+    }
+
+    pub(super) fn implies(&self, weaker: &Claims, sets: &Sets) -> bool {
+        weaker.0.iter().all(|&(set, value)| {
+            self.values(set).any(|own| own == value || (own > value && sets.get(set).is_lower_bound()))
+        })
+    }
+
+    /// Whether a ranking falls that no context can raise.
+    pub(super) fn falls_for_ever(&self) -> bool {
+        self.values(BLANK).any(|value| value == 1)
+    }
+
+    /// At the root: whether an invariant excludes the marking.
+    pub(super) fn refutes(&self, sets: &Sets) -> bool {
+        let mut all = self.0.iter().map(|&(set, value)| (sets.get(set), value));
+        all.any(|(set, value)| set.kind.is_some_and(|kind| kind.refutes(set.initial, value)))
+    }
+}
+
+/// Sets of the parts that make a listed one.
+struct Union {
+    /// That of the second part, if there is one.
+    right: u32,
+    result: u32,
+    /// Of a ranking, per step the sign of what it adds.
+    signs: Vec<i8>,
+}
+
+/// The unions of one junction, by the set of the first part.
+pub(super) struct Unions<'a> {
+    by_left: Vec<Vec<Union>>,
+    results: &'a Sets,
+}
+
+impl<'a> Unions<'a> {
+    /// `sets` are those of all symbols, `contexts` those of the result.
+    pub(super) fn of(
+        question: &Question<'_>,
+        junction: &Junction<'_>,
+        steps: &[Step],
+        sets: &'a [Sets],
+        contexts: &[Context],
+    ) -> Result<Self, Rejection> {
+        let (results, shared) = (&sets[junction.result.symbol], junction.shared());
+        let rights: Vec<_> =
+            junction.parts.get(1).map_or(vec![None], |part| sets[part.symbol].iter().map(Some).collect());
+        let (mut by_left, mut count) = (Vec::new(), 0);
+        for left in sets[junction.parts[0].symbol].iter() {
+            question.spend(rights.len())?;
+            let agrees = |right: &Set| {
+                left.kind == right.kind
+                    && shared.iter().all(|&[own, its]| left.slots[own] == right.slots[its])
+            };
+            let mut unions = Vec::new();
+            for (right, other) in (0..).zip(&rights).filter(|(_, other)| other.is_none_or(agrees)) {
+                question.spend(steps.len() + junction.variables.len())?;
+                if let Some((set, signs)) = unite(junction, steps, left, *other)
+                    && let Some(result) = results.find(&set.shown(question.system, contexts))
+                {
+                    count += 1 + signs.len() / size_of::<Union>();
+                    hold(count, 0)?;
+                    unions.push(Union { right, result, signs });
+                }
+            }
+            by_left.push(unions);
+        }
+        Ok(Unions { by_left, results })
+    }
+
+    /// What a step does to all rankings.
+    pub(super) fn signs(&self, step: usize) -> Vec<i8> {
+        self.by_left.iter().flatten().filter_map(|union| union.signs.get(step).copied()).collect()
+    }
+
+    /// The claims that follow from those of the parts, if the steps that go on firing do to rankings what these do.
+    pub(super) fn follow(
+        &self,
+        question: &Question<'_>,
+        (left, right): (&Claims, Option<&Claims>),
+        fired: &BTreeSet<usize>,
+    ) -> Result<Claims, Rejection> {
+        let mut all = Vec::new();
+        for &(set, value) in &left.0 {
+            for union in &self.by_left[set as usize] {
+                let has = |sign| fired.iter().any(|step| union.signs[*step] == sign);
+                let sum = |more: i64| match self.results.get(union.result).kind {
+                    Some(kind) => Some((union.result, kind.add_marked(value, more))),
+                    None => (!has(1)).then(|| (union.result, value.max(more).max(has(-1).into()))),
+                };
+                match right {
+                    Some(right) => all.extend(right.values(union.right).filter_map(sum)),
+                    None => all.extend(sum(0)),
+                }
+            }
+            question.spend(self.by_left[set as usize].len())?;
+            hold(all.len(), 0)?;
+        }
+        question.spend(all.len())?;
+        Ok(Claims::new(self.results, all))
+    }
+}
+
+/// Sets that agree, as one over the slots of the result, with the signs of a ranking. None if a step breaks the
+/// invariant.
+fn unite(junction: &Junction<'_>, steps: &[Step], left: &Set, right: Option<&Set>) -> Option<(Set, Vec<i8>)> {
+    let mut parts = vec![None; junction.variables.len()];
+    for (piece, set) in junction.parts.iter().zip([left].into_iter().chain(right)) {
+        for (variable, part) in piece.variables.iter().zip(&set.slots) {
+            parts[junction.slot(*variable)] = part.as_ref();
+        }
+    }
+    let mut signs = Vec::new();
+    for step in steps {
+        let (mut taken, mut given, mut has_its_types) = (0, 0, true);
+        for one in &step.0 {
+            match parts[junction.slot(one.variable)].filter(|part| part.component == one.component) {
+                Some(part) => (taken, given) = (taken + part.weight(one.from), given + part.weight(one.to)),
+                None => has_its_types = false,
+            }
+        }
+        match left.kind {
+            Some(kind) if has_its_types && !kind.admits(taken, given) => return None,
+            Some(_) => {}
+            None => signs.push(given.cmp(&taken) as i8),
+        }
+    }
+    let slots = junction.result.variables.iter().map(|it| parts[junction.slot(*it)].cloned()).collect();
+    let initial =
+        left.kind.map_or(0, |kind| kind.add_initial(left.initial, right.map_or(0, |it| it.initial)));
+    Some((Set { kind: left.kind, slots, initial }, signs))
+}

@@ -1,0 +1,248 @@
+//! Once over every junction: the listed configurations are closed under the rules, and none is a limit of the root.
+//!
+//! A [`Table`] has, for every limit and every piece of its symbol, a row that is true of them. Those of predicates
+//! are listed, and that they have this property is the induction. The others are computed, and keep their weakest
+//! rows only.
+
+use std::collections::BTreeMap;
+use std::collections::hash_map::Entry;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::choose::Chooser;
+use super::claims::{Claims, Sets, Unions};
+use super::cut::{Adds, Grammar, Junction};
+use super::facts::{Exact, Facts, Motion, Slot};
+use super::graph::{only, states_in};
+use super::read::Listed;
+use super::{Question, hold, safety, steps};
+use crate::check::Rejection;
+use crate::check::intern::Interner;
+use crate::data::live::Precision;
+use paramcheck_model::rule::InstanceAtom;
+use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
+
+/// Facts and claims.
+type Row = (Facts, Claims);
+
+/// Rows of one symbol, by what they know exactly.
+#[derive(Default)]
+struct Table(BTreeMap<Exact, Vec<Row>>);
+
+impl Table {
+    fn push(&mut self, facts: &Facts, claims: &Claims) {
+        self.0.entry(facts.exact()).or_default().push((facts.clone(), claims.clone()));
+    }
+
+    /// Whether one of its rows follows from this one.
+    fn covers(
+        &self,
+        question: &Question<'_>,
+        sets: &Sets,
+        facts: &Facts,
+        claims: &Claims,
+    ) -> Result<bool, Rejection> {
+        for row in self.0.get(&facts.exact()).into_iter().flatten() {
+            let has_facts = facts.implies(&row.0);
+            question.spend(if has_facts { row.1.size() / 8 } else { 0 })?;
+            if has_facts && claims.implies(&row.1, sets) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Adds a row in place of those that it follows from.
+    fn weaken(&mut self, sets: &Sets, facts: &Facts, claims: &Claims) {
+        if let Some(rows) = self.0.get_mut(&facts.exact()) {
+            rows.retain(|row| !(row.0.implies(facts) && row.1.implies(claims, sets)));
+        }
+        self.push(facts, claims);
+    }
+
+    /// Its facts, each with the numbers of the claims that go with them.
+    fn by_facts<'t>(&'t self, numbers: &mut Interner<&'t Claims>) -> BTreeMap<&'t Facts, Vec<u32>> {
+        let mut all: BTreeMap<&Facts, Vec<u32>> = BTreeMap::new();
+        for (facts, claims) in self.0.values().flatten() {
+            all.entry(facts).or_default().push(numbers.intern(claims));
+        }
+        all
+    }
+}
+
+/// Checks that no infinite run violates the property, provided that what is listed as never together is so.
+pub(super) fn check(
+    question: &Question<'_>,
+    grammar: &Grammar<'_>,
+    listed: &Listed,
+) -> Result<(), Rejection> {
+    let system = question.system;
+    let mut tables: Vec<Table> = listed.sets.iter().map(|_| Table::default()).collect();
+    for (configuration, (symbol, facts, claims)) in listed.configurations.iter().enumerate() {
+        let is_whole = facts.activity % 2 == 1 && (facts.waits || !question.has_waiter());
+        if *symbol == system.root.index() && is_whole && !claims.refutes(&listed.sets[*symbol]) {
+            return Err(Rejection::LimitNotRefuted { configuration });
+        }
+        tables[*symbol].push(facts, claims);
+    }
+    let is_listed = |symbol| symbol < system.predicates.len();
+    for junction in &grammar.junctions {
+        if let Adds::Leaf(atom) = junction.adds {
+            let bare = junction.parts[0].symbol;
+            tables[bare] = guesses(question, junction, atom, &listed.sets[bare])?;
+        }
+        let (result, mut made) = (junction.result.symbol, Table::default());
+        let sets = &listed.sets[result];
+        join(question, grammar, junction, (&tables, &listed.sets), &mut |facts, claims| {
+            if is_listed(result) && !tables[result].covers(question, sets, facts, claims)? {
+                return Err(not_covered(system, junction, facts));
+            }
+            if !is_listed(result) && !made.covers(question, sets, facts, claims)? {
+                made.weaken(sets, facts, claims);
+            }
+            Ok(())
+        })?;
+        if !is_listed(result) {
+            tables[result] = made;
+        }
+        for part in junction.parts.iter().filter(|part| !is_listed(part.symbol)) {
+            tables[part.symbol] = Table::default();
+        }
+    }
+    Ok(())
+}
+
+/// All that a bare component may do: that of an instance atom, or a borrowed one.
+fn guesses(
+    question: &Question<'_>,
+    leaf: &Junction<'_>,
+    atom: Option<&InstanceAtom>,
+    sets: &Sets,
+) -> Result<Table, Rejection> {
+    let mut cases = Vec::new();
+    if let Some(atom) = atom {
+        for waits in [false, true] {
+            let domain = safety::domain(question, leaf.rule, atom, waits);
+            cases.extend(atom.initial.iter().map(|start| (atom.component, Some(*start), waits, domain)));
+        }
+    } else {
+        let types = &question.system.rules[leaf.rule].variables[leaf.variables[0]].types;
+        cases.extend(types.iter().map(|it| (*it, None, false, question.graphs[*it].states)));
+    }
+    let (mut table, mut held) = (Table::default(), 0);
+    for (component, start, waits, domain) in cases {
+        let mut slots = Vec::new();
+        for state in states_in(domain) {
+            let marked = (question.precision > Precision::Moves).then_some(state);
+            let (visited, avoided) = (marked.map_or(0, only), question.graphs[component].states & !domain);
+            slots.push(Slot::bare(component, Motion::Stays(state)));
+            slots.push(Slot { visited, avoided, ..Slot::bare(component, Motion::Moves(marked)) });
+        }
+        for slot in slots {
+            let claims = Claims::of_component(sets, &slot, start);
+            question.spend(sets.iter().count())?;
+            held += claims.size();
+            hold(held, 0)?;
+            table.push(&Facts { slots: vec![slot], waits, ..Facts::default() }, &claims);
+        }
+    }
+    Ok(table)
+}
+
+/// Shows `visit` each row, once, that a junction makes of rows of its parts; but none in which a ranking falls for
+/// ever. Facts are joined once for all claims that go with them, and claims once for all facts.
+fn join(
+    question: &Question<'_>,
+    grammar: &Grammar<'_>,
+    junction: &Junction<'_>,
+    (tables, sets): (&[Table], &[Sets]),
+    visit: &mut dyn FnMut(&Facts, &Claims) -> Result<(), Rejection>,
+) -> Result<(), Rejection> {
+    let rule = &question.system.rules[junction.rule];
+    let steps = match junction.adds {
+        Adds::Leaf(Some(atom)) => steps::internal(question.system, atom.variable, atom.component).collect(),
+        _ => steps::of_interactions(question, rule, junction.interactions().iter().copied())?,
+    };
+    let contexts = &grammar.contexts[junction.result.symbol];
+    let unions = Unions::of(question, junction, &steps, sets, contexts)?;
+    let chooser = Chooser::new(question, junction, &steps, &unions, contexts)?;
+    let mut given = Interner::default();
+    let parts: Vec<_> = junction.parts.iter().map(|part| tables[part.symbol].by_facts(&mut given)).collect();
+    let (mut all_facts, mut all_claims, mut all_fired) =
+        (Interner::default(), Interner::default(), Interner::default());
+    let (mut followed, mut visited) = (FxHashMap::default(), FxHashSet::default());
+    for_agreeing(junction, &parts, &mut |both, lefts, rights| {
+        for (facts, fired) in chooser.choices(both)? {
+            question.spend(lefts.len() * rights.len())?;
+            let (facts, fired) = (all_facts.intern(facts), all_fired.intern(fired));
+            hold(facts as usize, all_facts.get(facts).size())?;
+            for (left, right) in lefts.iter().flat_map(|left| rights.iter().map(|right| (*left, *right))) {
+                let number = match followed.entry((left, right, fired)) {
+                    Entry::Occupied(known) => *known.get(),
+                    Entry::Vacant(new) => {
+                        let both = (*given.get(left), right.map(|right| *given.get(right)));
+                        *new.insert(all_claims.intern(unions.follow(question, both, all_fired.get(fired))?))
+                    }
+                };
+                let claims = all_claims.get(number);
+                hold(followed.len().max(visited.len()), 0).and(hold(number as usize, claims.size() / 4))?;
+                if !claims.falls_for_ever() && visited.insert((facts, number)) {
+                    visit(all_facts.get(facts), claims)?;
+                }
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Takes the facts of two parts together, the claims of the first, and those of the second if there is one.
+type Pairing<'a> = dyn FnMut(Facts, &[u32], &[Option<u32>]) -> Result<(), Rejection> + 'a;
+
+/// Goes through the facts of the parts that agree about the components that both have.
+fn for_agreeing(
+    junction: &Junction<'_>,
+    parts: &[BTreeMap<&Facts, Vec<u32>>],
+    visit: &mut Pairing<'_>,
+) -> Result<(), Rejection> {
+    let shared = junction.shared();
+    let key = |facts: &Facts, side: usize| shared.iter().map(|it| facts.slots[it[side]].exact()).collect();
+    let mut partners: FxHashMap<Vec<_>, Vec<(Option<&Facts>, Vec<_>)>> = FxHashMap::default();
+    if let Some(second) = parts.get(1) {
+        for (facts, claims) in second {
+            partners
+                .entry(key(facts, 1))
+                .or_default()
+                .push((Some(facts), claims.iter().copied().map(Some).collect()));
+        }
+    } else {
+        partners.insert(Vec::new(), vec![(None, vec![None])]);
+    }
+    let positions: Vec<_> = junction.parts.iter().map(|part| junction.slots(part)).collect();
+    for (left, lefts) in &parts[0] {
+        for (right, rights) in partners.get(&key(left, 0)).into_iter().flatten() {
+            let both = [*left].into_iter().chain(*right).zip(&positions);
+            visit(Facts::union(junction.variables.len(), both), lefts, rights)?;
+        }
+    }
+    Ok(())
+}
+
+fn not_covered(system: &System, junction: &Junction<'_>, facts: &Facts) -> Rejection {
+    let slots = facts.slots.iter().map(|slot| {
+        let who = match slot.marked() {
+            Some(state) => system.state_name(slot.component, state),
+            None => system.types[slot.component].name.clone(),
+        };
+        match slot.motion {
+            Motion::Stays(_) => format!("{who} stays"),
+            Motion::Moves(_) => format!("{who} moves"),
+            Motion::Closed => who,
+        }
+    });
+    let (rule, slots) = (&system.rules[junction.rule], slots.collect::<Vec<_>>().join(", "));
+    let waiter = if facts.waits { " and somebody who waits" } else { "" };
+    let limit =
+        format!("{}({slots}) with activity {}{waiter}", system.predicates[rule.head].name, facts.activity);
+    Rejection::LimitNotCovered { rule: rule.label.clone(), limit }
+}

@@ -1,0 +1,238 @@
+//! Rules, cut into junctions of one or two parts; and what any context can do to the slots of a symbol.
+//!
+//! Only the order of the parts comes from the document. Each interaction belongs to exactly one junction, and a
+//! variable stays in sight as long as anything needs it, whatever the order.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Question, hold, malformed, read};
+use crate::check::Rejection;
+use crate::check::resolve::{Names, unpassed_parameters};
+use crate::data::live::{Cut, RulePart, Symbol};
+use paramcheck_model::component::{PortId, Transition};
+use paramcheck_model::rule::{Atom, InstanceAtom, Interaction, Ownership, RuleId, VariableId};
+use paramcheck_text::index::Idx;
+
+/// A position in [`Grammar::contexts`]. Predicates come first, in their order.
+pub(super) type SymbolId = usize;
+
+/// What some context does to the component in a slot.
+#[derive(Clone, Default, PartialEq)]
+pub(super) struct Context {
+    /// It creates the component, and so has its internal transitions.
+    is_owner: bool,
+    /// It has the component in another part, which may use any port.
+    is_sharing: bool,
+    /// Its interactions name the component with these ports.
+    ports: BTreeSet<PortId>,
+}
+
+impl Context {
+    fn new(is_owner: bool) -> Context {
+        Context { is_owner, is_sharing: is_owner, ports: BTreeSet::new() }
+    }
+
+    /// Whether no context has anything to do with the component.
+    pub(super) fn is_closed(&self) -> bool {
+        *self == Context::default()
+    }
+
+    /// Whether a net transition of some context may have this transition of the component.
+    pub(super) fn may_fire(&self, transition: &Transition) -> bool {
+        transition.port.map_or(self.is_owner, |port| self.is_sharing || self.ports.contains(&port))
+    }
+}
+
+/// A symbol in a rule, with the variable of each slot.
+#[derive(Clone)]
+pub(super) struct Piece {
+    pub(super) symbol: SymbolId,
+    pub(super) variables: Vec<VariableId>,
+}
+
+/// Which net transitions a junction adds to its parts.
+pub(super) enum Adds<'a> {
+    /// To a bare component: the internal ones if the rule creates it, none if it is borrowed.
+    Leaf(Option<&'a InstanceAtom>),
+    /// Those of the interactions whose participants are together for the first time.
+    Interactions(Vec<&'a Interaction>),
+}
+
+/// Makes one piece of one or two.
+pub(super) struct Junction<'a> {
+    pub(super) rule: RuleId,
+    pub(super) parts: Vec<Piece>,
+    /// Those of the parts, ascending, each once: the junction's slots.
+    pub(super) variables: Vec<VariableId>,
+    pub(super) adds: Adds<'a>,
+    pub(super) result: Piece,
+}
+
+impl Junction<'_> {
+    /// The slot of one of its variables.
+    pub(super) fn slot(&self, variable: VariableId) -> usize {
+        self.variables.partition_point(|other| *other < variable)
+    }
+
+    /// Where the slots of one of its parts, or of its result, are among its own.
+    pub(super) fn slots(&self, piece: &Piece) -> Vec<usize> {
+        piece.variables.iter().map(|variable| self.slot(*variable)).collect()
+    }
+
+    /// The slots of the first and of the second part that hold the same component.
+    pub(super) fn shared(&self) -> Vec<[usize; 2]> {
+        let [left, right] = &self.parts[..] else { return Vec::new() };
+        let both = |(at, variable)| Some([left.variables.iter().position(|it| it == variable)?, at]);
+        right.variables.iter().enumerate().filter_map(both).collect()
+    }
+
+    pub(super) fn interactions(&self) -> &[&Interaction] {
+        if let Adds::Interactions(all) = &self.adds { all } else { &[] }
+    }
+}
+
+/// All rules that occur, cut.
+#[derive(Default)]
+pub(super) struct Grammar<'a> {
+    /// Per symbol and slot.
+    pub(super) contexts: Vec<Vec<Context>>,
+    /// The symbols that the document may name. Its leaves are the bare components.
+    pub(super) named: BTreeMap<Symbol, SymbolId>,
+    /// A part that is no predicate and no bare component is the result of an earlier junction.
+    pub(super) junctions: Vec<Junction<'a>>,
+}
+
+impl<'a> Grammar<'a> {
+    pub(super) fn of(question: &Question<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
+        let mut grammar = Grammar::default();
+        for predicate in question.system.predicates.iter() {
+            let slots = predicate.parameters.iter().map(|one| one.ownership == Ownership::Borrowed);
+            grammar.symbol(Some(Symbol::Predicate(predicate.name.clone())), slots);
+        }
+        let mut cuts = read::each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
+        cuts.sort_unstable();
+        if !cuts.iter().map(|(rule, _)| rule).eq(&question.rules) {
+            return Err(malformed("cuts", "each rule that occurs in an instance needs exactly one"));
+        }
+        for (rule, order) in cuts {
+            let parts = grammar.parts(question, rule, order)?;
+            grammar.join(question, rule, &parts)?;
+        }
+        while grammar.hand_down(question)? {}
+        Ok(grammar)
+    }
+
+    /// A new symbol, given for each slot whether it is borrowed.
+    fn symbol(&mut self, name: Option<Symbol>, slots: impl IntoIterator<Item = bool>) -> SymbolId {
+        let id = self.contexts.len();
+        self.contexts.push(slots.into_iter().map(Context::new).collect());
+        self.named.extend(name.map(|name| (name, id)));
+        id
+    }
+
+    /// The parts of a rule in this order, with a junction for each leaf.
+    fn parts(
+        &mut self,
+        question: &Question<'a>,
+        id: RuleId,
+        order: &[RulePart],
+    ) -> Result<Vec<Piece>, Rejection> {
+        let rule = &question.system.rules[id];
+        let unpassed = unpassed_parameters(question.system, rule).map(|it| RulePart::Parameter(it.index()));
+        let mut given = order.to_vec();
+        given.sort_unstable();
+        if given.is_empty() || !(0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed).eq(given) {
+            return Err(malformed("cuts", format!("each part of rule {} must be there once", rule.label)));
+        }
+        let mut leaf = |variable: VariableId, atom: Option<&'a InstanceAtom>| {
+            let name =
+                Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() };
+            let variables = vec![variable];
+            let [bare, result] = [Some(name), None].map(|name| Piece {
+                symbol: self.symbol(name, [atom.is_none()]),
+                variables: variables.clone(),
+            });
+            let (parts, adds) = (vec![bare], Adds::Leaf(atom));
+            self.junctions.push(Junction { rule: id, parts, variables, adds, result: result.clone() });
+            result
+        };
+        let parts = order.iter().map(|part| match *part {
+            RulePart::Parameter(position) => leaf(VariableId::new(position), None),
+            RulePart::Atom(position) => match &rule.atoms[position] {
+                Atom::Instance(atom) => leaf(atom.variable, Some(atom)),
+                Atom::Predicate(call) => {
+                    Piece { symbol: call.predicate.index(), variables: call.arguments.clone() }
+                }
+            },
+        });
+        Ok(parts.collect())
+    }
+
+    /// The junctions that make a rule's head of its parts.
+    fn join(&mut self, question: &Question<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
+        let rule = &question.system.rules[id];
+        let mut waiting: Vec<&Interaction> = rule.interactions.iter().collect();
+        let mut result = all[0].clone();
+        for count in 2..=all.len().max(2) {
+            let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
+            let mut is_borrowed = BTreeMap::new();
+            for (variable, context) in
+                parts.iter().flat_map(|it| it.variables.iter().zip(&self.contexts[it.symbol]))
+            {
+                *is_borrowed.entry(*variable).or_insert(true) &= context.is_owner;
+            }
+            question.spend(all.len() + waiting.len())?;
+            hold(count, is_borrowed.len())?;
+            let is_here =
+                |one: &mut &Interaction| one.participants.iter().all(|it| is_borrowed.contains_key(&it.1));
+            let adds = Adds::Interactions(waiting.extract_if(.., is_here).collect());
+            let parameters = (0..rule.parameter_count).map(VariableId::new);
+            result = if count >= all.len() {
+                Piece { symbol: rule.head.index(), variables: parameters.collect() }
+            } else {
+                let later = all[count..].iter().flat_map(|part| part.variables.iter().copied());
+                let named = waiting.iter().flat_map(|one| &one.participants).map(|it| it.1);
+                let needed = parameters.chain(later).chain(named);
+                let kept: BTreeMap<_, _> =
+                    needed.filter_map(|it| Some((it, *is_borrowed.get(&it)?))).collect();
+                let name = Symbol::Prefix { rule: rule.label.clone(), parts: count };
+                Piece {
+                    symbol: self.symbol(Some(name), kept.values().copied()),
+                    variables: kept.into_keys().collect(),
+                }
+            };
+            let variables = is_borrowed.into_keys().collect();
+            self.junctions.push(Junction { rule: id, parts, variables, adds, result: result.clone() });
+        }
+        Ok(())
+    }
+
+    /// The context of a part is that of the result, the interactions, and the other part. Whether that was news.
+    fn hand_down(&mut self, question: &Question<'_>) -> Result<bool, Rejection> {
+        let mut is_news = false;
+        for junction in self.junctions.iter().rev() {
+            question.spend(junction.variables.len())?;
+            let mut around = vec![Context::default(); junction.variables.len()];
+            for (slot, above) in
+                junction.slots(&junction.result).into_iter().zip(&self.contexts[junction.result.symbol])
+            {
+                around[slot] = above.clone();
+            }
+            for (port, variable) in junction.interactions().iter().flat_map(|one| &one.participants) {
+                around[junction.slot(*variable)].ports.insert(*port);
+            }
+            for [left, _] in junction.shared() {
+                around[junction.slot(junction.parts[0].variables[left])].is_sharing = true;
+            }
+            for part in &junction.parts {
+                for (slot, context) in junction.slots(part).into_iter().zip(&mut self.contexts[part.symbol]) {
+                    let before = (context.is_sharing, context.ports.len());
+                    context.is_sharing |= around[slot].is_sharing;
+                    context.ports.extend(&around[slot].ports);
+                    is_news |= before != (context.is_sharing, context.ports.len());
+                }
+            }
+        }
+        Ok(is_news)
+    }
+}

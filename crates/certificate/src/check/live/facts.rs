@@ -1,0 +1,162 @@
+//! What is known of a limit at some slots, invariants and rankings apart.
+//!
+//! Types, motions and the activity are exact. All else is a bound, so it is always sound to forget a fact.
+//! [`Configuration`](crate::data::live::Configuration) says what the fields mean.
+
+use std::collections::BTreeSet;
+
+use super::graph::{Edges, States, only};
+use paramcheck_model::component::{StateId, TypeId};
+
+/// Whether a component moves.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Motion {
+    Stays(StateId),
+    Moves(Option<StateId>),
+    Closed,
+}
+
+/// What is known of one component. The sets are empty unless it moves.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Slot {
+    pub(super) component: TypeId,
+    pub(super) motion: Motion,
+    pub(super) visited: States,
+    pub(super) avoided: States,
+    pub(super) touched: Edges,
+    pub(super) ahead: States,
+}
+
+impl Slot {
+    pub(super) fn bare(component: TypeId, motion: Motion) -> Slot {
+        Slot { component, motion, visited: 0, avoided: 0, touched: 0, ahead: 0 }
+    }
+
+    /// What is known exactly.
+    pub(super) fn exact(&self) -> (TypeId, Motion) {
+        (self.component, self.motion)
+    }
+
+    pub(super) fn is_moving(&self) -> bool {
+        matches!(self.motion, Motion::Moves(_))
+    }
+
+    /// Its state in the marking of the limit, if that is known.
+    pub(super) fn marked(&self) -> Option<StateId> {
+        match self.motion {
+            Motion::Stays(state) | Motion::Moves(Some(state)) => Some(state),
+            Motion::Moves(None) | Motion::Closed => None,
+        }
+    }
+}
+
+/// States of slots that move; ascending.
+pub(super) type Tuple = Vec<(usize, StateId)>;
+
+/// What is known of a piece of a limit.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Facts {
+    pub(super) slots: Vec<Slot>,
+    pub(super) waits: bool,
+    pub(super) activity: usize,
+    pub(super) seen: BTreeSet<Tuple>,
+    pub(super) owed: BTreeSet<Tuple>,
+}
+
+impl Facts {
+    /// About how much work it is to copy them or to look for a contradiction.
+    pub(super) fn size(&self) -> usize {
+        self.slots.len() + (self.seen.len() + 1) * (self.owed.len() + 1)
+    }
+
+    /// What parts know together. Each comes with the new positions of its slots; together they fill `width`, and
+    /// where they meet they agree in what is exact.
+    pub(super) fn union<'a>(width: usize, parts: impl Iterator<Item = (&'a Facts, &'a Vec<usize>)>) -> Facts {
+        let (mut all, mut slots) = (Facts::default(), vec![None; width]);
+        for (part, positions) in parts {
+            for (more, at) in part.slots.iter().zip(positions) {
+                let slot: &mut Slot = slots[*at].get_or_insert(*more);
+                (slot.visited, slot.avoided) = (slot.visited | more.visited, slot.avoided | more.avoided);
+                (slot.touched, slot.ahead) = (slot.touched | more.touched, slot.ahead | more.ahead);
+            }
+            all.waits |= part.waits;
+            all.activity = all.activity.max(part.activity);
+            all.seen.extend(part.seen.iter().map(|tuple| renamed(tuple, |slot| Some(positions[slot]))));
+            all.owed.extend(part.owed.iter().map(|tuple| renamed(tuple, |slot| Some(positions[slot]))));
+        }
+        Facts { slots: slots.into_iter().flatten().collect(), ..all }
+    }
+
+    /// These states are marked together again and again.
+    pub(super) fn see(&mut self, tuple: &Tuple, keeps_tuples: bool) {
+        for &(slot, state) in tuple {
+            self.slots[slot].visited |= only(state);
+        }
+        if keeps_tuples && tuple.len() >= 2 {
+            self.seen.insert(tuple.clone());
+        }
+    }
+
+    /// From some point on they never are. `false` if the marking of the limit has them, as it has the empty tuple.
+    #[must_use]
+    pub(super) fn owe(&mut self, tuple: &Tuple, keeps_tuples: bool) -> bool {
+        if let [(slot, state)] = tuple[..] {
+            self.slots[slot].avoided |= only(state);
+        } else if keeps_tuples {
+            self.owed.insert(tuple.clone());
+        }
+        tuple.iter().any(|&(slot, state)| self.slots[slot].marked() != Some(state))
+    }
+
+    /// Whether something is owed that is seen.
+    pub(super) fn has_clash(&self) -> bool {
+        self.owed.iter().any(|owed| self.seen.iter().any(|seen| owed.iter().all(|it| seen.contains(it))))
+    }
+
+    /// What they say of these slots, each with whether it is closed.
+    pub(super) fn restricted(&self, kept: &[(usize, bool)]) -> Facts {
+        let slots = kept.iter().map(|&(at, is_closed)| {
+            if is_closed { Slot::bare(self.slots[at].component, Motion::Closed) } else { self.slots[at] }
+        });
+        let position = |slot| kept.iter().position(|one| *one == (slot, false));
+        // A part of what is seen is seen. A part of what is owed is not owed.
+        let seen = self.seen.iter().map(|tuple| renamed(tuple, position)).filter(|rest| rest.len() >= 2);
+        let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|it| position(it.0).is_some()));
+        let owed = whole.map(|tuple| renamed(tuple, position)).collect();
+        Facts {
+            slots: slots.collect(),
+            waits: self.waits,
+            activity: self.activity,
+            seen: seen.collect(),
+            owed,
+        }
+    }
+
+    /// What is known exactly.
+    pub(super) fn exact(&self) -> Exact {
+        (self.slots.iter().map(Slot::exact).collect(), self.activity)
+    }
+
+    /// Of two that agree in what is exact: whether `weaker` is true wherever these are.
+    pub(super) fn implies(&self, weaker: &Facts) -> bool {
+        let follows = |(own, weaker): (&Slot, &Slot)| {
+            (weaker.visited & !own.visited) | (weaker.avoided & !own.avoided) | (weaker.ahead & !own.ahead)
+                == 0
+                && own.touched & !weaker.touched == 0
+        };
+        self.waits <= weaker.waits
+            && self.slots.iter().zip(&weaker.slots).all(follows)
+            && weaker.seen.is_subset(&self.seen)
+            && weaker.owed.is_subset(&self.owed)
+    }
+}
+
+/// Types and motions, and the activity.
+pub(super) type Exact = (Vec<(TypeId, Motion)>, usize);
+
+/// With other positions; without the slots that have none.
+fn renamed(tuple: &Tuple, position: impl Fn(usize) -> Option<usize>) -> Tuple {
+    let mut tuple: Tuple = tuple.iter().filter_map(|&(slot, state)| Some((position(slot)?, state))).collect();
+    tuple.sort_unstable();
+    tuple
+}

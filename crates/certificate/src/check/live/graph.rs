@@ -1,0 +1,80 @@
+//! The own graph of a component type: which states lead to which others, whatever the port.
+//!
+//! Sets of states and of edges are bits. A transition that only reads has no edge.
+
+use std::collections::BTreeSet;
+
+use crate::check::Rejection;
+use paramcheck_model::component::{ComponentType, StateId};
+use paramcheck_text::index::Idx;
+
+/// A set of states.
+pub(super) type States = u64;
+
+/// A set of edges.
+pub(super) type Edges = u128;
+
+/// The set that has only `state`.
+pub(super) fn only(state: StateId) -> States {
+    1 << state.index()
+}
+
+/// The states in a set, ascending.
+pub(super) fn states_in(set: States) -> impl Iterator<Item = StateId> {
+    let all = (set.trailing_zeros()..States::BITS - set.leading_zeros()).map(|at| StateId::new(at as usize));
+    all.filter(move |state| set & only(*state) != 0)
+}
+
+/// The graph of one type.
+pub(super) struct Graph {
+    /// All its states.
+    pub(super) states: States,
+    /// Source and target of each edge.
+    edges: Vec<[States; 2]>,
+}
+
+impl Graph {
+    pub(super) fn of(component: &ComponentType) -> Result<Graph, Rejection> {
+        let moving = component.transitions.iter().filter(|one| one.from != one.to);
+        let edges: BTreeSet<_> = moving.map(|one| [one.from, one.to]).collect();
+        if component.states.len() > States::BITS as usize || edges.len() > Edges::BITS as usize {
+            let what = "live properties where a type has more than 64 states or 128 edges";
+            return Err(Rejection::Unsupported { what });
+        }
+        let edges = edges.into_iter().map(|ends| ends.map(only)).collect();
+        Ok(Graph { states: component.states.indices().map(only).sum(), edges })
+    }
+
+    /// The set that has only this edge; empty if there is no such edge.
+    pub(super) fn edge(&self, from: StateId, to: StateId) -> Edges {
+        self.edges.iter().position(|ends| *ends == [only(from), only(to)]).map_or(0, |at| 1 << at)
+    }
+
+    /// Where walks from `start` get that are never in `avoided`.
+    pub(super) fn reached(&self, start: States, avoided: States) -> States {
+        let start = start & !avoided;
+        start | self.walk(start, Edges::MAX, avoided, [0, 1])
+    }
+
+    /// Whether a closed walk of one or more of `edges` goes through all of `visited` and none of `avoided`.
+    pub(super) fn has_tour(&self, edges: Edges, visited: States, avoided: States) -> bool {
+        let starts = states_in(visited).next().map_or(self.states, only);
+        states_in(starts & !avoided).map(only).any(|start| {
+            let gets_everywhere = |way| (visited | start) & !self.walk(start, edges, avoided, way) == 0;
+            gets_everywhere([0, 1]) && gets_everywhere([1, 0])
+        })
+    }
+
+    /// Where one or more of `edges` lead from `start`, each taken from one of its ends to the other.
+    fn walk(&self, start: States, edges: Edges, avoided: States, [from, to]: [usize; 2]) -> States {
+        let (mut found, mut before) = (0, None);
+        while before.replace(found) != Some(found) {
+            for (at, ends) in self.edges.iter().enumerate() {
+                if edges >> at & 1 == 1 && ends[from] & (start | found) != 0 {
+                    found |= ends[to] & !avoided;
+                }
+            }
+        }
+        found
+    }
+}

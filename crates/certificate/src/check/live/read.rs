@@ -1,0 +1,241 @@
+//! From names to ids: the certificate of a live property, read against a model.
+//!
+//! What makes no sense is refused here. What is claimed is not judged here.
+
+use super::claims::{Claims, Set, Sets};
+use super::cut::{Adds, Context, Grammar, SymbolId};
+use super::facts::{Facts, Motion, Slot, Tuple};
+use super::graph::{Graph, States, only};
+use super::malformed;
+use crate::check::Rejection;
+use crate::check::kind::Kind;
+use crate::check::resolve::{self, Names, Part};
+use crate::data::ParameterSet;
+use crate::data::live::{self as data, Claim, LiveCertificate, RANK, Word};
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::live::{Fairness, Live, Strength};
+use paramcheck_model::rule::{RuleId, VariableId};
+use paramcheck_model::system::System;
+use paramcheck_text::index::{Idx, IndexVec};
+
+/// The greatest weight in a ranking, either way: no sum overflows.
+const MAX_WEIGHT: u64 = 1 << 20;
+
+/// A place of the component that a variable is bound to.
+pub(super) type Bound = (VariableId, TypeId, StateId);
+
+/// Places at one node: at least one, ascending, of different variables.
+pub(super) struct Together {
+    pub(super) rule: RuleId,
+    pub(super) places: Vec<Bound>,
+}
+
+/// Sets and configurations.
+pub(super) struct Listed {
+    /// Per symbol, the [blank](super::claims::BLANK) ranking first.
+    pub(super) sets: Vec<Sets>,
+    /// In the order of the document.
+    pub(super) configurations: Vec<(SymbolId, Facts, Claims)>,
+}
+
+/// Reads each item of the list called `list`.
+pub(super) fn each<'a, T, U>(
+    list: &str,
+    items: &'a [T],
+    mut read: impl FnMut(&'a T) -> Result<U, String>,
+) -> Result<Vec<U>, Rejection> {
+    let one = |(at, item)| read(item).map_err(|problem| malformed(format!("{list}[{at}]"), problem));
+    items.iter().enumerate().map(one).collect()
+}
+
+fn require(condition: bool, problem: &str) -> Result<(), String> {
+    if condition { Ok(()) } else { Err(problem.to_owned()) }
+}
+
+fn strength(word: Word) -> Strength {
+    match word {
+        Word::Strong => Strength::Strong,
+        Word::Weak => Strength::Weak,
+        Word::None => Strength::Progress,
+        Word::Unfair => Strength::Unfair,
+    }
+}
+
+/// The model that is read against.
+pub(super) struct Reader<'a> {
+    pub(super) system: &'a System,
+    pub(super) names: Names<'a>,
+    pub(super) graphs: &'a IndexVec<TypeId, Graph>,
+}
+
+impl Reader<'_> {
+    fn state(&self, component: TypeId, name: &str) -> Result<StateId, String> {
+        resolve::state(self.system, component, name)
+    }
+
+    /// What the proof assumes. Where something is no longer possible, a run that is fair to everything does without it.
+    pub(super) fn fairness(
+        &self,
+        form: &Live,
+        given: Option<&data::Fairness>,
+    ) -> Result<Fairness, Rejection> {
+        let given = match (given, form.is_possibility()) {
+            (None, true) => return Ok(Fairness { otherwise: Strength::Strong, ..Fairness::default() }),
+            (Some(given), false) => given,
+            _ => return Err(malformed("fairness", "`possible` has none, and all other properties have one")),
+        };
+        let mut fairness = Fairness { otherwise: strength(given.otherwise), ..Fairness::default() };
+        each("fairness.named", &given.named, |data::FairItem { transition, port, word }| {
+            let component = self.names.component(&transition.component)?;
+            let wanted = (
+                self.state(component, &transition.from)?,
+                port.as_ref(),
+                self.state(component, &transition.to)?,
+            );
+            let mut all = self.system.types[component].transitions.enumerate();
+            let found =
+                all.find(|(_, it)| (it.from, it.port.map(|port| &self.system.ports[port]), it.to) == wanted);
+            let (id, _) = found.ok_or("there is no such transition")?;
+            require(fairness.named.insert((component, id), strength(*word)).is_none(), "it is given twice")
+        })?;
+        Ok(fairness)
+    }
+
+    pub(super) fn together(&self, given: &data::Together) -> Result<Together, String> {
+        let (rule, mut places) = (self.names.rule(&given.rule)?, Vec::new());
+        for data::BoundPlace { variable: name, component, state } in &given.places {
+            let found = self.system.rules[rule].variables.enumerate().find(|(_, it)| it.name == *name);
+            let (id, variable) =
+                found.ok_or_else(|| format!("rule {} has no variable `{name}`", given.rule))?;
+            let component = self.names.component(component)?;
+            require(variable.types.contains(&component), "a variable cannot have that type")?;
+            places.push((id, component, self.state(component, state)?));
+        }
+        require(!places.is_empty(), "it has no places")?;
+        require(places.is_sorted_by(|a, b| a.0 < b.0), "the variables are not in the order of the rule")?;
+        Ok(Together { rule, places })
+    }
+
+    pub(super) fn listed(
+        &self,
+        grammar: &Grammar<'_>,
+        certificate: &LiveCertificate,
+    ) -> Result<Listed, Rejection> {
+        let mut sets: Vec<Sets> = grammar.contexts.iter().map(|_| Sets::default()).collect();
+        for (sets, slots) in sets.iter_mut().zip(&grammar.contexts) {
+            sets.intern(Set { kind: None, slots: vec![None; slots.len()], initial: 0 });
+        }
+        let numbers = each("sets", &certificate.sets, |set| {
+            let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
+            require(set.slots.len() == grammar.contexts[symbol].len(), "its symbol has other slots")?;
+            Ok((symbol, sets[symbol].intern(self.set(set)?)))
+        })?;
+        // A leaf has the sets of its bare component, as far as they show.
+        for leaf in grammar.junctions.iter().filter(|junction| matches!(junction.adds, Adds::Leaf(_))) {
+            let result = leaf.result.symbol;
+            for set in sets[leaf.parts[0].symbol].iter().cloned().collect::<Vec<_>>() {
+                sets[result].intern(set.shown(self.system, &grammar.contexts[result]));
+            }
+        }
+        let configurations = each("configurations", &certificate.configurations, |given| {
+            let symbol = self.names.predicate(&given.predicate)?.index();
+            let own = |set: usize| numbers.get(set).filter(|it| it.0 == symbol).map(|it| it.1);
+            let claims = given.claims.iter().map(|one| claim(*one, &sets[symbol], own));
+            let claims = Claims::new(&sets[symbol], claims.collect::<Result<_, _>>()?);
+            Ok((symbol, self.facts(given, &grammar.contexts[symbol])?, claims))
+        })?;
+        Ok(Listed { sets, configurations })
+    }
+
+    fn set(&self, given: &data::Set) -> Result<Set, String> {
+        let kind = Kind::parse(&given.kind);
+        if kind.is_none() && given.kind != RANK {
+            return Err(format!("no kind of invariant is called `{}`", given.kind));
+        }
+        require(kind.is_none() || !given.slots.contains(&None), "an invariant has a part at each slot")?;
+        let initial = i64::try_from(given.initial).unwrap_or(i64::MAX);
+        require(
+            kind.map_or(initial == 0, |kind| kind.is_initial(initial)),
+            "its kind has no such initial count",
+        )?;
+        let slots =
+            given.slots.iter().map(|slot| slot.as_ref().map(|part| self.part(kind, part)).transpose());
+        Ok(Set { kind, slots: slots.collect::<Result<_, _>>()?, initial })
+    }
+
+    fn part(&self, kind: Option<Kind>, given: &ParameterSet) -> Result<Part, String> {
+        let component = self.names.component(&given.component)?;
+        let states: Vec<_> =
+            given.states.iter().map(|name| self.state(component, name)).collect::<Result<_, _>>()?;
+        require(states.is_sorted_by(|a, b| a < b), "the states are not in the order of the component type")?;
+        let weights = given.weights.as_deref();
+        if let Some(kind) = kind {
+            return Ok(Part { component, weights: resolve::weights(kind, states, weights)? });
+        }
+        let weights = weights.filter(|all| all.len() == states.len()).ok_or("each state needs a weight")?;
+        let is_weight = |weight: &i64| (1..=MAX_WEIGHT).contains(&weight.unsigned_abs());
+        require(weights.iter().all(is_weight), "a weight is 0 or too large")?;
+        Ok(Part { component, weights: states.into_iter().zip(weights.iter().copied()).collect() })
+    }
+
+    fn facts(&self, given: &data::Configuration, contexts: &[Context]) -> Result<Facts, String> {
+        require(given.places.len() == contexts.len(), "its predicate has other parameters")?;
+        let slots = given.places.iter().zip(contexts).map(|(slot, context)| self.slot(slot, context));
+        let slots: Vec<Slot> = slots.collect::<Result<_, _>>()?;
+        let tuple = |given: &Vec<(usize, String)>| -> Result<Tuple, String> {
+            let is_tuple = given.len() >= 2 && given.is_sorted_by(|a, b| a.0 < b.0);
+            require(is_tuple, "a tuple has two or more parameters, ascending")?;
+            let place = |(at, name): &(usize, String)| {
+                let slot =
+                    slots.get(*at).filter(|slot| slot.is_moving()).ok_or("all in a tuple must move")?;
+                Ok((*at, self.state(slot.component, name)?))
+            };
+            given.iter().map(place).collect()
+        };
+        let seen = given.seen.iter().map(tuple).collect::<Result<_, _>>()?;
+        let owed = given.owed.iter().map(tuple).collect::<Result<_, _>>()?;
+        Ok(Facts { slots, waits: given.waits, activity: given.activity as usize, seen, owed })
+    }
+
+    fn slot(&self, given: &data::Slot, context: &Context) -> Result<Slot, String> {
+        let component = self.names.component(&given.component)?;
+        let state = |name: &String| self.state(component, name);
+        let states = |names: &[String]| -> Result<States, String> {
+            names.iter().try_fold(0, |all, name| Ok(all | only(state(name)?)))
+        };
+        let motion = match &given.motion {
+            data::Motion::Stays(name) => Motion::Stays(state(name)?),
+            data::Motion::Moves(name) => Motion::Moves(name.as_ref().map(state).transpose()?),
+            data::Motion::Closed => Motion::Closed,
+        };
+        require(
+            (motion == Motion::Closed) == context.is_closed(),
+            "just those are closed that no context uses",
+        )?;
+        let mut touched = 0;
+        for (from, to) in &given.touched {
+            let edge = self.graphs[component].edge(state(from)?, state(to)?);
+            require(edge != 0, "what is touched is no edge of the component type")?;
+            touched |= edge;
+        }
+        let (visited, avoided, ahead) =
+            (states(&given.visited)?, states(&given.avoided)?, states(&given.ahead)?);
+        let slot = Slot { component, motion, visited, avoided, touched, ahead };
+        require(
+            slot.is_moving() || slot == Slot::bare(component, motion),
+            "only who moves has states and edges",
+        )?;
+        Ok(slot)
+    }
+}
+
+/// `own` gives the number among `sets` for a position in the document.
+fn claim(given: Claim, sets: &Sets, own: impl Fn(usize) -> Option<u32>) -> Result<(u32, i64), String> {
+    let (Claim::Marked { set, .. } | Claim::Falls { set, .. }) = given;
+    let number = own(set).ok_or_else(|| format!("its predicate has no set {set}"))?;
+    match (given, sets.get(number).kind) {
+        (Claim::Marked { marked, .. }, Some(kind)) if kind.is_marked(marked) => Ok((number, marked)),
+        (Claim::Falls { strict, .. }, None) => Ok((number, strict.into())),
+        _ => Err(format!("that cannot be claimed of set {set}")),
+    }
+}

@@ -1,0 +1,121 @@
+//! What the proof of a live property takes from safety: places that are never together, and that no run ends in
+//! violation.
+//!
+//! Each is an error of the same system with other patterns. System and error are made here, never read.
+
+use super::graph::{States, only, states_in};
+use super::read::Bound;
+use super::{Question, malformed, steps};
+use crate::check::{self, Rejection};
+use crate::data::Certificate;
+use paramcheck_model::error::{ErrorFormula, NamedError};
+use paramcheck_model::live::{Live, Places, Strength};
+use paramcheck_model::rule::{InstanceAtom, Pattern, PatternGroupId, RuleId};
+use paramcheck_model::system::System;
+use paramcheck_text::index::IndexVec;
+
+/// Where the component of an instance atom may be, late in a run that violates the property: as the one that
+/// `waits` in vain, or as anybody.
+pub(super) fn domain(question: &Question<'_>, rule: RuleId, atom: &InstanceAtom, waits: bool) -> States {
+    let graph = &question.graphs[atom.component];
+    let those = |is_in: &dyn Fn(_) -> bool| states_in(graph.states).filter(|it| is_in(*it)).map(only).sum();
+    let among = |places: &Places| -> States { those(&|state| places.contains(&(atom.component, state))) };
+    let never = those(&|state| {
+        question
+            .never
+            .iter()
+            .any(|one| one.rule == rule && one.places == [(atom.variable, atom.component, state)])
+    });
+    let start = those(&|state| atom.initial.contains(&state));
+    let reached = graph.reached(start, never);
+    match (question.form, waits) {
+        (Live::Terminates | Live::Response { .. } | Live::PossibleEach(_), false) => reached,
+        (Live::Recurs(goal) | Live::PossibleSome(goal), false) => reached & !among(goal),
+        (Live::Eventually(goal), false) => graph.reached(start, never | among(goal)),
+        (Live::Response { from, to }, true) => graph.reached(reached & among(from), never | among(to)),
+        (Live::PossibleEach(goal), true) if among(goal) != 0 => reached & !among(goal),
+        (_, true) => 0,
+    }
+}
+
+/// No reachable marking has, at any node, places that are listed as never together.
+pub(super) fn check_never(question: &Question<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
+    if question.never.is_empty() {
+        return needless("never_proof", proof);
+    }
+    let mut system = without_errors(question.system);
+    let group = system.pattern_groups.push("never".to_owned());
+    for one in &question.never {
+        system.rules[one.rule].patterns.push(all_marked(group, &one.places));
+    }
+    let error = NamedError { name: "never".to_owned(), formula: ErrorFormula::Pattern(group) };
+    check_proof(question, "never_proof", &system, &error, proof)
+}
+
+/// Each reachable marking is *excused* from being the end of a violation: it enables a transition that is not unfair,
+/// or has somebody outside the domain. Or a violation needs somebody who waits, and nobody does.
+pub(super) fn check_ending(question: &Question<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
+    if *question.form == Live::Terminates {
+        return needless("ending", proof);
+    }
+    let mut system = without_errors(question.system);
+    let [excused, waits] = ["excused", "waits"].map(|name| system.pattern_groups.push(name.to_owned()));
+    let goes_on = |step: &steps::Step| step.strength(&question.fairness) > Strength::Unfair;
+    for &id in &question.rules {
+        let (rule, patterns) = (&question.system.rules[id], &mut system.rules[id].patterns);
+        let steps = steps::of_interactions(question, rule, &rule.interactions)?;
+        patterns.extend(steps.into_iter().filter(goes_on).map(|step| all_marked(excused, &step.before())));
+        for atom in rule.instance_atoms() {
+            question.spend(question.never.len())?;
+            let mut excusing = question.graphs[atom.component].states & !domain(question, id, atom, false);
+            for step in steps::internal(question.system, atom.variable, atom.component).filter(goes_on) {
+                excusing |= only(step.0[0].from);
+            }
+            patterns.extend(one_marked(excused, atom, excusing));
+            patterns.extend(one_marked(waits, atom, domain(question, id, atom, true)));
+        }
+    }
+    let is_end = ErrorFormula::Not(Box::new(ErrorFormula::Pattern(excused)));
+    let formula = match question.has_waiter() {
+        true => ErrorFormula::And(vec![is_end, ErrorFormula::Pattern(waits)]),
+        false => is_end,
+    };
+    check_proof(question, "ending", &system, &NamedError { name: "ending".to_owned(), formula }, proof)
+}
+
+fn without_errors(system: &System) -> System {
+    let mut system = system.clone();
+    (system.errors, system.pattern_groups) = (IndexVec::new(), IndexVec::new());
+    for rule in system.rules.iter_mut() {
+        rule.patterns = Vec::new();
+    }
+    system
+}
+
+fn all_marked(group: PatternGroupId, places: &[Bound]) -> Pattern {
+    Pattern { group, conditions: places.iter().map(|place| (place.0, vec![(place.1, place.2)])).collect() }
+}
+
+fn one_marked(group: PatternGroupId, atom: &InstanceAtom, states: States) -> Option<Pattern> {
+    let places = states_in(states).map(|state| (atom.component, state)).collect();
+    (states != 0).then(|| Pattern { group, conditions: vec![(atom.variable, places)] })
+}
+
+/// An accepted document has no proof in it that was not checked.
+fn needless(field: &str, proof: Option<&Certificate>) -> Result<(), Rejection> {
+    proof.map_or(Ok(()), |_| Err(malformed(field, "there is nothing for it to prove")))
+}
+
+fn check_proof(
+    question: &Question<'_>,
+    field: &'static str,
+    system: &System,
+    error: &NamedError,
+    proof: Option<&Certificate>,
+) -> Result<(), Rejection> {
+    let proof = proof.ok_or_else(|| malformed(field, "it is missing"))?;
+    check::check(system, error, proof, question.budget).map_err(|reason| match reason {
+        Rejection::Stopped(_) => reason,
+        _ => Rejection::Safety { field, reason: Box::new(reason) },
+    })
+}

@@ -1,0 +1,117 @@
+//! The net transitions that rules stand for, and how much a run owes each.
+
+use super::Question;
+use super::read::Bound;
+use crate::check::Rejection;
+use paramcheck_model::component::{StateId, Transition, TransitionId, TypeId};
+use paramcheck_model::live::{Fairness, Strength};
+use paramcheck_model::rule::{Interaction, Rule, VariableId};
+use paramcheck_model::system::System;
+
+/// How many net transitions one interaction may stand for.
+const MAX_STEPS: usize = 1 << 16;
+
+/// What one participant does.
+#[derive(Clone, Copy)]
+pub(super) struct Move {
+    pub(super) variable: VariableId,
+    pub(super) component: TypeId,
+    transition: TransitionId,
+    pub(super) from: StateId,
+    pub(super) to: StateId,
+}
+
+impl Move {
+    fn new(variable: VariableId, component: TypeId, (transition, ends): (TransitionId, &Transition)) -> Move {
+        Move { variable, component, transition, from: ends.from, to: ends.to }
+    }
+}
+
+/// A net transition of each node of a rule whose variables have these types. Ascending by variable.
+pub(super) struct Step(pub(super) Vec<Move>);
+
+impl Step {
+    /// The places that it takes.
+    pub(super) fn before(&self) -> Vec<Bound> {
+        self.0.iter().map(|one| (one.variable, one.component, one.from)).collect()
+    }
+
+    /// The places that it gives.
+    pub(super) fn after(&self) -> Vec<Bound> {
+        self.0.iter().map(|one| (one.variable, one.component, one.to)).collect()
+    }
+
+    pub(super) fn strength(&self, fairness: &Fairness) -> Strength {
+        fairness.of(self.0.iter().map(|one| (one.component, one.transition)))
+    }
+
+    fn describe(&self, system: &System) -> String {
+        let moves = self.0.iter().map(|one| {
+            let component = &system.types[one.component];
+            let port = component.transitions[one.transition].port;
+            let port = port.map_or(String::new(), |port| format!("-{}", system.ports[port]));
+            format!(
+                "`{} {port}-> {}`",
+                system.state_name(one.component, one.from),
+                component.states[one.to].name
+            )
+        });
+        moves.collect::<Vec<_>>().join(" with ")
+    }
+}
+
+/// The internal transitions of a variable, if it has this type.
+pub(super) fn internal(
+    system: &System,
+    variable: VariableId,
+    component: TypeId,
+) -> impl Iterator<Item = Step> {
+    let transitions = system.types[component].internal_transitions();
+    transitions.map(move |transition| Step(vec![Move::new(variable, component, transition)]))
+}
+
+/// Interactions of a rule, in every combination of types and transitions.
+pub(super) fn of_interactions<'a>(
+    question: &Question<'_>,
+    rule: &Rule,
+    interactions: impl IntoIterator<Item = &'a Interaction>,
+) -> Result<Vec<Step>, Rejection> {
+    let mut steps = Vec::new();
+    for interaction in interactions {
+        let mut begun: Vec<Vec<Move>> = vec![Vec::new()];
+        for &(port, variable) in &interaction.participants {
+            let mut moves = Vec::new();
+            for &component in &rule.variables[variable].types {
+                let transitions = question.system.types[component].transitions_on(port);
+                moves.extend(transitions.map(|transition| Move::new(variable, component, transition)));
+            }
+            if begun.len().saturating_mul(moves.len()) > MAX_STEPS {
+                return Err(Rejection::TooManyLimits);
+            }
+            begun = begun
+                .iter()
+                .flat_map(|first| moves.iter().map(|one| [&first[..], &[*one]].concat()))
+                .collect();
+            question.spend(begun.len())?;
+        }
+        begun.iter_mut().for_each(|moves| moves.sort_by_key(|one| one.variable));
+        steps.extend(begun.into_iter().map(Step));
+    }
+    Ok(steps)
+}
+
+/// The proof may assume of no net transition more than is granted. Comparing item by item would not do: one that
+/// is named takes `*` away from its partners, and one that is no longer named gets it.
+pub(super) fn check_fairness(question: &Question<'_>, granted: &Fairness) -> Result<(), Rejection> {
+    let system = question.system;
+    for rule in question.rules.iter().map(|id| &system.rules[*id]) {
+        let mut steps = of_interactions(question, rule, &rule.interactions)?;
+        steps.extend(rule.instance_atoms().flat_map(|atom| internal(system, atom.variable, atom.component)));
+        if let Some(step) =
+            steps.iter().find(|step| step.strength(&question.fairness) > step.strength(granted))
+        {
+            return Err(Rejection::Fairness { rule: rule.label.clone(), transition: step.describe(system) });
+        }
+    }
+    Ok(())
+}
