@@ -46,6 +46,11 @@ pub struct Replayed {
 }
 
 impl Replayed {
+    /// Whether there are steps behind the first `count`, and they lead back to where they begin.
+    pub fn loops_from(&self, count: usize) -> bool {
+        count < self.steps.len() && self.markings.get(count) == self.markings.last()
+    }
+
     /// Where it ends.
     pub fn last(&self) -> Marking {
         self.markings.last().cloned().unwrap_or_else(|| self.net.initial())

@@ -25,6 +25,7 @@ pub mod instances;
 pub mod json;
 pub mod kind;
 pub mod labs;
+pub mod lasso;
 pub mod listed;
 pub mod names;
 pub mod processes;

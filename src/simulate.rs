@@ -135,6 +135,8 @@ pub struct Walk<W: World> {
     now: usize,
     /// The steps to begin with, for `reset`.
     loaded: Vec<W::Step>,
+    /// How many of these come before those that repeat for ever, if some do.
+    loop_from: Option<usize>,
     random: Random,
     seed: u64,
     /// When it must end.
@@ -144,13 +146,28 @@ pub struct Walk<W: World> {
 impl<W: World> Walk<W> {
     /// A walk that begins where `world` stands. `steps` is a way to go along, `seed` makes the random walk.
     pub fn through(world: W, steps: Vec<W::Step>, seed: u64) -> Self {
-        Walk { world, loaded: steps.clone(), steps, now: 0, random: Random::new(seed), seed, deadline: None }
+        Walk {
+            world,
+            loaded: steps.clone(),
+            loop_from: None,
+            steps,
+            now: 0,
+            random: Random::new(seed),
+            seed,
+            deadline: None,
+        }
     }
 
     /// The same, but it ends at `deadline`.
     #[must_use]
     pub fn until(self, deadline: Option<Instant>) -> Self {
         Walk { deadline, ..self }
+    }
+
+    /// The same, where the steps behind the first `loop_from` are a loop.
+    #[must_use]
+    pub fn looping_from(self, loop_from: Option<usize>) -> Self {
+        Walk { loop_from, ..self }
     }
 
     /// Whether it must end.
@@ -164,6 +181,9 @@ impl<W: World> Walk<W> {
         if !self.loaded.is_empty() {
             lines +=
                 &format!("a trace of {} is loaded: `next` goes along\n", count(self.loaded.len(), "step"));
+            if let Some(from) = self.loop_from {
+                lines += &format!("from step {} on it is a loop, which repeats for ever\n", from + 1);
+            }
         }
         lines + &self.situation()
     }
@@ -383,7 +403,19 @@ impl<W: World> Walk<W> {
             None => "at the start\n".to_owned(),
             Some(step) => format!("step {}  {}\n", self.now, self.world.line(step)),
         };
-        line + &self.world.arrival(self.last())
+        line + &self.world.arrival(self.last()) + &self.loop_mark()
+    }
+
+    /// A line where the loop of the loaded steps begins or closes, if they are what led here.
+    fn loop_mark(&self) -> String {
+        let is_at = |step| step > 0 && step == self.now && self.steps.get(..step) == self.loaded.get(..step);
+        match self.loop_from {
+            Some(from) if is_at(from) => "  the loop begins here\n".to_owned(),
+            Some(from) if is_at(self.loaded.len()) => {
+                format!("  the loop closes here: `goto {from}` to go round again\n")
+            }
+            _ => String::new(),
+        }
     }
 
     /// What holds here and should not, and what is enabled.

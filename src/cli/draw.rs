@@ -130,7 +130,7 @@ fn shown(
     what: DrawSubject,
     console: &mut Console,
 ) -> Result<Option<(Marking, View)>, Failure> {
-    let mut view = View { all: arguments.all, ..View::default() };
+    let mut view = View { all: arguments.all, loop_from: one.loop_from, ..View::default() };
     let length = one.steps.len();
     if let Some(step) = arguments.step.filter(|&step| step > length) {
         let steps = plural(length, "step");
@@ -155,7 +155,13 @@ fn shown(
             }
         });
     }
-    if let Some(wanted) = &arguments.error {
+    // `--error` may have chosen the lasso among several traces.
+    if let Some(live) = &one.live
+        && arguments.error.as_ref().map_or(arguments.marking.is_none(), |name| *name == live.name)
+    {
+        view.caption.push(format!("{} ({}): {}", live.name, live.formula, live.story()));
+        view.marked.extend(live.component_in(&one.net));
+    } else if let Some(wanted) = &arguments.error {
         let Some(error) = replay::evidence_about(system, wanted, true, console) else { return Ok(None) };
         point_out(system, one, &marking, &error, &mut view);
     } else if let Some((name, formula)) = &one.error

@@ -195,7 +195,7 @@ impl Call<'_> {
                 }
                 report.add(one, self.arguments.limit, |number| {
                     let trace = found.errors.get(number)?.trace.as_ref()?;
-                    explored::trace_document(system, errors.get(number)?, tree, net, trace)
+                    Some(explored::trace_document(system, errors.get(number)?, tree, net, trace))
                 });
             }
         }

@@ -9,9 +9,11 @@ use std::path::Path;
 use clap::error::ErrorKind;
 
 use paramcheck::replay::{self, StandingCandidate};
+use paramcheck::report::lasso::LiveHead;
 use paramcheck::report::text::plural;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::fair::Refusal;
 use paramcheck_nets::instance::enumerate::{NotEven, most_even, nearest_sizes, smallest_size, trees_within};
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Net, NetTransition};
@@ -46,6 +48,10 @@ pub(super) struct SelectedInstance {
     pub error: Option<(String, String)>,
     /// A marking that it is to stand at; it may not be reachable.
     pub marking: Option<Marking>,
+    /// How many of the steps come before those that repeat for ever, if some do.
+    pub loop_from: Option<usize>,
+    /// The live property that the trace is said to violate.
+    pub live: Option<LiveHead>,
 }
 
 impl SelectedInstance {
@@ -118,6 +124,8 @@ pub(super) fn find_for(
             steps: Vec::new(),
             error: Some((document.error, document.formula)),
             marking: Some(marking),
+            loop_from: None,
+            live: None,
         });
         return Ok(found.ok_or(NotSelected::Wrong));
     }
@@ -283,7 +291,15 @@ pub(super) fn unfolded(
 
 fn without_steps(system: &System, tree: RewritingTree, console: &mut Console) -> Option<SelectedInstance> {
     let net = unfolded(system, &tree, MAX_TRANSITIONS, console)?;
-    Some(SelectedInstance { tree, net, steps: Vec::new(), error: None, marking: None })
+    Some(SelectedInstance {
+        tree,
+        net,
+        steps: Vec::new(),
+        error: None,
+        marking: None,
+        loop_from: None,
+        live: None,
+    })
 }
 
 fn of_trace(
@@ -295,15 +311,18 @@ fn of_trace(
 ) -> Option<SelectedInstance> {
     let text = console.accept(files::read(path, files::TRACE_BYTES))?;
     let document = super::replay::document(source, &text, error, console)?;
-    match replay::replay(system, &document) {
+    let loop_from = document.loop_from();
+    let reason = match replay::replay(system, &document) {
+        Ok(replayed) if loop_from.is_some_and(|from| !replayed.loops_from(from)) => {
+            Refusal::OpenLoop.to_string()
+        }
         Ok(replay::Replayed { tree, net, steps, .. }) => {
-            let error = document.error.zip(document.formula);
-            Some(SelectedInstance { tree, net, steps, error, marking: None })
+            let (error, live) = (document.error.zip(document.formula), document.live);
+            return Some(SelectedInstance { tree, net, steps, error, marking: None, loop_from, live });
         }
-        Err(reason) => {
-            let message = format!("`{}` does not replay: {reason}", text.name);
-            console.diagnostic(&files::plain(&codes::BAD_TRACE, message), None);
-            None
-        }
-    }
+        Err(reason) => reason.to_string(),
+    };
+    let message = format!("`{}` does not replay: {reason}", text.name);
+    console.diagnostic(&files::plain(&codes::BAD_TRACE, message), None);
+    None
 }

@@ -84,7 +84,7 @@ pub(super) fn run(arguments: &StepArguments, console: &mut Console) -> Result<Ex
     if given {
         simulator = simulator.standing_at(marking);
     }
-    let mut simulator = simulator.until(deadline);
+    let mut simulator = simulator.looping_from(one.loop_from).until(deadline);
     session.lines(&simulator.greeting())?;
     obey(arguments, &mut simulator, &mut session)?;
     session.found(simulator.end());

@@ -29,6 +29,8 @@ pub struct View {
     pub places: BTreeSet<(ComponentId, StateId, usize)>,
     /// What each of these sets is, for the legend.
     pub sets: Vec<String>,
+    /// In a chart, how many steps come before those that repeat for ever, if some do.
+    pub loop_from: Option<usize>,
     /// Lines above the picture.
     pub caption: Vec<String>,
     /// Whether everything is drawn. Else the middle of a long run of components that are alike is left out.

@@ -82,7 +82,7 @@ impl MarkingReport {
         verdict: Reach,
         trace: Option<&Trace>,
     ) -> Self {
-        let trace = trace.and_then(|trace| document(system, None, tree, net, trace));
+        let trace = trace.map(|trace| document(system, None, tree, net, trace));
         MarkingReport { verdict, trace }
     }
 }
@@ -193,19 +193,19 @@ pub fn trace_document(
     tree: &RewritingTree,
     net: &Net,
     trace: &Trace,
-) -> Option<TraceDocument> {
+) -> TraceDocument {
     document(system, Some(error), tree, net, trace)
 }
 
-fn document(
+pub(super) fn document(
     system: &System,
     error: Option<&NamedError>,
     tree: &RewritingTree,
     net: &Net,
     trace: &Trace,
-) -> Option<TraceDocument> {
+) -> TraceDocument {
     let transitions = trace.steps.iter();
-    Some(TraceDocument {
+    TraceDocument {
         format: FORMAT.to_owned(),
         version: VERSION,
         system: system.name().to_owned(),
@@ -213,26 +213,27 @@ fn document(
         formula: error.map(|error| print_formula(system, &error.formula)),
         instance: names::instance(system, tree, net),
         trace: transitions.map(|transition| build::step(system, net, transition)).collect(),
-        marking: build::marking(system, net, trace.markings.last()?),
+        marking: build::marking(system, net, trace.markings.last().unwrap_or(&net.initial())),
         property: None,
-    })
+        live: None,
+    }
 }
 
-/// The document of a run of the instance `net` of `tree` that violates a property; `None` where there is no marking.
+/// The document of a run of the instance `net` of `tree` that violates a property.
 pub fn run_document(
     system: &System,
     property: &Property,
     schedule: Schedule,
     (tree, net): (&RewritingTree, &Net),
     run: &InstanceRun,
-) -> Option<TraceDocument> {
+) -> TraceDocument {
     let head = PropertyHead {
         name: property.name.clone(),
         formula: property.text.clone(),
         schedule: schedule_word(schedule).to_owned(),
         loop_start: run.loop_start,
     };
-    Some(TraceDocument { property: Some(head), ..document(system, None, tree, net, &run.trace)? })
+    TraceDocument { property: Some(head), ..document(system, None, tree, net, &run.trace) }
 }
 
 impl From<&sweep::SizeTotal> for SizeTotal {

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::report::document::SCHEMA_VERSION;
 use crate::report::kind::Kind;
+use crate::report::lasso::LiveHead;
 use crate::report::reading::refusal;
 use crate::report::reproducer::quoted;
 use crate::report::{Answer, Instance, Place, Question, Step, reading};
@@ -49,6 +50,9 @@ pub struct TraceDocument {
     /// The property of runs that it violates; only where it was made for one, and then `error` is `None`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub property: Option<PropertyHead>,
+    /// The live property that it violates; only in a lasso, and then there is neither `error` nor `property`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live: Option<LiveHead>,
 }
 
 /// The property of runs that a trace violates, and what belongs to a run beyond its steps.
@@ -69,7 +73,17 @@ pub struct PropertyHead {
 impl TraceDocument {
     /// The name of the error or the property that it is about.
     pub fn asked(&self) -> Option<&str> {
-        self.error.as_deref().or(self.property.as_ref().map(|property| property.name.as_str()))
+        self.names().next()
+    }
+
+    fn names(&self) -> impl Iterator<Item = &str> {
+        let property = self.property.iter().map(|property| &property.name);
+        self.error.iter().chain(property).chain(self.live.iter().map(|live| &live.name)).map(String::as_str)
+    }
+
+    /// How many steps come before those that repeat for ever, if some do.
+    pub fn loop_from(&self) -> Option<usize> {
+        self.property.as_ref().map_or_else(|| self.live.as_ref()?.loop_from, |property| property.loop_start)
     }
 
     /// The trace of a question that is answered *violated*; `None` of another.
@@ -87,6 +101,7 @@ impl TraceDocument {
             trace: question.trace.clone()?,
             marking: question.marking.clone()?,
             property: None,
+            live: None,
         })
     }
 
@@ -123,17 +138,19 @@ struct FileHead {
     system: Option<String>,
 }
 
-/// A result of checking: the trace stands in its parts.
+/// A result of checking: the trace stands in its parts, a lasso is a whole document.
 #[derive(Deserialize)]
 #[serde(expecting = "an object")]
 struct QuestionResult {
     file: String,
+    #[serde(alias = "live")]
     error: String,
     formula: String,
     verdict: String,
     instance: Option<Instance>,
     marking: Option<Vec<Place>>,
     trace: Option<Vec<Step>>,
+    lasso: Option<TraceDocument>,
 }
 
 /// A result of another command, which has whole trace documents. (A process has runs, which are not for a
@@ -142,6 +159,7 @@ struct QuestionResult {
 #[serde(expecting = "an object")]
 struct OtherResult {
     file: Option<String>,
+    #[serde(alias = "lasso")]
     trace: Option<TraceDocument>,
     run: Option<IgnoredAny>,
 }
@@ -175,7 +193,7 @@ pub fn read(text: &SourceFile, model: &str, error: Option<&str>) -> Result<Trace
         Some(SCHEMA_VERSION) if form.command.as_deref() == Some("check") => {
             let RunDocument { files, results } = parse::<RunDocument<QuestionResult>>(text)?;
             let traces = results.into_iter().filter_map(|result| of_question(&files, result));
-            choose(text, of_model(text, &files, traces, model)?, error)
+            valid(text, choose(text, of_model(text, &files, traces, model)?, error)?)
         }
         Some(SCHEMA_VERSION) => {
             let RunDocument { files, results } = parse::<RunDocument<OtherResult>>(text)?;
@@ -202,9 +220,12 @@ fn valid(text: &SourceFile, document: TraceDocument) -> Result<TraceDocument, Di
             let what = "names an error without its formula, or a formula without its error";
             Err(refusal(&BAD_TRACE, text, what, "`error` and `formula` are both given or both `null`"))
         }
-        (FORMAT, VERSION) if document.error.is_some() && document.property.is_some() => {
-            let what = "is about an error and a property at once";
-            Err(refusal(&BAD_TRACE, text, what, "one of `error` and `property` is given"))
+        (FORMAT, VERSION) if document.names().count() > 1 => {
+            let what = match document.error {
+                Some(_) => "is about an error and a property at once",
+                None => "is about two properties at once",
+            };
+            Err(refusal(&BAD_TRACE, text, what, "one of `error`, `property` and `live` is given"))
         }
         (FORMAT, VERSION) => Ok(document),
         (FORMAT, version) => {
@@ -223,6 +244,9 @@ fn of_question(files: &[FileHead], result: QuestionResult) -> Option<(String, Tr
     if result.verdict != Answer::Violated.word() {
         return None;
     }
+    if let Some(lasso) = result.lasso {
+        return Some((result.file, lasso));
+    }
     let system = files.iter().find(|head| head.file == result.file)?.system.clone();
     let document = TraceDocument {
         format: FORMAT.to_owned(),
@@ -234,6 +258,7 @@ fn of_question(files: &[FileHead], result: QuestionResult) -> Option<(String, Tr
         trace: result.trace?,
         marking: result.marking?,
         property: None,
+        live: None,
     };
     Some((result.file, document))
 }

@@ -181,6 +181,7 @@ impl World for Markings<'_> {
             trace: steps.iter().map(|step| self.reported(step)).collect(),
             marking: build::marking(self.system, self.net, &self.marking),
             property: None,
+            live: None,
         }
     }
 

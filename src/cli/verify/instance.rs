@@ -73,10 +73,10 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     let schedule = call.schedule;
     call.conclude(&source, verifiers, &decision, Some(head), &formulas, |result, check, run| {
         result.trace = run.and_then(|run| match errors.get(check) {
-            Some(error) => trace_document(&system, error, tree, net, &run.trace),
+            Some(error) => Some(trace_document(&system, error, tree, net, &run.trace)),
             None => {
                 let property = properties.get(check - errors.len())?;
-                run_document(&system, property, schedule, (tree, net), run)
+                Some(run_document(&system, property, schedule, (tree, net), run))
             }
         });
     })

@@ -140,6 +140,9 @@ impl Chart {
             self.draw_step(&mut canvas, &places, (number, step), left);
         }
         self.draw_band(&mut canvas, &places);
+        if let Some(from) = view.loop_from {
+            self.draw_loop(&mut canvas, from);
+        }
         let below = if self.lives.iter().any(|life| life.is_marked) { 40.0 } else { 24.0 };
         for (number, note) in self.notes.iter().enumerate() {
             let at = point(first, bottom + below + 16.0 * number as f64);
@@ -233,6 +236,22 @@ impl Chart {
                 canvas.name(&mode.name, point(x, y + 14.0), Anchor::Start, STATE);
             }
         }
+        canvas.end();
+    }
+
+    /// Right of all that is drawn, an arrow from behind the last step back to before the step `from`.
+    fn draw_loop(&self, canvas: &mut Canvas, from: usize) {
+        let [top, bottom] = [from, self.steps.len()].map(|step| self.height_of(step) - STEP / 2.0);
+        let Area { centre, half } = canvas.covered();
+        let (left, near) = (centre.x - half.x, centre.x + half.x + 4.0);
+        let far = near + 22.0;
+        let line = |from, to| Curve::new(from, to, 0.0);
+        canvas.begin("loop", &format!("steps {} to {} repeat for ever", from + 1, self.steps.len()));
+        canvas.dashed(line(point(left, top), point(near, top)), 1.0, MARK);
+        canvas.curve(line(point(near, bottom), point(far, bottom)), 1.8, MARK, false);
+        canvas.curve(line(point(far, bottom), point(far, top)), 1.8, MARK, false);
+        canvas.curve(line(point(far, top), point(near, top)), 1.8, MARK, true);
+        canvas.text("for ever", point(far + 7.0, (top + bottom) / 2.0 + 4.0), Anchor::Start, LAST);
         canvas.end();
     }
 

@@ -41,8 +41,7 @@ impl Verification {
             facts.push(order.to_owned());
         }
         if let Some(trace) = &result.trace {
-            let loop_start = trace.property.as_ref().and_then(|property| property.loop_start);
-            facts.push(text::length(trace.trace.len(), loop_start));
+            facts.push(text::length(trace.trace.len(), trace.loop_from()));
         }
         if let Some(run) = &result.run {
             facts.push(text::length(run.steps.len(), run.loop_start));

@@ -19,13 +19,16 @@ pub fn trace(document: &TraceDocument, count: usize, style: &Style) -> String {
     let mut lines = Lines { text: &mut text, style: &style };
     let steps = document.trace.get(..count).unwrap_or(&document.trace);
     lines.instance("instance", &document.instance);
-    let repeats_from = document.property.as_ref().and_then(|property| property.loop_start);
+    let repeats_from = document.loop_from();
     if !steps.is_empty() {
         lines.steps(&document.instance, steps, repeats_from);
     }
     if count == document.trace.len() && repeats_from.is_none() {
         lines.fact("reached", "");
         lines.marking(&document.instance, &document.marking);
+    }
+    if let Some(live) = document.live.as_ref().filter(|_| count == document.trace.len()) {
+        lines.fact("violates", &format!("`{}`: {}", live.formula, live.story()));
     }
     text
 }
