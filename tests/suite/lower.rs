@@ -14,6 +14,7 @@ use proptest::test_runner::FileFailurePersistence;
 
 mod collectives;
 mod invariants;
+mod live;
 mod structure;
 
 /// The model files of a folder of the corpus, by name.

@@ -22,7 +22,9 @@ fn corpus() -> &'static [(PathBuf, String)] {
 fn read_corpus() -> Vec<(PathBuf, String)> {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases");
     let mut files = Vec::new();
-    for folder in ["table1", "more", "classic", "bad", "collectives", "collectives/bad", "structure"] {
+    for folder in
+        ["table1", "more", "classic", "bad", "collectives", "collectives/bad", "structure", "liveness"]
+    {
         for entry in std::fs::read_dir(root.join(folder)).unwrap() {
             let path = entry.unwrap().path();
             if path.extension().is_some_and(|ending| ending == "rs") {

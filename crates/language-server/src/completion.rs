@@ -114,6 +114,8 @@ fn shown(kind: Kind) -> CompletionItemKind {
         Kind::Variable | Kind::Peer | Kind::Local => CompletionItemKind::VARIABLE,
         Kind::Parameter | Kind::Instance => CompletionItemKind::CONSTANT,
         Kind::Link | Kind::Stigmergy => CompletionItemKind::INTERFACE,
-        Kind::Error | Kind::Check | Kind::Assumption | Kind::Property => CompletionItemKind::EVENT,
+        Kind::Error | Kind::Live | Kind::Check | Kind::Assumption | Kind::Property => {
+            CompletionItemKind::EVENT
+        }
     }
 }

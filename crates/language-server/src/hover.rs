@@ -67,7 +67,7 @@ pub(crate) fn hover(
 /// The answer about an error or check.
 fn answer(symbol: &Symbol, answers: &[Shown]) -> Option<String> {
     use crate::index::Kind;
-    if !matches!(symbol.kind, Kind::Error | Kind::Check | Kind::Property) {
+    if !matches!(symbol.kind, Kind::Error | Kind::Live | Kind::Check | Kind::Property) {
         return None;
     }
     answers.iter().find(|shown| shown.name == symbol.name).map(text_of)

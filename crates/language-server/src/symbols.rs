@@ -52,6 +52,10 @@ fn rewriting(item: &Item, document: &Document) -> Option<DocumentSymbol> {
         Item::Error(error) => {
             symbol(document, &error.name.text, SymbolKind::EVENT, "error", error.span, error.name.span)?
         }
+        Item::Live(live) => {
+            symbol(document, &live.name.text, SymbolKind::EVENT, "live property", live.span, live.name.span)?
+        }
+        Item::Fairness(_) => return None,
         Item::Critical(critical) => {
             symbol(document, "critical", SymbolKind::EVENT, "error", critical.span, critical.span)?
         }

@@ -76,7 +76,7 @@ pub fn with_history(
         return None;
     }
     let formula = split.formula(&error.formula)?;
-    let mut system = system.clone();
+    let mut system = system.without_liveness();
     system.types[component] = split.component(before);
     for rule in system.rules.iter_mut() {
         for atom in &mut rule.atoms {

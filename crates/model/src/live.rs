@@ -3,6 +3,8 @@
 //! A *run* is infinite, or ends where nothing but unfair transitions is enabled. The unit of fairness is the net
 //! transition: an interaction of a node with one transition per participant, or an internal transition.
 
+pub mod print;
+
 use std::collections::BTreeMap;
 
 use crate::component::{StateId, TransitionId, TypeId};
@@ -15,7 +17,7 @@ pub type Places = Vec<(TypeId, StateId)>;
 pub struct NamedLive {
     /// Its name.
     pub name: String,
-    /// Its definition, printed. Read again, it means the same.
+    /// What stands behind `=`, printed. Read again, it means the same.
     pub text: String,
     /// What it demands.
     pub form: Live,

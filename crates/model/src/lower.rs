@@ -8,7 +8,7 @@
 //! complain of its consequences. Only without any error a system is made (`finish`), and only then
 //! merely `unused` things are looked for, and what `never` happens. `exclusion`: errors in which no marking
 //! is. `wsks`: formulas over components, for `error`. `collective`: the regions of `all` and `some`.
-//! `structure`: relations that hold of nobody.
+//! `structure`: relations that hold of nobody. `live` properties and `fairness` need only the component types.
 //!
 //! All steps but the last take time near-linear in the text and in the result, and none recurses over what
 //! the user wrote, except over an error's formula, whose depth is bounded.
@@ -23,8 +23,10 @@ mod draft;
 mod duplicate;
 mod error;
 mod exclusion;
+mod fairness;
 mod finish;
 mod link;
+mod live;
 mod names;
 mod never;
 mod ownership;
@@ -42,6 +44,7 @@ mod wsks;
 mod tests;
 
 pub use error::lower_error;
+pub use live::lower_live;
 pub use property::lower_property;
 
 /// What a syntax tree means.
@@ -69,12 +72,16 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let conditions = &types::check(&draft, types, &mut report);
     collective::check(&draft, &mut report);
     let errors = error::lower_errors(model, &draft, &mut report);
+    let lives = live::lower_lives(model, &draft, &mut report);
+    let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
-    let system = finish::finish(&findings, errors, &mut report);
+    let system = finish::finish(&findings, errors, lives, fairness, &mut report);
     if let Some(system) = &system {
         structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);
         collective::warn(&draft, derivable, &mut report);
+        live::warn(model, system, &mut report);
+        fairness::warn(model, &mut report);
         never::warn(&draft, derivable, types, &mut report);
     }
     let mut diagnostics = report.into_diagnostics();

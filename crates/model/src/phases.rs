@@ -133,7 +133,7 @@ impl Phases {
     pub fn split(&self, system: &System) -> System {
         let mut ports = Ports { phases: self, system, names: IndexVec::new(), numbers: BTreeMap::new() };
         let wanted = self.wanted(system);
-        let mut split = system.clone();
+        let mut split = system.without_liveness();
         for (component, definition) in system.types.enumerate() {
             let mut transitions: IndexVec<TransitionId, Transition> = IndexVec::new();
             for (id, transition) in definition.transitions.enumerate() {

@@ -2,6 +2,7 @@
 
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
+use crate::live::{Fairness, NamedLive};
 use crate::rule::{Interaction, PatternGroupId, Predicate, PredicateId, Rule, RuleId};
 use paramcheck_text::index::IndexVec;
 
@@ -23,6 +24,10 @@ pub struct System {
     pub pattern_groups: IndexVec<PatternGroupId, String>,
     /// The errors of the file in source order: `error`s, `critical`, groups of patterns.
     pub errors: IndexVec<ErrorId, NamedError>,
+    /// The live properties of the file in source order. None has the name of an error.
+    pub lives: Vec<NamedLive>,
+    /// What the file's `fair` and `unfair` say.
+    pub fairness: Fairness,
     /// The label of a rule that was left out as a duplicate though its atoms stand in another order. Where
     /// there is one, nothing may be asked about order.
     pub reordered_duplicate: Option<String>,
@@ -40,6 +45,16 @@ impl System {
             return Some(Self::deadlock());
         }
         self.errors.iter().find(|error| error.name == name).cloned()
+    }
+
+    /// The live property called `name`.
+    pub fn live_named(&self, name: &str) -> Option<NamedLive> {
+        self.lives.iter().find(|live| live.name == name).cloned()
+    }
+
+    /// A copy without live properties and fairness, for whoever numbers states or transitions anew.
+    pub(crate) fn without_liveness(&self) -> System {
+        System { lives: Vec::new(), fairness: Fairness::default(), ..self.clone() }
     }
 
     /// The error `deadlock`.

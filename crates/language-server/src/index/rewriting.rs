@@ -6,6 +6,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Builder, Index, Kind};
+use paramcheck_model::syntax::ast::live::{States, Transitions};
 use paramcheck_model::syntax::ast::structure::{Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
     Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
@@ -118,6 +119,34 @@ impl Walk<'_> {
             }
             Item::Critical(critical) => critical.states.iter().for_each(|term| self.term(term)),
             Item::System(system) => self.builder.mention(Kind::Predicate, "", &system.predicate),
+            Item::Live(live) => {
+                self.builder.define(Kind::Live, "", &live.name);
+                for states in live.from.iter().chain(&live.to) {
+                    match states {
+                        States::Named(component, state) => self.state(component.as_ref(), state),
+                        States::All(component) => self.builder.mention(Kind::ComponentType, "", component),
+                    }
+                }
+            }
+            Item::Fairness(fairness) => fairness.items.iter().for_each(|one| self.transitions(one)),
+        }
+    }
+
+    fn transitions(&mut self, transitions: &Transitions) {
+        match transitions {
+            Transitions::Others(_) => {}
+            Transitions::Port(component, port) => {
+                component.iter().for_each(|name| self.builder.mention(Kind::ComponentType, "", name));
+                self.builder.mention(Kind::Port, "", port);
+            }
+            Transitions::AllInternal(component) => self.builder.mention(Kind::ComponentType, "", component),
+            Transitions::Internal(component, from, to) => {
+                self.state(component.as_ref(), from);
+                match component {
+                    Some(component) => self.builder.mention(Kind::State, &component.text, to),
+                    None => self.state(None, to),
+                }
+            }
         }
     }
 

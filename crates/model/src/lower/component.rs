@@ -80,7 +80,8 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
 impl<'a> Components<'a> {
     /// The names of a finished system; syntax, and who offers a port, are missing.
     pub(crate) fn of_system(system: &'a System) -> Self {
-        let mut components = Components { types: system.types.clone(), ..Components::default() };
+        let mut components =
+            Components { types: system.types.clone(), ports: system.ports.clone(), ..Components::default() };
         for (id, component) in system.types.enumerate() {
             components.type_named.insert(&component.name, id);
             for (state, definition) in component.states.enumerate() {

@@ -9,7 +9,7 @@ use super::draft::{Draft, FORBIDDEN, forbids, group_name};
 use super::exclusion::excluding;
 use super::link::report_cycle;
 use super::names::{Report, listed, with_help};
-use super::resolve::{find_state, find_type};
+use super::resolve::find_places;
 use super::wsks::{lower_arrangement, lower_wsks};
 use crate::component::{StateId, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
@@ -45,22 +45,13 @@ pub fn lower_error(
     definition: &ast::ErrorDefinition,
 ) -> Result<(NamedError, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut report = Report::default();
-    check_name(&definition.name, &mut report);
-    let name = &definition.name.text;
-    if system.errors.iter().any(|error| error.name == *name) && !is_reserved(name) {
-        let message = format!("the system has an error `{name}` already");
-        let label = "not free";
-        report.add(
-            Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, definition.name.span, label)
-                .help("ask about that one by its name alone, or give the definition another name"),
-        );
-    }
+    check_name_beside(system, &definition.name, &mut report);
     let components = Components::of_system(system);
     let formula = Lowerer::of_system(system, &components).formula(&definition.body, &mut report);
     super::structure::check(system, &mut report);
     match formula {
         Some(formula) if !report.has_errors() => {
-            let error = NamedError { name: name.clone(), formula };
+            let error = NamedError { name: definition.name.text.clone(), formula };
             Ok((error, report.into_diagnostics()))
         }
         _ => Err(report.into_diagnostics()),
@@ -145,12 +136,26 @@ fn definitions<'a>(
 }
 
 /// Whether the name has a meaning of its own.
-fn is_reserved(name: &str) -> bool {
+pub(super) fn is_reserved(name: &str) -> bool {
     [DEADLOCK, CRITICAL, FORBIDDEN].contains(&name)
 }
 
+/// Complains of the name of a question that is given beside a system, if it is not free there.
+pub(super) fn check_name_beside(system: &System, name: &Ident, report: &mut Report) {
+    check_name(name, report);
+    let is_error = system.errors.iter().any(|error| error.name == name.text) && !is_reserved(&name.text);
+    if is_error || system.live_named(&name.text).is_some() {
+        let what = if is_error { "an error" } else { "a live property" };
+        let message = format!("the system has {what} `{}` already", name.text);
+        report.add(
+            Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "not free")
+                .help("ask about that one by its name alone, or give the definition another name"),
+        );
+    }
+}
+
 /// Complains of a name that is not free.
-fn check_name(name: &Ident, report: &mut Report) {
+pub(super) fn check_name(name: &Ident, report: &mut Report) {
     if !is_reserved(&name.text) {
         return;
     }
@@ -452,17 +457,7 @@ impl Lowerer<'_, '_, '_> {
 
     /// The states that a term means; `None` if there is none (reported).
     fn states(&self, term: &CountTerm, report: &mut Report) -> Option<Vec<(TypeId, StateId)>> {
-        match &term.component {
-            Some(component) => {
-                let component = find_type(self.components, component, report)?;
-                let state = self.components.state_of(component, &term.state, report)?;
-                Some(vec![(component, state)])
-            }
-            None => {
-                find_state(self.components, &term.state, report);
-                self.components.states_named.get(term.state.text.as_str()).cloned()
-            }
-        }
+        find_places(self.components, term.component.as_ref(), &term.state, report)
     }
 
     /// The error `critical`: two components in the states of all `critical` items.

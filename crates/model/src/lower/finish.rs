@@ -11,6 +11,7 @@ use super::types::{Matches, Types};
 use crate::collective::Quantifier;
 use crate::error::NamedError;
 use crate::error::structure::Relation;
+use crate::live::{Fairness, NamedLive};
 use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
@@ -36,7 +37,13 @@ pub(super) struct Findings<'f, 'a> {
 }
 
 /// Makes the system, if there was no error; leaves out rules that are there already.
-pub(super) fn finish(findings: &Findings, named: Vec<NamedError>, report: &mut Report) -> Option<System> {
+pub(super) fn finish(
+    findings: &Findings,
+    named: Vec<NamedError>,
+    lives: Vec<NamedLive>,
+    fairness: Fairness,
+    report: &mut Report,
+) -> Option<System> {
     let draft = findings.draft;
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
@@ -77,6 +84,8 @@ pub(super) fn finish(findings: &Findings, named: Vec<NamedError>, report: &mut R
         root,
         pattern_groups: draft.groups.groups.iter().map(|(name, _)| (*name).to_owned()).collect(),
         errors: named.into_iter().collect(),
+        lives,
+        fairness,
         reordered_duplicate,
     })
 }

@@ -6,7 +6,7 @@ use super::component::Components;
 use super::error::Lowerer;
 use super::names::{Report, listed, with_help};
 use super::resolve::find_type;
-use crate::component::PortId;
+use crate::component::{PortId, TypeId};
 use crate::property::{Atom, Component, Owner, Port, Property};
 use crate::syntax::ast::property as ast;
 use crate::system::System;
@@ -26,7 +26,6 @@ pub fn lower_property(
 ) -> Result<(Property, Vec<Diagnostic>), Vec<Diagnostic>> {
     let components = Components::of_system(system);
     let resolution = Resolution {
-        system,
         components: &components,
         errors: Lowerer::of_system(system, &components),
         report: RefCell::default(),
@@ -56,7 +55,6 @@ pub fn lower_property(
 
 /// What names mean.
 struct Resolution<'a> {
-    system: &'a System,
     components: &'a Components<'a>,
     errors: Lowerer<'a, 'a, 'a>,
     report: RefCell<Report>,
@@ -103,35 +101,41 @@ impl Resolution<'_> {
             Owner::Any => None,
             Owner::Type(id) | Owner::Component(Component { component_type: id, .. }) => Some(id),
         };
-        let has =
-            |port: PortId| types.is_none_or(|id| self.system.types[id].transitions_on(port).next().is_some());
-        let known = || self.system.ports.enumerate().filter(|(port, _)| has(*port));
-        if let Some((port, _)) = known().find(|(_, other)| **other == name.text) {
-            return Some(port);
-        }
-        let report = &mut self.report.borrow_mut();
-        if !report.is_first(&errors::UNKNOWN_PORT, &name.text) {
-            return None;
-        }
-        let names = || known().map(|(_, name)| name.as_str());
-        let help = report.did_you_mean(&name.text, names()).or_else(|| {
-            if self.components.states_named.contains_key(name.text.as_str()) {
-                return Some(format!(
-                    "`{}` is a state; steps are named by the ports of transitions",
-                    name.text
-                ));
-            }
-            listed("port", "ports", names())
-        });
-        let (message, label) = match types {
-            None => (format!("unknown port `{}`", name.text), "no component has a transition on it"),
-            Some(id) => {
-                let owner = &self.system.types[id].name;
-                (format!("`{owner}` has no port `{}`", name.text), "none of its transitions has it")
-            }
-        };
-        let diagnostic = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
-        report.add(with_help(diagnostic, help));
-        None
+        find_port(self.components, types, name, &mut self.report.borrow_mut())
     }
+}
+
+/// The port of this name, of one type or of any; `None` if there is none (reported).
+pub(super) fn find_port(
+    components: &Components,
+    types: Option<TypeId>,
+    name: &Ident,
+    report: &mut Report,
+) -> Option<PortId> {
+    let has =
+        |port: PortId| types.is_none_or(|id| components.types[id].transitions_on(port).next().is_some());
+    let known = || components.ports.enumerate().filter(|(port, _)| has(*port));
+    if let Some((port, _)) = known().find(|(_, other)| **other == name.text) {
+        return Some(port);
+    }
+    if !report.is_first(&errors::UNKNOWN_PORT, &name.text) {
+        return None;
+    }
+    let names = || known().map(|(_, name)| name.as_str());
+    let help = report.did_you_mean(&name.text, names()).or_else(|| {
+        if components.states_named.contains_key(name.text.as_str()) {
+            return Some(format!("`{}` is a state; steps are named by the ports of transitions", name.text));
+        }
+        listed("port", "ports", names())
+    });
+    let (message, label) = match types {
+        None => (format!("unknown port `{}`", name.text), "no component has a transition on it"),
+        Some(id) => {
+            let owner = &components.types[id].name;
+            (format!("`{owner}` has no port `{}`", name.text), "none of its transitions has it")
+        }
+    };
+    let diagnostic = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
+    report.add(with_help(diagnostic, help));
+    None
 }

@@ -10,6 +10,7 @@ use super::draft::{
 use super::names::{Report, counted, listed, with_help};
 use crate::collective::Quantifier;
 use crate::component::{PortId, TypeId};
+use crate::live::Places;
 use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -485,4 +486,19 @@ impl<'a> Collector<'a> {
         let diagnostic = Diagnostic::new(&warnings::DUPLICATE_INTERACTION, message, span, "left out");
         report.add(if first == span { diagnostic } else { diagnostic.label(first, "first written here") });
     }
+}
+
+/// `Type.state`, or the state of every type that has it, ascending; `None` if there is none (reported).
+pub(super) fn find_places(
+    components: &Components,
+    component: Option<&Ident>,
+    state: &Ident,
+    report: &mut Report,
+) -> Option<Places> {
+    let Some(component) = component else {
+        find_state(components, state, report);
+        return components.states_named.get(state.text.as_str()).cloned();
+    };
+    let component = find_type(components, component, report)?;
+    Some(vec![(component, components.state_of(component, state, report)?)])
 }

@@ -6,6 +6,7 @@ pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 pub(crate) mod collective;
+pub mod live;
 pub mod property;
 pub mod structure;
 mod wsks;
@@ -33,6 +34,10 @@ pub enum Item {
     Error(ErrorDefinition),
     /// `critical s, t;`
     Critical(Critical),
+    /// `live NAME = …;`
+    Live(live::LiveDefinition),
+    /// `fair weak p;`, `fair strong p;`, `unfair p;`
+    Fairness(live::FairnessDeclaration),
     /// `system P;`
     System(SystemDeclaration),
 }

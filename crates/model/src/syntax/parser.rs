@@ -4,7 +4,8 @@
 //! for the rest, in linear time and with bounded recursion. After an error reading goes on behind
 //! the next `;` or `}`, or at the next token that can only begin an item. One parser per construct:
 //! `item` (components, links, …, heads of rules), `body` (bodies of rules), `error` (formulas), `wsks`
-//! (formulas over components), `collective` (`all`, `some`, `guard`); `input` has what they share.
+//! (formulas over components), `collective` (`all`, `some`, `guard`), `live` (with `fair`, `unfair`);
+//! `input` has what they share.
 //!
 //! What is wrong beyond doubt in a small way (`=` for `<-`, a missing `)`) is reported and read as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is thus a
@@ -12,6 +13,7 @@
 
 use nom::Parser;
 
+use crate::syntax::ast::live::LiveDefinition;
 use crate::syntax::ast::property::PropertyDefinition;
 use crate::syntax::ast::{ErrorDefinition, Model};
 use crate::syntax::foreign;
@@ -24,6 +26,7 @@ mod collective;
 mod error;
 mod input;
 mod item;
+mod live;
 mod property;
 mod structure;
 mod wsks;
@@ -61,6 +64,12 @@ pub fn parse(text: &str) -> Parsed {
 /// something was reported.
 pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagnostic>) {
     single(text, error::single_definition)
+}
+
+/// Reads one live property given apart from a model: `NAME = waits ~> holds`, with or without the word `live`
+/// before and `;` behind. It is there if it could be read, even if something was reported.
+pub fn parse_live_definition(text: &str) -> (Option<LiveDefinition>, Vec<Diagnostic>) {
+    single(text, live::single_definition)
 }
 
 /// Reads one property of runs given apart from a model: `NAME = G (#busy >= 1 -> F did out)`. It is there if it

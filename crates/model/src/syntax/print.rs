@@ -11,6 +11,7 @@
 //! its comments when the result is read again. Weaving comments into a general pretty-printer was
 //! rejected: the tree does not keep punctuation, so there is nothing finer to attach them to.
 
+use crate::syntax::ast::live::LiveDefinition;
 use crate::syntax::ast::{ComponentItem, ErrorExpression, Model};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -37,6 +38,11 @@ pub fn statement(item: &ComponentItem) -> String {
 /// An error's formula in one line.
 pub(crate) fn expression(expression: &ErrorExpression) -> String {
     pieces::expression_text(expression)
+}
+
+/// What stands behind the `=` of a live property, in one line.
+pub(crate) fn live(definition: &LiveDefinition) -> String {
+    itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
 }
 
 /// The canonical text of a model with its comments, each exactly once and in order.

@@ -2,6 +2,7 @@
 //!
 //! Derived equality compares spans too, which differ as soon as a text is formatted.
 
+use super::ast::live::{States, Transitions};
 use super::ast::structure::{Position, Relation, StructuralAtom};
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Quantified,
@@ -50,6 +51,15 @@ fn without_places(model: &Model) -> Model {
                 clear(&mut critical.span);
                 critical.states.iter_mut().for_each(count_term);
             }
+            Item::Live(live) => {
+                clear(&mut live.span);
+                name(&mut live.name);
+                live.from.iter_mut().chain(&mut live.to).for_each(states);
+            }
+            Item::Fairness(fairness) => {
+                clear(&mut fairness.span);
+                fairness.items.iter_mut().for_each(transitions);
+            }
             Item::System(system) => {
                 clear(&mut system.span);
                 name(&mut system.predicate);
@@ -65,6 +75,22 @@ fn clear(span: &mut Span) {
 
 fn name(ident: &mut Ident) {
     clear(&mut ident.span);
+}
+
+fn states(states: &mut States) {
+    match states {
+        States::Named(component, state) => component.iter_mut().chain([state]).for_each(name),
+        States::All(component) => name(component),
+    }
+}
+
+fn transitions(transitions: &mut Transitions) {
+    match transitions {
+        Transitions::Others(span) => clear(span),
+        Transitions::Port(component, port) => component.iter_mut().chain([port]).for_each(name),
+        Transitions::AllInternal(component) => name(component),
+        Transitions::Internal(component, from, to) => component.iter_mut().chain([from, to]).for_each(name),
+    }
 }
 
 fn state_set(set: &mut StateSet) {

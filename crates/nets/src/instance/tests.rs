@@ -95,6 +95,8 @@ pub(crate) fn system(
         .collect();
     System {
         reordered_duplicate: None,
+        lives: Vec::new(),
+        fairness: paramcheck_model::live::Fairness::default(),
         types: types.into_iter().collect(),
         ports: ports.iter().map(|&port| port.to_owned()).collect(),
         predicates: predicates

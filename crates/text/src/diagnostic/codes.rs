@@ -85,6 +85,8 @@ pub mod syntax {
         OTHER_LANGUAGE = Error "E0130" "text in another language";
         MALFORMED_QUANTIFIED = Error "E0131" "malformed `all` or `some`";
         MALFORMED_RELATION = Error "E0132" "malformed relation between components";
+        MALFORMED_LIVE = Error "E0133" "no such form of a live property";
+        MALFORMED_FAIRNESS = Error "E0134" "malformed `fair` or `unfair`";
     }
 }
 
@@ -133,6 +135,9 @@ pub mod model {
             QUANTIFIED_PATTERN = Error "E0237" "`all` or `some` in a pattern";
             NO_PREDICATE = Error "E0238" "`within` in an error names no predicate";
             ORDER_IGNORED = Error "E0239" "order is asked of a model that was read without it";
+            FAIRNESS_TWICE = Error "E0240" "a transition is given two kinds of fairness";
+            NO_INTERNAL_TRANSITION = Error "E0241" "no such internal transition";
+            NEVER_SERVED = Error "E0242" "a component type is on the left of `~>` and not on the right";
         }
     }
 
@@ -159,6 +164,9 @@ pub mod model {
             NEVER_FIRES = Warning "W0216" "a port whose partner is never ready";
             COVERS_NOBODY = Warning "W0217" "`all` or `some` covers nobody";
             HOLDS_OF_NOBODY = Warning "W0218" "a relation or a predicate that holds of nobody";
+            NOBODY_WAITS = Warning "W0219" "the states on the left of `~>` are never entered";
+            SERVED_AT_ONCE = Warning "W0220" "the right of `~>` includes the left";
+            FAIRNESS_UNUSED = Warning "W0221" "fairness without a live property";
         }
     }
 }

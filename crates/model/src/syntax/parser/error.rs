@@ -246,8 +246,7 @@ fn temporal(input: Input<'_>) -> Diagnostic {
     let help = match is_always {
         true => "say what must never be reached: `error two = #busy >= 2;` (docs/modelling.md)",
         false => {
-            "what happens in the end can't be proved for all sizes; of one size it is asked by `verify FILE \
-             --size N --ltl 'NAME = F …'` (docs/temporal.md)"
+            "what is to happen some day is a live property: `live NAME = eventually some busy;` (docs/liveness.md)"
         }
     };
     Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected what must never be reached")

@@ -7,6 +7,7 @@ use super::body::{body, forbids, group};
 use super::collective::{begins_guard, guard};
 use super::error::definition;
 use super::input::{Input, ParseResult, SyntaxError, arguments, keyword, name, names, semicolon, symbol};
+use super::live;
 use crate::syntax::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };
@@ -31,6 +32,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
         }
+        TokenKind::Name if live::is_item(input) => live::item.map(Some).parse(input),
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
@@ -79,7 +81,7 @@ pub(crate) fn begins_item(input: Input<'_>) -> bool {
             matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
         }
         TokenKind::Keyword(keyword) => keyword.starts_item(),
-        TokenKind::Name => is_rule_head(input),
+        TokenKind::Name => is_rule_head(input) || live::begins_item(input),
         _ => false,
     }
 }
@@ -349,6 +351,8 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
     let synonym = match lower.as_str() {
         "process" | "type" | "agent" | "template" => Some("component"),
         "property" | "bad" | "assert" => Some("error"),
+        "liveness" | "ltl" | "eventually" => Some("live"),
+        "fairness" | "weak" | "strong" | "justice" | "compassion" => Some("fair"),
         "initial" | "start" => Some("init"),
         "location" | "locations" => Some("states"),
         _ => None,
@@ -397,7 +401,8 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
         );
         (input, Vec::new())
     } else {
-        return input.fail(unknown(item, "item", &["component", "link", "error", "critical", "system"]));
+        let words = ["component", "link", "error", "critical", "system", "live", "fair", "unfair"];
+        return input.fail(unknown(item, "item", &words));
     };
     let (input, ()) = rule_arrow(input)?;
     let (mut input, first) = cut(body).parse(input)?;

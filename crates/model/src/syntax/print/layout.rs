@@ -64,6 +64,8 @@ impl<'a> Writer<'a> {
             Item::Link(link) => (link.span.start, pieces::link(link)),
             Item::Error(error) => (error.span.start, pieces::error(error)),
             Item::Critical(critical) => (critical.span.start, pieces::critical(critical)),
+            Item::Live(live) => (live.span.start, pieces::live(live)),
+            Item::Fairness(fairness) => (fairness.span.start, pieces::fairness(fairness)),
             Item::System(system) => (system.span.start, pieces::system(system)),
         };
         self.begin(start, 0);
@@ -254,6 +256,7 @@ fn group(item: &Item) -> u8 {
         Item::Rule(_) => 2,
         Item::Error(_) | Item::Critical(_) => 3,
         Item::System(_) => 4,
+        Item::Live(_) | Item::Fairness(_) => 5,
     }
 }
 

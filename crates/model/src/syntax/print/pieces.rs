@@ -4,6 +4,8 @@
 
 use itertools::Itertools;
 
+use crate::live::print::declaration;
+use crate::syntax::ast::live::{FairnessDeclaration, LiveDefinition, States};
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid,
     Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition,
@@ -117,6 +119,26 @@ pub(crate) fn expression_text(expression: &ErrorExpression) -> String {
 pub(crate) fn critical(item: &Critical) -> Construct {
     let pieces = item.states.iter().map(|term| Piece::new(term.span.start, counted(term))).collect();
     Construct::filled("critical", with_commas(pieces))
+}
+
+/// A live property.
+pub(crate) fn live(definition: &LiveDefinition) -> Construct {
+    let piece = |states: &States| Piece::new(states.span().start, states.to_string());
+    let [mut pieces, mut to] =
+        [&definition.from, &definition.to].map(|side| with_commas(side.iter().map(piece).collect()));
+    let words = definition.form.words();
+    match to.first_mut() {
+        Some(first) => first.text = format!("{words} {}", first.text),
+        None => to.push(Piece::new(definition.span.end.saturating_sub(words.len()), words)),
+    }
+    pieces.append(&mut to);
+    Construct::filled(format!("live {} =", definition.name.text), pieces)
+}
+
+/// A `fair` or `unfair` item.
+pub(crate) fn fairness(item: &FairnessDeclaration) -> Construct {
+    let pieces = item.items.iter().map(|one| Piece::new(one.span().start, one.to_string())).collect();
+    Construct::filled(declaration(item.strength), with_commas(pieces))
 }
 
 /// A `system` item.

@@ -1,0 +1,54 @@
+//! Fairness in the words of the language.
+
+use itertools::Itertools;
+
+use super::{Fairness, Strength};
+use crate::component::{TransitionId, TypeId};
+use crate::system::System;
+
+/// The words with which a declaration of this strength begins. `progress` is no word of the language.
+pub fn declaration(strength: Strength) -> &'static str {
+    match strength {
+        Strength::Unfair => "unfair",
+        Strength::Progress => "progress",
+        Strength::Weak => "fair weak",
+        Strength::Strong => "fair strong",
+    }
+}
+
+/// The declarations in one line, the strongest first: `fair strong take; fair weak *;`. Empty if there is nothing
+/// but progress. What was read from a text means the same when this is read again.
+pub fn fairness(system: &System, fairness: &Fairness) -> String {
+    let line = |strength: Strength| {
+        let parts = fairness.named.iter().filter(|(_, other)| **other == strength);
+        let mut items = parts.map(|(&part, _)| item(system, fairness, part)).unique().collect_vec();
+        if fairness.otherwise == strength {
+            items.push("*".to_owned());
+        }
+        let is_default = strength == Strength::Progress && fairness.otherwise == strength;
+        (!items.is_empty() && !is_default).then(|| format!("{} {};", declaration(strength), items.join(", ")))
+    };
+    [Strength::Strong, Strength::Weak, Strength::Progress, Strength::Unfair]
+        .into_iter()
+        .filter_map(line)
+        .join(" ")
+}
+
+/// The widest item that names this transition and only others of its strength.
+fn item(system: &System, fairness: &Fairness, (component, id): (TypeId, TransitionId)) -> String {
+    let own = &system.types[component];
+    let transition = &own.transitions[id];
+    let is_alike_in = |other: TypeId| {
+        let mut same =
+            system.types[other].transitions.enumerate().filter(|(_, one)| one.port == transition.port);
+        same.all(|(one, _)| fairness.named.get(&(other, one)) == fairness.named.get(&(component, id)))
+    };
+    match transition.port {
+        Some(port) if system.types.indices().all(is_alike_in) => system.ports[port].clone(),
+        Some(port) => format!("{}.{}", own.name, system.ports[port]),
+        None if is_alike_in(component) => format!("{} ->", own.name),
+        None => {
+            format!("{} -> {}", system.state_name(component, transition.from), own.states[transition.to].name)
+        }
+    }
+}

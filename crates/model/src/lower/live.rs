@@ -1,0 +1,187 @@
+//! Live properties: their states get their meaning, and those that say nothing are warned of.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::component::Components;
+use super::draft::Draft;
+use super::error::{check_name, check_name_beside, is_reserved};
+use super::names::Report;
+use super::resolve::{find_places, find_type};
+use crate::component::{PortId, StateId, TypeId};
+use crate::live::{Live, NamedLive, Places};
+use crate::syntax::ast::live::{Form, LiveDefinition, States};
+use crate::syntax::ast::{Item, Model};
+use crate::syntax::print;
+use crate::system::System;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::model::{errors, warnings};
+use paramcheck_text::source::Span;
+
+/// Lowers a live property that is not in the text of the system but given beside it. It comes with the warnings
+/// about it, places being in *its* text.
+///
+/// # Errors
+/// What is wrong with the definition, places likewise: unknown names, a name that is not free.
+pub fn lower_live(
+    system: &System,
+    definition: &LiveDefinition,
+) -> Result<(NamedLive, Vec<Diagnostic>), Vec<Diagnostic>> {
+    let mut report = Report::default();
+    check_name_beside(system, &definition.name, &mut report);
+    match named(&Components::of_system(system), definition, &mut report) {
+        Some(live) if !report.has_errors() => {
+            warn_of(definition, &live.form, &entered(system), &mut report);
+            Ok((live, report.into_diagnostics()))
+        }
+        _ => Err(report.into_diagnostics()),
+    }
+}
+
+fn definitions(model: &Model) -> impl Iterator<Item = &LiveDefinition> {
+    model.items.iter().filter_map(|item| if let Item::Live(one) = item { Some(one) } else { None })
+}
+
+/// Lowers the live properties of a text, in source order; one is missing only if an error is reported.
+pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> Vec<NamedLive> {
+    let errors = model.items.iter().filter_map(|item| match item {
+        Item::Error(error) => Some((error.name.text.as_str(), error.name.span)),
+        _ => None,
+    });
+    let mut taken: FxHashMap<&str, Span> = errors.chain(draft.groups.groups.iter().copied()).collect();
+    for LiveDefinition { name, .. } in definitions(model) {
+        check_name(name, report);
+        if let Some(other) = taken.insert(&name.text, name.span).filter(|_| !is_reserved(&name.text)) {
+            let message = format!("`{}` is defined twice", name.text);
+            report.add(
+                Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "defined here")
+                    .label(other, "and here")
+                    .help("every error and every live property needs a name of its own"),
+            );
+        }
+    }
+    definitions(model).filter_map(|definition| named(&draft.components, definition, report)).collect()
+}
+
+fn named(components: &Components, definition: &LiveDefinition, report: &mut Report) -> Option<NamedLive> {
+    if let [States::Named(None, word)] = definition.from.as_slice()
+        && word.text == "true"
+        && !components.states_named.contains_key("true")
+    {
+        let message = "`true` on the left goes with `some` on the right";
+        report.add(
+            Diagnostic::new(&errors::UNKNOWN_STATE, message, word.span, "no state has this name")
+                .help("somebody, again and again: `true ~> some t`; each component: `always eventually t`"),
+        );
+        return None;
+    }
+    let [from, to] = [&definition.from, &definition.to].map(|side| places(components, side, report));
+    let (from, to) = (from?, to?);
+    let types: BTreeSet<TypeId> = to.iter().map(|&(component, _)| component).collect();
+    if let Some(&(unserved, _)) = from.iter().find(|(component, _)| !types.contains(component)) {
+        report.add(never_served(&components.types[unserved].name, definition));
+        return None;
+    }
+    let form = match definition.form {
+        Form::Terminates => Live::Terminates,
+        Form::Response => Live::Response { from, to },
+        Form::AlwaysEach => {
+            Live::Response { from: types.into_iter().flat_map(|id| all_of(components, id)).collect(), to }
+        }
+        Form::AlwaysSome | Form::LeadsToSome => Live::Recurs(to),
+        Form::EventuallySome => Live::Eventually(to),
+        Form::PossibleEach => Live::PossibleEach(to),
+        Form::PossibleSome => Live::PossibleSome(to),
+    };
+    Some(NamedLive { name: definition.name.text.clone(), text: print::live(definition), form })
+}
+
+fn never_served(component: &str, definition: &LiveDefinition) -> Diagnostic {
+    let message = format!("`{component}` has a state on the left of `~>` and none on the right");
+    Diagnostic::new(&errors::NEVER_SERVED, message, span_of(&definition.from), "where it waits")
+        .label(span_of(&definition.to), format!("no state of `{component}`"))
+        .help("both sides speak of the same component; a state without a type is meant of every type that has it")
+}
+
+fn span_of(side: &[States]) -> Span {
+    side.iter().map(States::span).reduce(Span::to).unwrap_or_default()
+}
+
+fn all_of(components: &Components, component: TypeId) -> Places {
+    components.types[component].states.indices().map(|state| (component, state)).collect()
+}
+
+/// The states of a list; `None` if a name is unknown (each is reported).
+fn places(components: &Components, side: &[States], report: &mut Report) -> Option<Places> {
+    let each = side.iter().unique_by(ToString::to_string).map(|states| match states {
+        States::Named(component, state) => find_places(components, component.as_ref(), state, report),
+        States::All(component) => Some(all_of(components, find_type(components, component, report)?)),
+    });
+    let each: Option<Vec<Places>> = each.collect_vec().into_iter().collect();
+    Some(each?.into_iter().flatten().sorted().dedup().collect())
+}
+
+/// Warns of the responses of a text that hold whatever the system does.
+pub(super) fn warn(model: &Model, system: &System, report: &mut Report) {
+    if system.lives.is_empty() {
+        return;
+    }
+    let entered = entered(system);
+    for (definition, live) in definitions(model).zip(&system.lives) {
+        warn_of(definition, &live.form, &entered, report);
+    }
+}
+
+fn warn_of(
+    definition: &LiveDefinition,
+    live: &Live,
+    entered: &FxHashSet<(TypeId, StateId)>,
+    report: &mut Report,
+) {
+    let Live::Response { from, to } = live else { return };
+    let name = &definition.name.text;
+    let help = "it is proved, whatever the system does";
+    if from.iter().all(|place| to.binary_search(place).is_ok()) {
+        let message = format!("in `{name}`, whoever waits is served already");
+        let label = "has every state in which one waits";
+        report.add(
+            Diagnostic::new(&warnings::SERVED_AT_ONCE, message, span_of(&definition.to), label).help(help),
+        );
+    } else if !definition.from.is_empty() && !from.iter().any(|place| entered.contains(place)) {
+        let verb = if definition.from.len() == 1 { "is" } else { "are" };
+        let states = definition.from.iter().join("`, `");
+        let message = format!("in `{name}` nobody ever waits: `{states}` {verb} never entered");
+        let label = "no transition that can fire leads here";
+        report.add(
+            Diagnostic::new(&warnings::NOBODY_WAITS, message, span_of(&definition.from), label).help(help),
+        );
+    }
+}
+
+/// What components reach in the graphs of their types, by internal transitions and ports that interactions name.
+fn entered(system: &System) -> FxHashSet<(TypeId, StateId)> {
+    let rules = || system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
+    let mut used: FxHashSet<PortId> = FxHashSet::default();
+    for interaction in rules().flat_map(|rule| &rule.interactions) {
+        used.extend(interaction.participants.iter().map(|&(port, _)| port));
+        used.extend(interaction.quantified.iter().map(|one| one.port));
+    }
+    let mut successors: FxHashMap<_, Places> = FxHashMap::default();
+    for (id, component) in system.types.enumerate() {
+        for one in component.transitions.iter().filter(|one| one.port.is_none_or(|port| used.contains(&port)))
+        {
+            successors.entry((id, one.from)).or_default().push((id, one.to));
+        }
+    }
+    let atoms = rules().flat_map(|rule| rule.instance_atoms());
+    let mut waiting =
+        atoms.flat_map(|atom| atom.initial.iter().map(|&state| (atom.component, state))).collect_vec();
+    let mut entered = FxHashSet::default();
+    while let Some(place) = waiting.pop() {
+        entered.insert(place);
+        waiting.extend(successors.remove(&place).into_iter().flatten());
+    }
+    entered
+}

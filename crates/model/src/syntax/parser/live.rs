@@ -1,0 +1,217 @@
+//! Live properties and declarations of fairness.
+//!
+//! None of their words is reserved. A word of a form is one only if a name follows, which never follows a state.
+
+use nom::Parser;
+use nom::combinator::cut;
+
+use super::input::{Input, ParseResult, name, semicolon};
+use super::item::{equals, qualified};
+use crate::live::Strength;
+use crate::syntax::ast::Item;
+use crate::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Transitions};
+use crate::syntax::vocabulary::{Symbol, TokenKind};
+use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::reading::shortened;
+use paramcheck_text::source::Span;
+
+const FORMS: &str = "the forms are `s ~> t`, `always eventually [some] t`, `eventually some t`, `possible [some] \
+                     t` and `terminates`";
+
+/// Whether the item that begins here is one of this module, and no rule.
+pub(super) fn is_item(input: Input<'_>) -> bool {
+    matches!(input.word(), "live" | "fair" | "unfair")
+        && !input.is_ahead(1, Symbol::LeftParen)
+        && !input.is_ahead(1, Symbol::LeftArrow)
+}
+
+/// Whether the next tokens can only begin such an item, wherever they stand.
+pub(super) fn begins_item(input: Input<'_>) -> bool {
+    let is_named = input.peek_at(1).kind == TokenKind::Name;
+    let is_before = |sign| input.is_ahead(2, sign);
+    match input.word() {
+        "live" => is_named && is_before(Symbol::Equal),
+        "fair" => matches!(input.advance().word(), "weak" | "strong"),
+        "unfair" => is_named && [Symbol::Semicolon, Symbol::Comma, Symbol::Dot].into_iter().any(is_before),
+        _ => false,
+    }
+}
+
+/// `live …;`, `fair …;` or `unfair …;`
+pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
+    let (input, item) = if input.word() == "live" {
+        cut(|rest| named_form(input.peek().span, rest)).map(Item::Live).parse(input.advance())?
+    } else {
+        cut(fairness).map(Item::Fairness).parse(input)?
+    };
+    let (input, ()) = semicolon(input)?;
+    Ok((input, item))
+}
+
+/// `NAME = …` and nothing else; `live` and `;` may be there.
+pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LiveDefinition> {
+    let start = input.peek().span;
+    let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
+    let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
+    let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
+    if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
+}
+
+fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LiveDefinition> {
+    let is_state =
+        [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
+    if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
+        let (message, span) = ("the live property has no name", input.peek().span);
+        let diagnostic =
+            Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected a name and `=`");
+        return input.fail(diagnostic.help("name it, as in `served = waits ~> holds`"));
+    }
+    let (input, name) = name("a name for the live property").parse(input)?;
+    let (input, ()) = equals("a live property").parse(input)?;
+    let (input, (from, form)) = match prefix(input) {
+        Some((rest, form)) => (rest, (Vec::new(), form)),
+        None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
+        None => left_side.map(|from| (from, Form::Response)).parse(input)?,
+    };
+    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
+    if input.at(Symbol::LeadsTo) {
+        return input
+            .fail(no_form(input, "a live property has one form: give each part a `live` of its own"));
+    }
+    Ok((input, LiveDefinition { name, form, from, to, span: input.span_from(start) }))
+}
+
+fn is_terminates(input: Input<'_>) -> bool {
+    input.word() == Form::Terminates.words()
+        && ![Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign))
+}
+
+/// The form whose words stand here, and what is behind them.
+fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
+    Form::PREFIXED.into_iter().find_map(|form| {
+        let mut words = form.words().split(' ');
+        let rest = words.try_fold(input, |rest, word| (rest.word() == word).then(|| rest.advance()))?;
+        (rest.kind() == TokenKind::Name || rest.at(Symbol::Hash)).then_some((rest, form))
+    })
+}
+
+/// `s, t ~>`
+fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
+    let (rest, from) = list(input, states)?;
+    if rest.at(Symbol::RightArrow) || rest.at(Symbol::FatArrow) {
+        rest.report(super::error::wrong_connective(rest, "~>"));
+    } else if !rest.at(Symbol::LeadsTo) {
+        let message = format!("expected `~>`, found {}", rest.found());
+        let diagnostic = Diagnostic::new(&codes::syntax::MALFORMED_LIVE, message, rest.peek().span, "");
+        return rest.fail(diagnostic.help(FORMS));
+    }
+    Ok((rest.advance(), from))
+}
+
+fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
+    let message = format!("no form of a live property has {} here", input.found());
+    Diagnostic::new(&codes::syntax::MALFORMED_LIVE, message, input.peek().span, "unknown form").help(help)
+}
+
+/// What to say if a word or sign of another logic, or of another form, stands in place of a state.
+fn misplaced(input: Input<'_>) -> Option<&'static str> {
+    let next = input.advance();
+    let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
+        || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
+    Some(match input.word() {
+        "#" => "a live property names states and does not count: somebody is in `t` is `some t`",
+        "!" | "~" => "there is no negation: list the other states, with commas between",
+        "*" => "all states of a type are `Type.*`",
+        "(" | "[" | "<" => FORMS,
+        _ if !has_operand => return None,
+        "some" => {
+            "`some` on the right goes with `true` on the left: `true ~> some t`; of each component, `s ~> t`"
+        }
+        "eventually" | "F" | "AF" => {
+            "somebody, once: `eventually some t`; each component that is in `s`: `s ~> t`"
+        }
+        "all" | "every" | "each" => "without `some` a property speaks of each component: leave this word out",
+        "always" | "never" | "possible" | "possibly" | "G" | "AG" | "EF" | "GF" | "not" => FORMS,
+        _ => return None,
+    })
+}
+
+/// `s`, `Type.s` or `Type.*`
+fn states(input: Input<'_>) -> ParseResult<'_, States> {
+    if let Some(help) = misplaced(input) {
+        return input.fail(no_form(input, help));
+    }
+    let (rest, states) = if input.is_ahead(1, Symbol::Dot) && input.is_ahead(2, Symbol::Star) {
+        let (rest, component) = name("a component type").parse(input)?;
+        (rest.advance().advance(), States::All(component))
+    } else {
+        qualified("a state").map(|(component, state)| States::Named(component, state)).parse(input)?
+    };
+    if matches!(rest.word(), "|" | "||" | "&" | "&&") {
+        return rest.fail(no_form(rest, "one of several states is written with commas: `s ~> t, u`"));
+    }
+    Ok((rest, states))
+}
+
+/// At least one, with commas between; a comma at the end is harmless.
+fn list<'a, T>(mut input: Input<'a>, one: fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, Vec<T>> {
+    let mut all = Vec::new();
+    loop {
+        let (rest, next) = one(input)?;
+        all.push(next);
+        if !rest.at(Symbol::Comma) {
+            return Ok((rest, all));
+        }
+        input = rest.advance();
+        if input.at(Symbol::Semicolon) {
+            return Ok((input, all));
+        }
+    }
+}
+
+fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
+    let input = start.advance();
+    let (input, strength) = match (start.word(), input.word()) {
+        ("unfair", _) => (input, Strength::Unfair),
+        (_, "weak") => (input.advance(), Strength::Weak),
+        (_, "strong") => (input.advance(), Strength::Strong),
+        _ => {
+            let message = format!("expected `weak` or `strong`, found {}", input.found());
+            let help = "`fair weak p;`: what stays enabled fires; `fair strong p;`: so does what is enabled again \
+                        and again";
+            return input.fail(malformed_fairness(message, input.peek().span).help(help));
+        }
+    };
+    let (input, items) = list(input, transitions)?;
+    Ok((input, FairnessDeclaration { strength, items, span: input.span_from(start.peek().span) }))
+}
+
+fn malformed_fairness(message: impl Into<String>, span: Span) -> Diagnostic {
+    Diagnostic::new(&codes::syntax::MALFORMED_FAIRNESS, message, span, "")
+}
+
+/// `*`, `Type.port`, `Type ->` or `Type.from -> to`
+fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
+    if start.at(Symbol::Star) {
+        return Ok((start.advance(), Transitions::Others(start.peek().span)));
+    }
+    if start.is_ahead(1, Symbol::Dot) && start.is_ahead(2, Symbol::Star) {
+        let help = format!("list its ports; its internal transitions are `{} ->`", shortened(start.word()));
+        return start.fail(malformed_fairness("`*` stands without a type", start.peek_at(2).span).help(help));
+    }
+    let (input, (component, first)) = qualified("a port, an internal transition or `*`").parse(start)?;
+    if input.at(Symbol::Dash) || input.at(Symbol::LeftParen) {
+        let diagnostic = malformed_fairness(format!("unexpected {}", input.found()), input.peek().span);
+        return input
+            .fail(diagnostic.help("a transition with a port is named by the port alone: `fair weak out;`"));
+    }
+    if !input.at(Symbol::RightArrow) {
+        return Ok((input, Transitions::Port(component, first)));
+    }
+    let input = input.advance();
+    if component.is_none() && (input.kind() != TokenKind::Name || super::item::begins_item(input)) {
+        return Ok((input, Transitions::AllInternal(first)));
+    }
+    let (input, to) = name("the state that is entered").parse(input)?;
+    Ok((input, Transitions::Internal(component, first, to)))
+}

@@ -1,0 +1,140 @@
+//! What `live`, `fair` and `unfair` mean, and what is said of mistakes in them.
+
+use itertools::Itertools;
+use paramcheck_model::live::{Live, Places, print};
+use paramcheck_model::lower::{load, lower_live};
+use paramcheck_model::syntax::parse_live_definition;
+
+use super::{codes_of, models};
+use crate::suite::support::system;
+
+const DOORS: &str = "
+component Door { states shut, open, idle; init shut; shut -> open; open -> idle; open, idle -push-> shut; }
+component Hand { states idle, sore; init idle; idle -push-> sore; sore -> idle; }
+Main() <- new d, h . <push(d) push(h)> (Door(d), Hand(h));
+";
+
+#[test]
+fn every_form_has_its_meaning() {
+    for (form, expected) in [
+        ("terminates", "terminates"),
+        ("idle, open, open ~> sore, shut", "Door.open Door.idle Hand.idle ~> Door.shut Hand.sore"),
+        ("Hand.* ~> sore", "Hand.idle Hand.sore ~> Hand.sore"),
+        ("always eventually sore", "Hand.idle Hand.sore ~> Hand.sore"),
+        ("always eventually some idle", "recurs Door.idle Hand.idle"),
+        ("true ~> some Hand.idle", "recurs Hand.idle"),
+        ("eventually some open", "once Door.open"),
+        ("possible some open", "somebody can Door.open"),
+        ("possible open", "each can Door.open"),
+    ] {
+        let system = system(&format!("{DOORS} live it = {form};"));
+        let names =
+            |places: &Places| places.iter().map(|&(one, state)| system.state_name(one, state)).join(" ");
+        let live = system.live_named("it").unwrap();
+        let found = match &live.form {
+            Live::Terminates => "terminates".to_owned(),
+            Live::Response { from, to } => format!("{} ~> {}", names(from), names(to)),
+            Live::Recurs(to) => format!("recurs {}", names(to)),
+            Live::Eventually(to) => format!("once {}", names(to)),
+            Live::PossibleSome(to) => format!("somebody can {}", names(to)),
+            Live::PossibleEach(to) => format!("each can {}", names(to)),
+        };
+        assert_eq!((live.text.as_str(), found.as_str()), (form, expected));
+    }
+}
+
+#[test]
+fn fairness_names_the_transitions_that_are_meant() {
+    for (written, count, printed) in [
+        ("", 0, ""),
+        ("fair weak *; fair strong Door.push, Hand.push;", 3, "fair strong push; fair weak *;"),
+        ("unfair Hand.push; fair weak Door.push;", 3, "fair weak Door.push; unfair Hand.push;"),
+        ("fair weak shut -> open, sore -> idle;", 2, "fair weak Door.shut -> open, Hand ->;"),
+        ("unfair Door ->, *, Door.shut -> open;", 2, "unfair Door ->, *;"),
+    ] {
+        let system = system(&format!("{DOORS} {written}"));
+        assert_eq!(system.fairness.named.len(), count, "{written}");
+        assert_eq!(print::fairness(&system, &system.fairness), printed);
+    }
+}
+
+#[test]
+fn what_is_printed_of_the_cases_means_the_same() {
+    for (path, text) in models("liveness") {
+        let first = system(&text);
+        assert!(!first.lives.is_empty(), "{}", path.display());
+        for live in &first.lives {
+            let (definition, diagnostics) = parse_live_definition(&format!("copy = {}", live.text));
+            assert_eq!(diagnostics, []);
+            assert_eq!(lower_live(&first, &definition.unwrap()).unwrap().0.form, live.form);
+        }
+        let rest =
+            text.lines().filter(|line| !line.starts_with("fair ") && !line.starts_with("unfair ")).join("\n");
+        let again = system(&format!("{rest}\n{}", print::fairness(&first, &first.fairness)));
+        assert_eq!(again, first, "{}", path.display());
+    }
+}
+
+#[test]
+fn bad_cases_give_what_they_are_bad_for() {
+    let found = models("liveness/bad")
+        .into_iter()
+        .map(|(path, text)| format!("{} {}", path.file_stem().unwrap().display(), codes_of(&text).join(" ")));
+    let expected = [
+        "bad-fair-and-unfair E0240",
+        "bad-form E0133",
+        "bad-no-such-step E0241",
+        "bad-types-differ E0242",
+        "bad-unknown-port E0203",
+        "bad-unknown-state E0204",
+        "warn-fair-unused W0221",
+        "warn-never-entered W0219",
+    ];
+    assert_eq!(found.collect_vec(), expected);
+}
+
+#[test]
+fn a_mistake_gives_one_message_that_helps() {
+    for (text, code, help) in [
+        ("live a = open ~> shutt;", "E0204", "did you mean `shut`"),
+        ("live a = open -> shut;", "E0123", "is written `~>`"),
+        ("live a = open;", "E0133", "the forms are"),
+        ("live a = eventually open;", "E0133", "eventually some t"),
+        ("live a = always eventually #open >= 1;", "E0133", "does not count"),
+        ("live a = open ~> shut | idle;", "E0133", "commas"),
+        ("live a = open ~> idle ~> shut;", "E0133", "one form"),
+        ("live a = true ~> shut;", "E0204", "true ~> some t"),
+        ("live a = idle ~> shut;", "E0242", "`Hand` has a state on the left"),
+        ("live open ~> shut;", "E0110", "has no name"),
+        ("live a = terminates\nlive b = terminates;", "E0111", "missing `;`"),
+        ("live a = terminates; live a = terminates;", "E0201", "twice"),
+        ("live a = terminates; error a = deadlock;", "E0201", "twice"),
+        ("live deadlock = terminates;", "E0206", "not free"),
+        ("live a = always eventually Hand.*;", "W0220", "served already"),
+        ("fair weak pusch;", "E0203", "did you mean `push`"),
+        ("fair weak open;", "E0203", "is a state"),
+        ("fair weak Dor ->;", "E0202", "did you mean `Door`"),
+        ("fair weak Door.*;", "E0134", "`Door ->`"),
+        ("fair weak open -push-> shut;", "E0134", "port alone"),
+        ("fair weak Door ->\nlive a = terminates;", "E0111", "missing `;`"),
+        ("fair weak *; fair strong *;", "E0240", "both `fair weak` and `fair strong`"),
+        ("weak fair push;", "E0124", "did you mean `fair`"),
+    ] {
+        let text = format!("{DOORS}{text}");
+        assert_eq!(codes_of(&text), [code], "{text}");
+        let said = load(&text).diagnostics.remove(0);
+        let said = format!("{} {:?}", said.message, said.help);
+        assert!(said.contains(help), "{text}: {said}");
+    }
+}
+
+#[test]
+fn a_property_given_beside_a_model_needs_a_free_name() {
+    let system = system(&format!("{DOORS} live ends = terminates; error stuck = deadlock;"));
+    for (name, is_free) in
+        [("ends", false), ("stuck", false), ("deadlock", false), ("live", true), ("live b", true)]
+    {
+        let definition = parse_live_definition(&format!("{name} = open ~> shut;")).0.unwrap();
+        assert_eq!(lower_live(&system, &definition).is_ok(), is_free, "{name}");
+    }
+}
