@@ -38,6 +38,7 @@ mod suite {
     mod phases;
     mod picture;
     mod processes;
+    mod rankings;
     mod relations;
     mod replay;
     mod runs;

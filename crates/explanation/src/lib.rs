@@ -20,6 +20,7 @@ mod grammar;
 mod instances;
 mod kinds;
 mod large;
+pub mod live;
 pub mod pattern;
 mod possible;
 mod search;

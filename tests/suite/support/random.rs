@@ -15,6 +15,7 @@ use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
 pub(crate) mod collective;
+pub(crate) mod live;
 pub(crate) mod structure;
 
 /// A generator of numbers (splitmix64).

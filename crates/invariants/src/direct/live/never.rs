@@ -16,7 +16,6 @@ use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking;
-use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_text::index::Idx;
 
 use super::safety::{Safety, with_patterns};
@@ -89,7 +88,11 @@ impl Question<'_> {
                     Safety::Candidate(tree, marking) => (tree, marking),
                 };
             let net = self.unfold(&probe, &tree)?;
-            let reached = if explored.insert(tree) { some_markings(&net) } else { Vec::new() };
+            let reached = if explored.insert(tree) {
+                net.nearest_markings(MAX_MARKINGS, self.budget)?
+            } else {
+                Vec::new()
+            };
             let markings = reached.into_iter().chain(marking::from_tree(&net, &candidate)).collect_vec();
             for occurrence in net.patterns() {
                 self.budget.check()?;
@@ -135,7 +138,11 @@ impl Question<'_> {
         let net = self.unfold(system, &limit.tree)?;
         let visited = limit.visited(&net);
         // A look ahead refutes reachable markings too.
-        let mut markings = if self.live.form.is_possibility() { Vec::new() } else { some_markings(&net) };
+        let mut markings = if self.live.form.is_possibility() {
+            Vec::new()
+        } else {
+            net.nearest_markings(MAX_MARKINGS, self.budget)?
+        };
         markings
             .retain(|marking| marking.iter().zip(&visited).all(|(state, visited)| visited.contains(state)));
         markings.push(limit.marking.clone());
@@ -173,16 +180,4 @@ fn minimal(all: &BTreeSet<Together>) -> Vec<Together> {
         parts.any(|places| all.contains(&Together { rule: one.rule, places }))
     };
     all.iter().filter(|one| !follows(one)).cloned().collect()
-}
-
-/// The reachable markings nearest to the start.
-fn some_markings(net: &Net) -> Vec<Marking> {
-    let (mut found, mut known) = (vec![net.initial()], FxHashSet::from_iter([net.initial()]));
-    let mut next = 0;
-    while let Some(marking) = found.get(next).filter(|_| found.len() < MAX_MARKINGS).cloned() {
-        let successors = net.enabled(&marking).map(|id| net.transitions()[id].after(&marking));
-        found.extend(successors.filter(|one| known.insert(one.clone())).take(MAX_MARKINGS));
-        next += 1;
-    }
-    found
 }

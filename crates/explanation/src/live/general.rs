@@ -1,0 +1,104 @@
+//! What a certificate of a live property says of every size, by rule and variable.
+
+use itertools::Itertools;
+
+use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::{Configuration, LiveCertificate, Motion, RANK, Symbol};
+use paramcheck_model::live::Live;
+use paramcheck_model::rule::Predicate;
+use paramcheck_model::system::System;
+
+use super::LiveExplanation;
+
+/// The explanation without an instance.
+pub(super) fn explanation(system: &System, form: &Live, certificate: &LiveCertificate) -> LiveExplanation {
+    let is_about_each = matches!(form, Live::Response { .. } | Live::PossibleEach(_));
+    let wrongly = if is_about_each { "while somebody waits" } else { "without it" };
+    // The root last: there nothing is left.
+    let predicates = system.predicates.enumerate().sorted_by_key(|(id, _)| *id == system.root);
+    let subtrees = predicates.filter(|(_, one)| one.is_reachable).map(|(id, predicate)| {
+        let own = certificate.configurations.iter().filter(|one| one.predicate == predicate.name);
+        let own = own.filter(|one| one.waits || !is_about_each).collect_vec();
+        let (head, parameters) = head(system, predicate);
+        let which = if is_about_each { " that has who waits" } else { "" };
+        let fate = match own.iter().any(|one| one.activity > 0) {
+            _ if own.is_empty() => "there is no such run".to_owned(),
+            false => "all steps stop".to_owned(),
+            true if id == system.root => "steps could go on only in markings that are excluded".to_owned(),
+            true => going_on(&own, &parameters),
+        };
+        format!("in a {head}{which}, {fate}")
+    });
+    LiveExplanation {
+        ending: certificate.ending.as_ref().map(|proof| format!("no run ends {wrongly}: {}", by(proof))),
+        never: never(certificate),
+        rankings: rankings(certificate),
+        subtrees: subtrees.collect(),
+        instance: None,
+        argument: Vec::new(),
+        is_whole: false,
+    }
+}
+
+/// `Chain(x, z)`, and these names.
+fn head<'s>(system: &'s System, predicate: &Predicate) -> (String, Vec<&'s str>) {
+    let variables = system.rules[predicate.rules[0]].variables.iter().take(predicate.parameters.len());
+    let names = variables.map(|variable| variable.name.as_str()).collect_vec();
+    (format!("{}({})", predicate.name, names.join(", ")), names)
+}
+
+/// Which parameters must move if steps go on in a subtree.
+fn going_on(configurations: &[&Configuration], parameters: &[&str]) -> String {
+    let moving = configurations.iter().filter(|one| one.activity > 0).map(|one| {
+        let slots = one.places.iter().zip(parameters);
+        slots.filter(|(slot, _)| matches!(slot.motion, Motion::Moves(_))).map(|(_, name)| *name).collect_vec()
+    });
+    let moving = moving.sorted().dedup().collect_vec();
+    let is_least = |one: &&Vec<&str>| {
+        !moving.iter().any(|other| other != *one && other.iter().all(|it| one.contains(it)))
+    };
+    let least = moving.iter().filter(is_least).map(|names| match names[..] {
+        [] => None,
+        [name] => Some(format!("{name} moves")),
+        _ => Some(format!("{} move", names.join(" and "))),
+    });
+    let least: Option<Vec<_>> = least.collect();
+    least.map_or("steps may go on".to_owned(), |least| {
+        format!("steps go on only as long as {}", least.join(", or "))
+    })
+}
+
+fn by(proof: &Certificate) -> String {
+    let proofs = proof.dropped.iter().map(|one| &one.proof).chain([&proof.proof]);
+    let kinds = proofs.flat_map(|one| &one.sets).map(|set| set.kind.as_str()).unique();
+    match kinds.chain(proof.tables().next().map(|_| "pairs")).join(" + ").as_str() {
+        "" => "in every such marking something can still happen".to_owned(),
+        kinds => format!("every such marking in which nothing need happen is excluded, by {kinds}"),
+    }
+}
+
+fn never(certificate: &LiveCertificate) -> Vec<String> {
+    let by_rule = certificate.never.chunk_by(|one, other| one.rule == other.rule).map(|all| {
+        let mut said = all.iter().map(|one| {
+            one.places
+                .iter()
+                .map(|it| format!("{} in {}.{}", it.variable, it.component, it.state))
+                .join(" with ")
+        });
+        format!("in {}: {}", all[0].rule, said.join("; "))
+    });
+    by_rule.collect()
+}
+
+fn rankings(certificate: &LiveCertificate) -> Vec<String> {
+    let said = certificate.sets.iter().filter(|set| set.kind == RANK).filter_map(|set| {
+        let (Symbol::Leaf { rule, variable }, [Some(part)]) = (&set.at, &set.slots[..]) else { return None };
+        let mut weights = part
+            .states
+            .iter()
+            .zip(part.weights.as_ref()?)
+            .map(|(state, weight)| format!("{weight} in `{state}`"));
+        Some(format!("the {} {variable} of {rule} may weigh {}", part.component, weights.join(", ")))
+    });
+    said.collect()
+}

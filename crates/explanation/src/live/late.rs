@@ -1,0 +1,164 @@
+//! One instance with its reachable markings, and what is known of a run of it from some point on: *late*.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+
+use paramcheck_model::component::StateId;
+use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::fair::strength;
+use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::{Budget, Stop};
+
+/// The most markings of an instance that an argument is spelled out in.
+const MAX_MARKINGS: usize = 20_000;
+
+pub(super) type States = BTreeSet<StateId>;
+
+pub(super) struct Instance<'a> {
+    pub(super) system: &'a System,
+    pub(super) tree: &'a RewritingTree,
+    pub(super) net: &'a Net,
+    pub(super) strengths: IndexVec<NetTransitionId, Strength>,
+    pub(super) reachable: Vec<Marking>,
+}
+
+/// What is known of a run from some point on.
+#[derive(Clone)]
+pub(super) struct Late {
+    /// Where each component may still be.
+    pub(super) states: IndexVec<ComponentId, States>,
+    /// What may still fire; ascending.
+    pub(super) left: Vec<NetTransitionId>,
+    /// What is supposed to fire again and again.
+    pub(super) supposed: Vec<NetTransitionId>,
+}
+
+impl Late {
+    /// The same, with a component kept to some states.
+    pub(super) fn keeping(&self, id: ComponentId, states: States) -> Late {
+        let mut late = self.clone();
+        late.states[id] = states;
+        late
+    }
+
+    /// The states to which what is left can take a component from `start`.
+    pub(super) fn reach(
+        &self,
+        net: &Net,
+        id: ComponentId,
+        start: impl IntoIterator<Item = StateId>,
+    ) -> States {
+        let moves = self.left.iter().flat_map(|&one| &net.transitions()[one].moves);
+        let moves = moves.filter(|one| one.component == id).collect_vec();
+        let (mut open, mut found) = (Vec::from_iter(start), States::new());
+        while let Some(state) = open.pop() {
+            if self.states[id].contains(&state) && found.insert(state) {
+                open.extend(moves.iter().filter(|one| one.from == state).map(|one| one.to));
+            }
+        }
+        found
+    }
+}
+
+impl<'a> Instance<'a> {
+    /// `None` if it has too many markings.
+    pub(super) fn new(
+        system: &'a System,
+        (tree, net): (&'a RewritingTree, &'a Net),
+        fairness: &Fairness,
+        budget: &Budget,
+    ) -> Result<Option<Self>, Stop> {
+        let reachable = net.nearest_markings(MAX_MARKINGS, budget)?;
+        let strengths = net.transitions().iter().map(|transition| strength(net, fairness, transition));
+        Ok((reachable.len() < MAX_MARKINGS).then(|| Instance {
+            system,
+            tree,
+            net,
+            strengths: strengths.collect(),
+            reachable,
+        }))
+    }
+
+    /// The ways in which an infinite run could violate the property, each with its words.
+    pub(super) fn violations(&self, form: &Live) -> Vec<(String, Late)> {
+        let (net, ids) = (self.net, || self.net.components().indices());
+        let states = ids().map(|id| self.reachable.iter().map(|marking| marking[id]).collect()).collect();
+        let mut late = Late { states, left: net.transitions().indices().collect(), supposed: Vec::new() };
+        let own = |id: ComponentId, places: &Places| -> States {
+            places.iter().filter(|it| it.0 == net.components()[id].component_type).map(|it| it.1).collect()
+        };
+        let each = |from: Option<&Places>, to: &Places| {
+            let waiting = ids().filter(|&id| !own(id, from.unwrap_or(to)).is_empty()).filter_map(|id| {
+                let unserved = late.keeping(id, &late.states[id] - &own(id, to));
+                let states =
+                    unserved.reach(net, id, from.map_or(late.states[id].clone(), |from| own(id, from)));
+                let words = format!("{} waits for ever, in {}", self.name(id), self.either(id, &states));
+                (!states.is_empty()).then(|| (words, late.keeping(id, states)))
+            });
+            waiting.collect()
+        };
+        let goal = match form {
+            Live::Terminates => return vec![("a run goes on for ever".to_owned(), late)],
+            Live::Response { from, to } => return each(Some(from), to),
+            Live::PossibleEach(to) => return each(None, to),
+            Live::Recurs(goal) | Live::Eventually(goal) | Live::PossibleSome(goal) => goal,
+        };
+        for id in ids() {
+            late.states[id] = &late.states[id] - &own(id, goal);
+            if matches!(form, Live::Eventually(_)) {
+                late.states[id] = late.reach(net, id, [net.components()[id].initial]);
+            }
+        }
+        let when = if matches!(form, Live::Eventually(_)) {
+            "nobody is ever"
+        } else {
+            "from some point on nobody is"
+        };
+        let goal =
+            goal.iter().map(|&(component, state)| self.system.state_name(component, state)).join(" or ");
+        Vec::from_iter(
+            late.states.iter().all(|states| !states.is_empty()).then(|| (format!("{when} in {goal}"), late)),
+        )
+    }
+
+    pub(super) fn name(&self, id: ComponentId) -> &str {
+        &self.net.components()[id].name
+    }
+
+    /// `` `a` or `b` ``
+    pub(super) fn either<'s>(
+        &self,
+        id: ComponentId,
+        states: impl IntoIterator<Item = &'s StateId>,
+    ) -> String {
+        let all = &self.system.types[self.net.components()[id].component_type].states;
+        states.into_iter().map(|&state| format!("`{}`", all[state].name)).join(" or ")
+    }
+
+    /// `x of Chain.2`
+    pub(super) fn origin(&self, id: ComponentId) -> String {
+        let component = &self.net.components()[id];
+        let rule = &self.system.rules[self.tree.nodes[component.node].rule];
+        let variable = rule.instance_atoms().nth(component.atom).map(|atom| &rule.variables[atom.variable]);
+        format!("{} of {}", variable.map_or("", |variable| &variable.name), rule.label)
+    }
+
+    /// The name of a transition, with its states where others have that name too.
+    pub(super) fn step(&self, id: NetTransitionId) -> String {
+        let (all, name) = (self.net.transitions(), self.net.transition_name(self.system, id));
+        let own = &all[id];
+        if own.interaction.is_none()
+            || all.iter().filter(|it| (it.node, it.interaction) == (own.node, own.interaction)).count() == 1
+        {
+            return name;
+        }
+        let mut moves = own.moves.iter().map(|one| {
+            [one.from, one.to].iter().dedup().map(|it| self.either(one.component, [it])).join(" -> ")
+        });
+        format!("{name} [{}]", moves.join(", ").replace('`', ""))
+    }
+}

@@ -1,0 +1,145 @@
+//! Random systems whose components go round in circles, random fairness, and random live properties.
+
+use itertools::Itertools;
+
+use paramcheck_model::live::{Fairness, Live, NamedLive, Places, Strength};
+use paramcheck_model::lower::load;
+use paramcheck_model::system::System;
+
+use super::{Kind, Random, known_shape, random_grammar, write_system};
+
+/// The system of `seed`, with its text. A sixth of them has one instance.
+pub(crate) fn system(seed: u64) -> (String, System) {
+    let mut random = Random::new(seed);
+    loop {
+        let kinds = (0..1 + random.below(2)).map(|number| kind(&mut random, number)).collect_vec();
+        let text = match seed % 6 {
+            0 => return net(seed),
+            1 | 3 | 5 => protocol(&mut random),
+            2 => {
+                write_system(Random::new(random.next()), &kinds, &random_grammar(&mut random, &kinds), false)
+            }
+            _ => write_system(Random::new(random.next()), &kinds, &known_shape(&mut random, &kinds), false),
+        };
+        if let Some(system) = load(&text).system {
+            return (text, system);
+        }
+    }
+}
+
+fn kind(random: &mut Random, number: usize) -> Kind {
+    let states = *random.pick(&[2, 2, 3]);
+    let mut edges = (0..states).map(|state| (state, (state + 1) % states)).collect_vec();
+    edges.extend((0..random.below(2)).map(|_| (random.below(states), random.below(states))));
+    let transitions =
+        edges.into_iter().map(|(from, to)| (from, random.chance(85).then(|| random.below(3)), to));
+    Kind {
+        name: char::from(b'A' + number as u8).to_string(),
+        states: (0..states).map(|state| format!("s{state}")).collect(),
+        transitions: transitions.sorted().dedup().collect(),
+    }
+}
+
+/// Like components in a usual shape, each transition of which has a partner at a neighbour: much goes on in them.
+fn protocol(random: &mut Random) -> String {
+    let Kind { states, transitions, .. } = kind(random, 0);
+    let count = transitions.len();
+    let mut edges =
+        transitions.iter().enumerate().map(|(port, (from, _, to))| format!("s{from} -p{port}-> s{to};"));
+    let (mut link, mut unused) = (Vec::new(), (0..count).collect_vec());
+    while let Some(port) = unused.pop() {
+        let (other, [near, far]) = (random.below(count), *random.pick(&[["x", "y"], ["y", "x"]]));
+        unused.retain(|&left| left != other || random.chance(30));
+        link.push(format!("p{port}({near}) p{other}({far})"));
+    }
+    let (alone, start) = (random.below(count), random.pick(&["s0", "s1", "s1", "*"]));
+    let rules = match random.below(5) {
+        0 | 1 => {
+            "new x, z . <l(z, x)> C(x, z);\nC(x, z) <- <l(x, z)> (A(x), A[S](z)) | new y . <l(x, y)> (A(x), C(y, z))"
+        }
+        2 => "new x . <P(x)> C(x);\nC(x) <- <p0(x)> A[S](x) | new y . <l(x, y)> (A(x), C(y))",
+        3 => {
+            "new z . <P(z)> (A[S](z), C(z));\nC(z) <- new x . <l(x, z)> A(x) | new x . <l(x, z)> (A(x), C(z))"
+        }
+        _ => {
+            "new x, y . <l(x, y)> (A[S](x), C(y));\nC(x) <- <P(x)> A(x) | new y, z . <l(x, y) + l(x, z)> (A(x), C(y), C(z))"
+        }
+    };
+    format!(
+        "component A {{ states {}; init s0; {} }}\nlink l(x, y) = <{}>;\nMain() <- {};\n",
+        states.join(", "),
+        edges.join(" "),
+        link.join(" + "),
+        rules.replace('S', start).replace('P', &format!("p{alone}"))
+    )
+}
+
+/// A system with one instance of at most seven places, and a few transitions.
+pub(crate) fn net(seed: u64) -> (String, System) {
+    let mut random = Random::new(seed);
+    let sizes = *random.pick::<&[usize]>(&[&[2, 2], &[3, 2], &[3, 3], &[2, 2, 2], &[3, 2, 2]]);
+    let (mut transitions, mut interactions) = (vec![Vec::new(); sizes.len()], Vec::new());
+    for port in 0..3 + random.below(4) {
+        let first = random.below(sizes.len());
+        let party = (0..sizes.len()).filter(|&one| one == first || random.chance(40)).collect_vec();
+        for &one in party.iter().chain((port == 0).then_some(&first)) {
+            let from = random.below(sizes[one]);
+            let to = (from + if random.chance(70) { 1 } else { random.below(sizes[one]) }) % sizes[one];
+            transitions[one].push(format!("s{from} -p{port}-> s{to};"));
+        }
+        interactions.push(party.iter().map(|one| format!("p{port}(x{one})")).join(" "));
+    }
+    let each = |count: usize, item: fn(usize) -> String| (0..count).map(item).join(", ");
+    let mut types = transitions.iter().zip(sizes).enumerate().map(|(one, (transitions, &size))| {
+        let states = each(size, |state| format!("s{state}"));
+        format!(
+            "component C{one} {{ states {states}; init s0; {} }}\n",
+            transitions.iter().unique().join(" ")
+        )
+    });
+    let (variables, atoms) =
+        (each(sizes.len(), |one| format!("x{one}")), each(sizes.len(), |one| format!("C{one}(x{one})")));
+    let text =
+        format!("{}Net() <- new {variables} . <{}> ({atoms});\n", types.join(""), interactions.join(" + "));
+    let system = load(&text).system.expect(&text);
+    (text, system)
+}
+
+/// A fairness, and a property of each form.
+pub(crate) fn questions(system: &System, seed: u64) -> (Fairness, Vec<NamedLive>) {
+    use Strength::{Progress, Strong, Unfair, Weak};
+    let mut random = Random::new(!seed);
+    let mut fairness = Fairness { otherwise: *random.pick(&[Progress, Weak, Strong]), ..Fairness::default() };
+    for (id, component) in system.types.enumerate() {
+        for transition in component.transitions.indices() {
+            if random.chance(25) {
+                fairness.named.insert((id, transition), *random.pick(&[Unfair, Weak, Weak, Strong, Strong]));
+            }
+        }
+    }
+    let all: Places = system
+        .types
+        .enumerate()
+        .flat_map(|(id, it)| it.states.indices().map(move |state| (id, state)))
+        .collect();
+    let mut place = || vec![*random.pick(&all)];
+    let to = place();
+    let from = all
+        .iter()
+        .copied()
+        .filter(|it| it.0 == to[0].0 && *it != to[0])
+        .take(1 + seed as usize / 6 % 2)
+        .collect();
+    let forms = [
+        Live::Terminates,
+        Live::Response { from, to },
+        Live::Recurs(place()),
+        Live::Eventually(place()),
+        Live::PossibleSome(place()),
+        Live::PossibleEach(place()),
+    ];
+    (
+        fairness,
+        forms.map(|form| NamedLive { name: "random".to_owned(), text: format!("{form:?}"), form }).into(),
+    )
+}
