@@ -72,8 +72,7 @@ fn formulas_agree_with_the_definition() {
         compared += compare(&text, &system, seed);
         asked += system.errors.len();
     }
-    println!("{compared} of {asked}");
-    assert!(compared > asked / 2);
+    assert!(compared > asked / 2, "{compared} of {asked}");
 }
 
 #[test]
