@@ -12,9 +12,14 @@
 /// Name, text at a size, error, first size, next size.
 type Family = (&'static str, fn(usize) -> String, &'static str, usize, fn(usize) -> usize);
 
-use paramcheck_bench::{cases, families};
+use paramcheck_bench::{cases, families, measure};
 
 fn main() {
+    println!("ways to hold a lock, all questions:");
+    for ways in [30, 60, 100] {
+        let run = measure::run(&["-", "--quiet"], &families::lock_with_ways(ways));
+        println!("  {ways:>5}  {:>10.2?}  {:>6} MiB  exit {}", run.time, run.peak_kib / 1024, run.code);
+    }
     let double: fn(usize) -> usize = |n| 2 * n;
     let one_more: fn(usize) -> usize = |n| n + 1;
     let families: [Family; 6] = [

@@ -41,6 +41,7 @@ mod suite {
     mod relations;
     mod replay;
     mod runs;
+    mod shared;
     #[cfg(all(feature = "mona", feature = "cli"))]
     mod simplify;
     mod simulate;
@@ -49,5 +50,6 @@ mod suite {
     mod syntax;
     mod terms;
     mod tidy;
+    mod unobserved;
     mod verdicts;
 }

@@ -22,7 +22,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::advice::advise;
 use paramcheck_verdict::{
-    EngineChoice, InternalBug, InvariantChoice, MonaSetup, Options, Reason, Status, Verdict,
+    Decider, EngineChoice, InternalBug, InvariantChoice, MonaSetup, Options, Reason, Status, Verdict,
 };
 use paramcheck_wsks::mona::{self, MonaFailure};
 
@@ -51,8 +51,9 @@ pub(super) fn run(arguments: &CheckArguments, console: &mut Console) -> Result<E
             is_quiet: arguments.quiet,
         },
     };
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
     session::each_file(&files, console, |session, watch, source| {
-        Call { arguments, engine: &engine, watch, session }.file(source)
+        Call { arguments, engine: &engine, threads, watch, session }.file(source)
     })
 }
 
@@ -133,6 +134,7 @@ const MOST_EVIDENCE: Duration = Duration::from_millis(500);
 struct Call<'a, 'c> {
     arguments: &'a CheckArguments,
     engine: &'a EngineChoice,
+    threads: usize,
     watch: &'a Watch,
     session: &'a mut Session<'c, (), Question>,
 }
@@ -140,6 +142,7 @@ struct Call<'a, 'c> {
 /// What the questions about one file have in common.
 struct Subject<'a> {
     system: &'a System,
+    decider: Decider<'a>,
     source: &'a SourceFile,
     style: &'a Style,
     /// The instance that proofs are spelled out in, if one was chosen.
@@ -186,7 +189,13 @@ impl Call<'_, '_> {
             self.watch.run(&source.name, |budget| why_of(&system, wanted, &budget, self.session))
         });
         let Ok(shown) = wanted.unwrap_or(Ok(None)) else { return Ok(()) };
-        let subject = Subject { system: &system, source, style: &style, shown: shown.as_ref() };
+        let subject = Subject {
+            system: &system,
+            decider: Decider::new(&system),
+            source,
+            style: &style,
+            shown: shown.as_ref(),
+        };
         let later_files = self.arguments.files.len().saturating_sub(self.session.document.files.len());
         // Each question may take its share of the time; one that ran out of it is tried again when the others had
         // theirs. What would help with open ones is looked for at the end. Answers are printed in the order of the
@@ -233,7 +242,7 @@ impl Call<'_, '_> {
         let title = format!("{}: {}", subject.source.name, error.name);
         self.watch.run(&title, |budget| {
             let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            paramcheck_verdict::decide(subject.system, error, &self.options(budget))
+            subject.decider.decide(error, &self.options(budget))
         })
     }
 
@@ -244,7 +253,7 @@ impl Call<'_, '_> {
             max_states: self.arguments.max_states,
             max_size: self.arguments.max_size,
             sweep_states: self.arguments.budget,
-            threads: std::thread::available_parallelism().map_or(1, usize::from),
+            threads: self.threads,
             budget: Budget { most_evidence: Some(MOST_EVIDENCE), ..budget },
             ..Options::default()
         };

@@ -22,6 +22,7 @@ pub mod rejection;
 mod resolve;
 mod table;
 mod terms;
+mod unobserved;
 
 use rustc_hash::FxHashSet;
 

@@ -23,6 +23,9 @@ pub const VERSION: u32 = 2;
 /// Among the [`Values`] of a linear sum: a change of any size.
 pub const UNBOUNDED: i16 = 1000;
 
+/// As the state of a [`Place`]: any state of the component type that no pattern of the error names.
+pub const UNOBSERVED: &str = "*";
+
 /// A certificate: the system never reaches the error, in any instance.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -254,7 +257,7 @@ pub struct Configuration {
 pub struct Place {
     /// The component type.
     pub component: String,
-    /// The state.
+    /// The state, or [`UNOBSERVED`].
     pub state: String,
 }
 

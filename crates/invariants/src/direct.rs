@@ -26,13 +26,18 @@ mod frame;
 mod grammar;
 mod intern;
 mod level;
+mod memory;
 mod place;
+mod queue;
 mod readiness;
 mod refute;
+mod results;
+mod scale;
 mod sets;
 mod stronger;
 mod structure;
 mod summaries;
+mod unobserved;
 
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -50,7 +55,7 @@ use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::instance::marking;
-use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use dead::DeadInteractions;
@@ -60,7 +65,9 @@ use exclusive::Exclusive;
 use fixpoint::Fixpoint;
 use frame::Frame;
 use grammar::{Grammar, SymbolId};
+use memory::Memory;
 use place::Places;
+use scale::Scale;
 use sets::{Interned, SetState, Sets};
 use summaries::Summaries;
 
@@ -69,11 +76,13 @@ pub use stronger::{Excluded, excluded};
 /// What the engine found, with the certificate of a proof.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;
 
-/// The direct engine for one system.
+/// The direct engine for one system. Later errors are decided sooner, but as a new engine would decide them.
 pub struct Direct<'a> {
     system: &'a System,
     places: Places,
     grammar: Grammar,
+    scale: Scale,
+    memory: Memory,
     max_effort: u64,
 }
 
@@ -95,13 +104,21 @@ impl<'a> Direct<'a> {
     fn prepared<E>(system: &'a System, step: &mut impl FnMut() -> Result<(), E>) -> Result<Self, E> {
         let places = Places::new(system);
         let grammar = Grammar::new(system, &places, step)?;
-        Ok(Direct { system, places, grammar, max_effort: u64::MAX })
+        let scale = Scale::of(system, &grammar);
+        Ok(Direct { system, places, grammar, scale, memory: Memory::default(), max_effort: u64::MAX })
     }
 
     /// With no more than that many joins for any question to some kinds of invariants.
     #[must_use]
     pub fn with_effort(self, joins: u64) -> Self {
         Direct { max_effort: joins, ..self }
+    }
+
+    /// Whether states that no rule tells apart are taken as one; by default in large systems only. What can be
+    /// proved is the same.
+    #[must_use]
+    pub fn merging_states(self, merges_states: bool) -> Self {
+        Direct { scale: Scale { merges_states, ..self.scale }, ..self }
     }
 
     /// Decides whether some instance has a marking in the error set and in all invariants that may be used.
@@ -230,7 +247,7 @@ impl Prover for Session<'_, '_> {
         effort: u64,
     ) -> Result<Answer<Proof>, Stop> {
         let Session { learner, question, .. } = self;
-        let effort = effort.min(learner.engine.max_effort);
+        let effort = effort.saturating_mul(learner.engine.scale.effort).min(learner.engine.max_effort);
         if let Subject::Enabled(firing) = subject {
             let mut question = learner.question(Some(firing), ErrorAutomaton::suspect());
             return learner.settle(&mut question, kinds, effort);
@@ -310,9 +327,8 @@ impl<'e> Learner<'e, '_> {
     where
         'e: 'q,
     {
-        let Direct { system, places, grammar, .. } = self.engine;
         let known = (self.dead.clone(), self.exclusive.clone());
-        let frame = Frame::new(system, places, grammar, known, firing, error, self.budget);
+        let frame = Frame::new(self.engine, known, firing, error, self.budget);
         Question { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
@@ -384,20 +400,21 @@ impl<'e> Learner<'e, '_> {
                 last = Some(derivation);
                 continue;
             }
-            let net = match try_unfold(system, &derivation.tree, usize::MAX, self.budget) {
-                Ok(net) => net,
+            let instance = match self.engine.memory.instance(system, &derivation.tree, self.budget) {
+                Ok(instance) => instance,
                 Err(NotUnfolded::Stopped(stop)) => return Err(stop),
                 // None is too large for no bound.
                 Err(NotUnfolded::TooLarge) => return Ok(Some(derivation.clone())),
             };
-            let Some(marked) = marking::from_tree(&net, &derivation.marking) else {
+            let net = &instance.net;
+            let Some(marked) = marking::from_tree(net, &derivation.marking) else {
                 return Ok(Some(derivation.clone()));
             };
             let component = |created: Option<derivation::Owner>| net.component_at(created?.0, created?.1);
             let joins = derivation.joins().map(|(created, parts)| (component(created), parts)).collect();
             let mut refuted = None;
             for &kind in kinds {
-                let Some(set) = refute::find(&net, &joins, &self.dead, kind, &marked, self.budget)? else {
+                let Some(set) = instance.refute(&joins, &self.dead, kind, &marked, self.budget)? else {
                     continue;
                 };
                 let weight = |node: usize, atom: usize, state| {
@@ -436,7 +453,7 @@ impl<'e> Learner<'e, '_> {
         effort: &mut u64,
     ) -> Result<Result<Proof, Vec<Derivation>>, Halt> {
         let Direct { system, places, grammar, .. } = self.engine;
-        let mut fixpoint = Fixpoint::new(frame, sets);
+        let mut fixpoint = Fixpoint::new(frame, sets, self.engine.scale.batch);
         let failing = fixpoint.run(self.budget, effort)?;
         if failing.is_empty() {
             let needed = fixpoint.needed(self.budget)?;

@@ -16,10 +16,10 @@ mod tests;
 /// Of the time that is left for a question to both engines, MONA may use one part in this many.
 const MONA_SHARE: u32 = 3;
 
-impl Question<'_> {
+impl Question<'_, '_> {
     /// Puts the question to MONA alone.
     pub(super) fn mona(&self, setup: &MonaSetup) -> Result<(Status, EngineRun), InternalBug> {
-        let Question { system, error, options } = *self;
+        let Question { system, error, options, .. } = *self;
         let start = Instant::now();
         let means =
             Means { worker: setup.worker.clone(), budget: options.budget.clone(), memory: setup.memory };

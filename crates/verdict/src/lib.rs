@@ -40,6 +40,7 @@ mod recheck;
 mod reconcile;
 mod rewriting;
 mod scout;
+mod shared;
 mod vacuity;
 
 use std::time::Duration;
@@ -48,6 +49,7 @@ pub use paramcheck_invariants::strategy::InvariantChoice;
 pub use paramcheck_nets::explore::Reach;
 pub use recheck::{TraceError, recheck};
 pub use rewriting::{InternalBug, decide, proof_by};
+pub use shared::Decider;
 pub use vacuity::{UpTo, Vacuous};
 
 use paramcheck_certificate::data::Certificate;

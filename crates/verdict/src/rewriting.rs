@@ -25,6 +25,7 @@ use super::further_candidates::{Origin, further_candidates};
 use super::process::RunRefusal;
 use super::recheck::{TraceError, recheck};
 use super::scout::Explorer;
+use super::shared::Decider;
 use super::vacuity::vacuous;
 use super::{
     Candidate, EngineChoice, EngineName, EngineRun, Finding, Options, Proved, Reach, Reason, Remark, Status,
@@ -114,26 +115,36 @@ pub enum InternalBug {
 /// [`InternalBug`] where the evidence of an answer does not stand up to its recheck, or the engines
 /// contradict each other.
 pub fn decide(system: &System, error: &NamedError, options: &Options) -> Result<Verdict, InternalBug> {
-    let start = Instant::now();
-    let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
-    let question = Question { system, error, options };
-    let (mut status, engines) = match &options.engine {
-        EngineChoice::Direct => {
-            let (status, run) = question.direct()?;
-            (status, vec![run])
+    Decider::new(system).decide(error, options)
+}
+
+impl Decider<'_> {
+    /// Answers whether any instance reaches `error`.
+    ///
+    /// # Errors
+    /// As [`decide`].
+    pub fn decide(&self, error: &NamedError, options: &Options) -> Result<Verdict, InternalBug> {
+        let (system, start) = (self.system, Instant::now());
+        let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
+        let question = Question { shared: self, system, error, options };
+        let (mut status, engines) = match &options.engine {
+            EngineChoice::Direct => {
+                let (status, run) = question.direct()?;
+                (status, vec![run])
+            }
+            #[cfg(feature = "wsks")]
+            EngineChoice::Mona(setup) => {
+                let (status, run) = question.mona(setup)?;
+                (status, vec![run])
+            }
+            #[cfg(feature = "wsks")]
+            EngineChoice::Both(setup) => question.both(setup)?,
+        };
+        if let Status::Proved(proved) = &mut status {
+            proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
         }
-        #[cfg(feature = "wsks")]
-        EngineChoice::Mona(setup) => {
-            let (status, run) = question.mona(setup)?;
-            (status, vec![run])
-        }
-        #[cfg(feature = "wsks")]
-        EngineChoice::Both(setup) => question.both(setup)?,
-    };
-    if let Status::Proved(proved) = &mut status {
-        proved.vacuous = vacuous(system, error, smallest.size(), &options.budget)?;
+        Ok(Verdict { error: error.clone(), status, smallest, engines, elapsed: start.elapsed() })
     }
-    Ok(Verdict { error: error.clone(), status, smallest, engines, elapsed: start.elapsed() })
 }
 
 /// Another proof of `error`: by sets of these kinds alone, if one is found with at most `effort` joins of the direct
@@ -151,19 +162,22 @@ pub fn proof_by(
 }
 
 /// A question for one engine or the other.
-pub(super) struct Question<'a> {
+pub(super) struct Question<'a, 's> {
+    pub(super) shared: &'a Decider<'s>,
     pub(super) system: &'a System,
     pub(super) error: &'a NamedError,
     pub(super) options: &'a Options,
 }
 
-impl Question<'_> {
+impl Question<'_, '_> {
     pub(super) fn direct(&self) -> Result<(Status, EngineRun), InternalBug> {
-        let Question { system, error, options } = *self;
+        let Question { system, error, options, .. } = *self;
         let start = Instant::now();
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
+        let is_known_safe = |tree: &_| self.shared.is_known_safe(tree, error, &options.budget);
+        explorer.is_known_safe = &is_known_safe;
         let budget = engine_budget(&options.budget, start);
-        let outcome = match Direct::within(system, &budget) {
+        let outcome = match self.shared.engine(&budget) {
             Ok(engine) => engine.decide(error, &options.invariants, &mut explorer, &budget),
             Err(stop) => Outcome::Stopped {
                 reason: stop.into(),
@@ -194,7 +208,7 @@ impl Question<'_> {
         mut explorer: Explorer<'_>,
         recheck: impl FnOnce(P) -> Result<Result<Option<Certificate>, Stop>, InternalBug>,
     ) -> Result<Status, InternalBug> {
-        let Question { system, error, options } = *self;
+        let Question { system, error, options, .. } = *self;
         let unknown = |reason| Status::Unknown(Unknown::because(reason));
         let candidate = |explorer: &Explorer<'_>, (tree, marking)| match explorer.candidate(tree, &marking) {
             Ok(Some(candidate)) => Ok(Ok(candidate)),
@@ -260,7 +274,7 @@ impl Question<'_> {
     }
 }
 
-impl Question<'_> {
+impl Question<'_, '_> {
     /// Explores the instance of an engine's candidate, then the smallest instances, then those of candidates
     /// of other kinds, until the error is reached.
     fn judge(
@@ -271,7 +285,7 @@ impl Question<'_> {
         dropped: Vec<InteractionFiring>,
         explorer: &mut Explorer<'_>,
     ) -> Unknown {
-        let Question { system, error, options } = *self;
+        let Question { system, error, options, .. } = *self;
         let is_dropped = !dropped.is_empty();
         let mut unknown = Unknown { tried: kinds.to_vec(), dropped, ..Unknown::because(Reason::Spurious) };
         if explorer.reached.is_none() {

@@ -37,6 +37,8 @@ pub(super) struct Explorer<'a> {
     system: &'a System,
     error: &'a NamedError,
     threads: usize,
+    /// Whether an instance is known not to reach the error.
+    pub(super) is_known_safe: &'a dyn Fn(&RewritingTree) -> bool,
     budget: &'a Budget,
     /// An instance that reaches the error, once one was found.
     pub(super) reached: Option<Box<ReachedError>>,
@@ -46,7 +48,7 @@ pub(super) struct Explorer<'a> {
 
 impl<'a> Explorer<'a> {
     pub(super) fn new(system: &'a System, error: &'a NamedError, threads: usize, budget: &'a Budget) -> Self {
-        Explorer { system, error, threads, budget, reached: None, last: None }
+        Explorer { system, error, threads, is_known_safe: &|_| false, budget, reached: None, last: None }
     }
 
     /// Whether the instance of `tree` reaches the error, as far as `max_states` states show in each search:
@@ -203,6 +205,9 @@ impl<'a> Explorer<'a> {
 
 impl Scout for Explorer<'_> {
     fn confirms(&mut self, tree: &RewritingTree, marking: &TreeMarking, states: usize) -> bool {
+        if (self.is_known_safe)(tree) {
+            return false;
+        }
         // Where the run must end, nothing is confirmed.
         let Ok(Some(found)) = self.candidate(tree.clone(), marking) else { return false };
         self.reach(tree, &found.marking, states) == Ok(Reach::Reached)

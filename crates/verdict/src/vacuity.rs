@@ -30,6 +30,7 @@ use paramcheck_text::limits::Budget;
 
 use super::rewriting::InternalBug;
 use super::scout::each_net;
+use super::shared::Decider;
 use spoken::{spoken_of, suffices};
 
 mod spoken;
@@ -90,15 +91,19 @@ type Interaction = (RuleId, InteractionId);
 /// # Errors
 /// The checker refuses a proof that something never happens.
 pub(super) fn vacuous(
-    system: &System,
+    shared: &Decider<'_>,
     error: &NamedError,
     smallest: usize,
     budget: &Budget,
 ) -> Result<Option<Vacuous>, InternalBug> {
+    let system = shared.system;
     if system.rules.len() > MAX_RULES || smallest > MAX_SMALLEST {
         return Ok(None);
     }
     let mut open = Open::new(system, &error.formula);
+    if shared.unseen(budget).is_some_and(|unseen| open.is_seen_despite(unseen)) {
+        return Ok(None);
+    }
     let all = open.interactions.len();
     let Some(size) = open.explore(system, budget) else { return Ok(None) };
     if open.is_empty() {
@@ -122,7 +127,7 @@ pub(super) fn vacuous(
 }
 
 /// What was not seen to happen.
-struct Open {
+pub(super) struct Open {
     /// Those together of which one is enough.
     states: BTreeSet<BTreeSet<State>>,
     interactions: BTreeSet<Interaction>,
@@ -139,6 +144,22 @@ impl Open {
         let interactions =
             reachable.flat_map(|(id, rule)| rule.interactions.indices().map(move |one| (id, one)));
         Open { states, interactions: interactions.collect() }
+    }
+
+    /// What is left of all states, each by itself, and all interactions. `None` if `budget` ended.
+    pub(super) fn of_all(system: &System, budget: &Budget) -> Option<Self> {
+        let mut open = Open::new(system, &ErrorFormula::Or(Vec::new()));
+        for (component, definition) in system.types.enumerate() {
+            open.states.extend(definition.states.indices().map(|state| BTreeSet::from([(component, state)])));
+        }
+        open.explore(system, budget);
+        budget.check().is_ok().then_some(open)
+    }
+
+    /// Whether exploration would strike out everything, given what it leaves [of all](Open::of_all).
+    fn is_seen_despite(&self, unseen: &Open) -> bool {
+        let is_seen = |&state: &State| !unseen.states.contains(&BTreeSet::from([state]));
+        unseen.interactions.is_empty() && self.states.iter().all(|states| states.iter().any(is_seen))
     }
 
     fn is_empty(&self) -> bool {

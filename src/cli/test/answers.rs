@@ -17,7 +17,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::labs as labs_verdict;
 use paramcheck_verdict::process::{self as process_verdict, ProcessChecks};
-use paramcheck_verdict::{Options, Reason, Status, decide};
+use paramcheck_verdict::{Options, Reason, Status};
 
 use super::TestSession;
 use super::expected::{FileExpectations, SCHEDULES, Settings};
@@ -108,6 +108,7 @@ impl Decider<'_> {
         session: &mut TestSession<'_>,
     ) -> Option<Vec<Answered>> {
         let mut answers = Vec::new();
+        let decider = paramcheck_verdict::Decider::new(system);
         for error in std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()) {
             let title = format!("{}: {}", source.name, error.name);
             let verdict = self.watch.run(&title, |budget| {
@@ -120,7 +121,7 @@ impl Decider<'_> {
                 if let Some(choice) = self.own.invariants.as_ref().or(self.all.invariants.as_ref()) {
                     options.invariants = choice.clone();
                 }
-                decide(system, &error, &options)
+                decider.decide(&error, &options)
             });
             let verdict = match verdict {
                 Ok(verdict) => verdict,

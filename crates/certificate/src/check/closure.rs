@@ -11,6 +11,7 @@ mod collective;
 mod structure;
 
 use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::smallvec;
 
 use super::collective::{Scale, Summary};
 use super::kind::Kind;
@@ -271,12 +272,16 @@ impl<'a> Closure<'a> {
             }
         }
         let occurrences = Occurrences::of(&atoms);
-        for table in &atoms {
+        for table in atoms {
             self.meter.check()?;
             // First what an atom can be relieved of by itself.
             let is_elsewhere = |variable| occurrences.is_beside(variable, &table.variables);
             let plan = Plan::new(&[], &table.variables, items, |v| is_parameter(v) || is_elsewhere(v));
-            waiting.push(self.join(rule_id, &everything, table, &plan)?);
+            waiting.push(if plan.is_idle() {
+                table
+            } else {
+                self.join(rule_id, &everything, &table, &plan)?
+            });
         }
         let mut result = everything;
         let mut occurrences = Occurrences::of(&waiting);
@@ -297,7 +302,13 @@ impl<'a> Closure<'a> {
             let table = waiting.remove(chosen);
             occurrences.remove(&table);
             let is_needed = |variable| is_parameter(variable) || occurrences.is_beside(variable, &[]);
-            let plan = Plan::new(&result.variables, &table.variables, items, is_needed);
+            let mut plan = Plan::new(&result.variables, &table.variables, items, is_needed);
+            if !waiting.is_empty() {
+                plan.aim_at(
+                    rule.parameter_count,
+                    self.resolved.sets.iter().filter(|set| set.predicate == rule.head),
+                );
+            }
             result = self.join(rule_id, &result, &table, &plan)?;
             self.close_gap(&mut result, positions.remove(chosen), &positions)?;
             let views = &self.question.exclusive.views;
@@ -323,14 +334,14 @@ impl<'a> Closure<'a> {
         let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.kind).collect();
         let entries = kinds.into_iter().map(|kind| Entry {
             kind,
-            parts: [].into(),
+            parts: smallvec![],
             initial: 0,
             marked: 0,
             summary: BLANK,
         });
         let entries = self.store.entry_set(entries);
         let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let shown = Shown { terms: self.nothing, ..Shown::bare([].into(), error) };
+        let shown = Shown { terms: self.nothing, ..Shown::bare(smallvec![], error) };
         let rows = Rows::from_iter([(shown, FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
@@ -357,7 +368,9 @@ impl<'a> Closure<'a> {
     fn predicate_table(&self, rule: &Rule, at: usize, call: &PredicateAtom) -> Table {
         let fits = |shown: &Shown| {
             let mut arguments = call.arguments.iter().zip(&shown.places);
-            arguments.all(|(variable, (component, _))| rule.variables[*variable].types.contains(component))
+            arguments.all(|(variable, (component, _))| {
+                premises::has_type(&rule.variables[*variable].types, *component)
+            })
         };
         let all = self.configurations[call.predicate].iter();
         let fitting = all.filter(|(shown, _)| fits(shown));
@@ -373,8 +386,9 @@ impl<'a> Closure<'a> {
         let definition = &self.question.system.types[component];
         let choices = self.choices(rule, instance.variable, component, true);
         let mut rows = Rows::default();
+        let moving: FxHashSet<_> = definition.internal_transitions().map(|(_, t)| t.from).collect();
         for (state, current) in definition.states.enumerate() {
-            let can_move_alone = definition.internal_transitions().any(|(_, t)| t.from == state);
+            let can_move_alone = moving.contains(&state);
             let formula = &self.question.formula;
             let error = formula.component_state(component, state, current.is_final, can_move_alone);
             let error = self.store.errors.number(self.question, error);
@@ -388,12 +402,18 @@ impl<'a> Closure<'a> {
                     let part = self.resolved.parts.get(*id);
                     let (start, now) = (part.weight(*initial), part.weight(state));
                     let (initial, marked) = (kind.initial_of(start), kind.marked_of(start, now));
-                    let entry = Entry { kind: *kind, parts: [*id].into(), initial, marked, summary: BLANK };
+                    let entry = Entry { kind: *kind, parts: smallvec![*id], initial, marked, summary: BLANK };
                     kind.is_useful(initial, marked).then_some(entry)
                 });
                 let entries = self.store.entry_set(entries);
                 let seen = self.question.exclusive.views.of_component(rule, instance, state).at(at);
-                let shown = Shown { places: [(component, state)].into(), error, seen, ready: BLANK, terms };
+                let shown = Shown {
+                    places: smallvec![self.resolved.unobserved.shown(component, state)],
+                    error,
+                    seen,
+                    ready: BLANK,
+                    terms,
+                };
                 rows.entry(shown).or_default().insert(entries);
             }
         }
@@ -410,11 +430,14 @@ impl<'a> Closure<'a> {
             let choices = self.choices(rule_id, variable, *component, false);
             let entries = choices
                 .into_iter()
-                .map(|(kind, id)| Entry { kind, parts: [id].into(), initial: 0, marked: 0, summary: BLANK })
+                .map(|(kind, id)| Entry { kind, parts: smallvec![id], initial: 0, marked: 0, summary: BLANK })
                 .filter(|entry| entry.kind.is_useful(0, 0));
             let entries = self.store.entry_set(entries);
             for state in system.types[*component].states.indices() {
-                let shown = Shown { terms: self.nothing, ..Shown::bare([(*component, state)].into(), error) };
+                let shown = Shown {
+                    terms: self.nothing,
+                    ..Shown::bare(smallvec![self.resolved.unobserved.shown(*component, state)], error)
+                };
                 rows.entry(shown).or_default().insert(entries);
             }
         }

@@ -97,7 +97,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
         if owners != usize::from(!is_borrowed) {
             return Some(format!("the variable `{}` has {owners} owners", variable.name));
         }
-        let unexpected = arriving.iter().find(|t| !reckoning.iter().all(|types| types.contains(t)));
+        let unexpected = arriving.iter().find(|t| !reckoning.iter().all(|types| has_type(types, **t)));
         if let Some(unexpected) = unexpected {
             let name = &system.types[*unexpected].name;
             return Some(format!("the proof does not allow for `{}` being a `{name}`", variable.name));
@@ -121,6 +121,11 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
         }
     }
     None
+}
+
+/// Whether `wanted` is among `types`. They ascend, which makes this quick, but is not relied on.
+pub(super) fn has_type(types: &[TypeId], wanted: TypeId) -> bool {
+    types.binary_search(&wanted).is_ok() || types.contains(&wanted)
 }
 
 fn positions(variables: &[VariableId], wanted: VariableId) -> impl Iterator<Item = usize> {

@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
+use smallvec::{SmallVec, smallvec};
 
 use super::collective::{Collectives, Variant};
 use super::exclusive::ByRule;
@@ -24,6 +25,9 @@ use paramcheck_text::limits::Budget;
 
 /// A transition of a component type that takes part in an interaction: type, state left, state entered.
 pub(super) type Move = (TypeId, StateId, StateId);
+
+/// How many transitions have which pre and post, ascending.
+type Ways = SmallVec<[((i64, i64), u128); 2]>;
 
 /// A net transition that a rule stands for: an interaction with a transition for every participant.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -155,6 +159,12 @@ pub(super) enum Effect {
 }
 
 impl Question<'_> {
+    /// Whether it matters which transitions a marking enables.
+    pub(super) fn follows_enabling(&self) -> bool {
+        let has_deadlock = self.formula.has_deadlock(true) || self.formula.has_deadlock(false);
+        has_deadlock || self.suspect.is_some() || !self.dropped.is_empty()
+    }
+
     /// The interactions of a rule but its collectives, and its patterns, each with its variables.
     pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Vec<VariableId>, Item)> {
         let rule = &self.system.rules[rule_id];
@@ -244,14 +254,17 @@ impl Question<'_> {
     /// is exponential; from the counts the dropped ones are taken away.
     pub(super) fn keeps(&self, rule: RuleId, id: InteractionId, kind: Kind, parts: &[&Part]) -> bool {
         let interaction: &Interaction = &self.system.rules[rule].interactions[id];
-        let mut ways: FxHashMap<(i64, i64), u128> = FxHashMap::from_iter([((0, 0), 1)]);
+        let mut ways: Ways = smallvec![((0, 0), 1)];
         for ((port, _), part) in interaction.participants.iter().zip(parts) {
-            let mut next: FxHashMap<(i64, i64), u128> = FxHashMap::default();
+            let mut next = Ways::new();
             for (_, transition) in self.system.types[part.component].transitions_on(*port) {
                 let (takes, gives) = (part.weight(transition.from), part.weight(transition.to));
-                for ((pre, post), count) in &ways {
-                    let sum: &mut u128 = next.entry((pre + takes, post + gives)).or_default();
-                    *sum = sum.saturating_add(*count);
+                for &((pre, post), count) in &ways {
+                    let sums = (pre + takes, post + gives);
+                    match next.binary_search_by_key(&sums, |way| way.0) {
+                        Ok(at) => next[at].1 = next[at].1.saturating_add(count),
+                        Err(at) => next.insert(at, (sums, count)),
+                    }
                 }
             }
             ways = next;
@@ -266,7 +279,7 @@ impl Question<'_> {
                 pre += part.weight(*from);
                 post += part.weight(*to);
             }
-            if let Some(count) = ways.get_mut(&(pre, post)) {
+            if let Some((_, count)) = ways.iter_mut().find(|way| way.0 == (pre, post)) {
                 *count = count.saturating_sub(1);
             }
         }

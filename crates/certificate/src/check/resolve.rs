@@ -7,6 +7,7 @@
 //! no effect and is left out (a configuration that claims less is only harder to use).
 
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
 use super::collective::{Scale, Summary};
 use super::formula::Formula;
@@ -15,6 +16,7 @@ use super::kind::Kind;
 use super::pairs::{Seen, Used};
 use super::question::{Followed, Question};
 use super::rejection::Fault;
+use super::unobserved::Unobserved;
 use crate::data::{self, ErrorState, Proof};
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
@@ -23,6 +25,9 @@ use paramcheck_text::index::Idx;
 
 /// A state of a component type.
 pub(super) type Place = (TypeId, StateId);
+
+/// Something per variable or parameter. Most rules have few, and a check makes millions of these.
+pub(super) type Tuple<T> = SmallVec<[T; 6]>;
 
 /// What a set contains of one component: its type, and the states, ascending, with their weights.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -53,7 +58,7 @@ pub(super) struct Set {
     /// The kind of invariant.
     pub(super) kind: Kind,
     /// Per parameter the part.
-    pub(super) parts: Box<[PartId]>,
+    pub(super) parts: Tuple<PartId>,
     /// The saturated number of places initially marked below.
     pub(super) initial: i64,
     /// At most what collectives do to it.
@@ -80,7 +85,7 @@ pub(super) struct Configuration {
     /// The predicate.
     pub(super) predicate: PredicateId,
     /// Per parameter the place.
-    pub(super) places: Box<[Place]>,
+    pub(super) places: Tuple<Place>,
     /// The error state, without its readiness and its terms.
     pub(super) error: ErrorState,
     /// Its terms, by their positions in [`Resolved::terms`].
@@ -96,6 +101,8 @@ pub(super) struct Configuration {
 /// A proof with ids for names.
 #[derive(Debug)]
 pub(super) struct Resolved {
+    /// The states that rows do not tell apart.
+    pub(super) unobserved: Unobserved,
     /// All parts that are mentioned.
     pub(super) parts: Interner<Part>,
     /// All sets that are listed.
@@ -219,15 +226,15 @@ pub(super) fn resolve(
     let Question { system, formula, exclusive, .. } = question;
     let resolver = Resolver { system, names, formula, views: &exclusive.views, followed };
     let mut resolved = Resolved {
+        unobserved: Unobserved::of(question, proof),
         parts: Interner::default(),
         sets: Interner::default(),
         choices: FxHashMap::default(),
         terms: proof.terms.clone(),
         configurations: Vec::with_capacity(proof.configurations.len()),
     };
-    let malformed = |list: &str, position: usize| {
-        let item = format!("{list}[{position}]");
-        move |problem| Box::new(Fault::Malformed { item, problem })
+    let malformed = |list: &'static str, position: usize| {
+        move |problem| Box::new(Fault::Malformed { item: format!("{list}[{position}]"), problem })
     };
     for (position, part) in proof.parts.iter().enumerate() {
         let (site, kind, part) = resolver.part(part).map_err(malformed("parts", position))?;
@@ -313,7 +320,7 @@ impl Resolver<'_> {
         let initial =
             initial.ok_or_else(|| format!("{} is no initial count for `{}`", set.initial, set.kind))?;
         let summary = self.summary(Scale::Set(kind), predicate, [&set.interior, &set.pending])?;
-        Ok(Set { predicate, kind, parts: ids.into(), initial, summary })
+        Ok(Set { predicate, kind, parts: Tuple::from_slice(&ids), initial, summary })
     }
 
     fn summary(
@@ -338,11 +345,13 @@ impl Resolver<'_> {
     ) -> Result<Configuration, String> {
         let predicate = self.names.predicate(&configuration.predicate)?;
         self.arity(predicate, configuration.places.len())?;
-        let mut places: Vec<Place> = Vec::with_capacity(configuration.places.len());
+        let mut places = Tuple::with_capacity(configuration.places.len());
         for (position, place) in configuration.places.iter().enumerate() {
             let allowed = parameter_types(self.system, predicate, position);
             let component = self.component(&place.component, allowed)?;
-            places.push((component, state(self.system, component, &place.state)?));
+            let any = resolved.unobserved.first(component).filter(|_| place.state == data::UNOBSERVED);
+            let state = any.map_or_else(|| state(self.system, component, &place.state), Ok)?;
+            places.push(resolved.unobserved.shown(component, state));
         }
         if let Some(fault) = self.formula.fault_in(&configuration.error) {
             return Err(fault);
@@ -370,7 +379,7 @@ impl Resolver<'_> {
         let ready = self.summary(Scale::Ready, predicate, [&interior, &pending])?;
         let seen = self.views.read(&configuration.seen)?;
         let terms = std::mem::take(&mut error.terms);
-        Ok(Configuration { predicate, places: places.into(), error, terms, seen, ready, refuting })
+        Ok(Configuration { predicate, places, error, terms, seen, ready, refuting })
     }
 
     fn arity(&self, predicate: PredicateId, found: usize) -> Result<(), String> {

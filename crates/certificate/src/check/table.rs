@@ -11,14 +11,16 @@
 //! What can be done with two entries depends on nothing but them, and with two sets of entries on
 //! nothing but these: both are remembered.
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use std::hash::{Hash, Hasher};
+
+use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::collective::{Scale, Summary};
 use super::intern::Interner;
 use super::kind::Kind;
 use super::pairs::Seen;
 use super::question::{Effect, Item, Question};
-use super::resolve::{Part, PartId, Place};
+use super::resolve::{Part, PartId, Place, Set, Tuple};
 use super::terms::{Event, NO_TERMS, Terms};
 use crate::data::ErrorState;
 use paramcheck_model::rule::{RuleId, VariableId};
@@ -31,7 +33,7 @@ pub(super) struct Entry {
     /// The kind.
     pub(super) kind: Kind,
     /// Per variable of the table the part of the set.
-    pub(super) parts: Box<[PartId]>,
+    pub(super) parts: Tuple<PartId>,
     /// The saturated number of places initially marked by the components instantiated so far.
     pub(super) initial: i64,
     /// The same for the marking; for kinds that compare with the initial marking, the change.
@@ -50,7 +52,7 @@ pub(super) type EntrySetId = u32;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Shown {
     /// Per variable of the table its place.
-    pub(super) places: Box<[Place]>,
+    pub(super) places: Tuple<Place>,
     /// The number of the error state.
     pub(super) error: u32,
     /// The pieces of views that the atoms so far have.
@@ -63,7 +65,7 @@ pub(super) struct Shown {
 
 impl Shown {
     /// Places and an error state, and nothing else.
-    pub(super) fn bare(places: Box<[Place]>, error: u32) -> Self {
+    pub(super) fn bare(places: Tuple<Place>, error: u32) -> Self {
         Shown { places, error, seen: Seen::default(), ready: BLANK, terms: NO_TERMS }
     }
 }
@@ -74,7 +76,7 @@ pub(super) type Rows = FxHashMap<Shown, FxHashSet<EntrySetId>>;
 /// A relation over some variables of a rule.
 #[derive(Debug)]
 pub(super) struct Table {
-    /// The variables, ascending.
+    /// The variables; ascending after a join.
     pub(super) variables: Vec<VariableId>,
     /// The rows.
     pub(super) rows: Rows,
@@ -119,10 +121,9 @@ impl ErrorStates {
 
     /// The number of `state`.
     pub(super) fn number(&mut self, question: &Question<'_>, state: ErrorState) -> u32 {
-        let can_hold = question.formula.can_hold(&state, |_| true);
         let number = self.states.intern(state);
         if number as usize == self.possible.len() {
-            self.possible.push(can_hold);
+            self.possible.push(question.formula.can_hold(self.states.get(number), |_| true));
         }
         number
     }
@@ -158,7 +159,7 @@ pub(super) struct Store {
     /// Entries; the meaning of their parts depends on the table they are in.
     pub(super) entries: Interner<Entry>,
     /// Sets of entries, ascending.
-    pub(super) entry_sets: Interner<Box<[u32]>>,
+    pub(super) entry_sets: Interner<Tuple<u32>>,
     /// Summaries of collectives, and their products.
     pub(super) summaries: Interner<Summary>,
     products: FxHashMap<(Scale, u32, u32), u32>,
@@ -197,20 +198,25 @@ impl Store {
 
     /// The number of a set of entries.
     pub(super) fn entry_set(&mut self, entries: impl IntoIterator<Item = Entry>) -> EntrySetId {
-        let mut numbers: Vec<u32> = entries.into_iter().map(|entry| self.entries.intern(entry)).collect();
+        let mut numbers: Tuple<u32> = entries.into_iter().map(|entry| self.entries.intern(entry)).collect();
         numbers.sort_unstable();
         numbers.dedup();
-        self.entry_sets.intern(numbers.into())
+        self.entry_sets.intern(numbers)
     }
 
-    /// The entries of a set of the right table, by what a partner must agree on.
-    fn group(&self, plan: &Plan, entries: EntrySetId) -> FxHashMap<Agreement, Vec<u32>> {
-        let mut groups: FxHashMap<Agreement, Vec<u32>> = FxHashMap::default();
-        for number in self.entry_sets.get(entries) {
-            let entry = self.entries.get(*number);
-            let parts = plan.shared.iter().map(|(_, position)| entry.parts[*position]).collect();
-            groups.entry((entry.kind, parts)).or_default().push(*number);
-        }
+    /// A hash of what a partner of an entry must agree on: its kind, and its parts at `positions`.
+    fn agreement(&self, number: u32, positions: impl Iterator<Item = usize>) -> u32 {
+        let (entry, mut hasher) = (self.entries.get(number), FxHasher::default());
+        entry.kind.hash(&mut hasher);
+        positions.for_each(|position| entry.parts[position].hash(&mut hasher));
+        hasher.finish() as u32
+    }
+
+    /// The entries of a set of the right table, each after that hash, ascending.
+    fn group(&self, plan: &Plan, entries: EntrySetId) -> Tuple<(u32, u32)> {
+        let hashed = |&number: &u32| (self.agreement(number, plan.shared.iter().map(|both| both.1)), number);
+        let mut groups: Tuple<_> = self.entry_sets.get(entries).iter().map(hashed).collect();
+        groups.sort_unstable();
         groups
     }
 }
@@ -228,6 +234,8 @@ pub(super) struct Plan {
     keep: Vec<usize>,
     /// The variables kept.
     variables: Vec<VariableId>,
+    /// How many of them are parameters, and what an entry must show there to be of use.
+    listed: Option<(usize, FxHashSet<Agreement>)>,
 }
 
 impl Plan {
@@ -268,7 +276,21 @@ impl Plan {
         }
         kept.sort_unstable_by_key(|(variable, _)| variable.index());
         let (variables, keep) = kept.into_iter().unzip();
-        Plan { shared, new, items: planned, keep, variables }
+        Plan { shared, new, items: planned, keep, variables, listed: None }
+    }
+
+    /// Drops the entries that agree with none of `sets`, those listed for the head, on the parameters so far.
+    /// They could never be claimed, and there would be one for each combination of parts.
+    pub(super) fn aim_at<'s>(&mut self, parameter_count: usize, sets: impl Iterator<Item = &'s Set>) {
+        let count = self.variables.partition_point(|variable| variable.index() < parameter_count);
+        let shown =
+            |set: &Set| (set.kind, self.variables[..count].iter().map(|v| set.parts[v.index()]).collect());
+        self.listed = (count > 1).then(|| (count, sets.map(shown).collect()));
+    }
+
+    /// Whether, with nothing on the left, it evaluates nothing and forgets nothing.
+    pub(super) fn is_idle(&self) -> bool {
+        self.items.is_empty() && self.keep.len() == self.new.len()
     }
 
     /// How many variables the joined table of such a plan has, and how many items it evaluates.
@@ -318,7 +340,7 @@ pub(super) struct Joiner<'a, 'b> {
 }
 
 /// What two entries must have in common to be parts of one set: kind, and parts of common variables.
-type Agreement = (Kind, Box<[PartId]>);
+type Agreement = (Kind, Tuple<PartId>);
 
 /// What is remembered during one join.
 #[derive(Default)]
@@ -328,7 +350,7 @@ struct Memory {
     /// Joins of entries that agree; `None` if the result is no invariant, or useless.
     entries: FxHashMap<(u32, u32), Option<u32>>,
     /// Entry sets of the right table, grouped.
-    groups: FxHashMap<EntrySetId, FxHashMap<Agreement, Vec<u32>>>,
+    groups: FxHashMap<EntrySetId, Tuple<(u32, u32)>>,
     /// Whether the transitions of an item (by position in the plan) keep an invariant.
     keeps: FxHashMap<(usize, Agreement), bool>,
 }
@@ -339,24 +361,33 @@ impl Joiner<'_, '_> {
     /// # Errors
     /// When the budget is used up.
     pub(super) fn join(&mut self, left: &Table, right: &Table, plan: &Plan) -> Result<Table, Stop> {
-        let mut partners: FxHashMap<Vec<Place>, Vec<(&Shown, &FxHashSet<EntrySetId>)>> = FxHashMap::default();
+        let mut partners: FxHashMap<Tuple<Place>, Vec<(&Shown, &FxHashSet<EntrySetId>)>> =
+            FxHashMap::default();
         for (shown, entries) in &right.rows {
             let key = plan.shared.iter().map(|(_, position)| shown.places[*position]).collect();
             partners.entry(key).or_default().push((shown, entries));
         }
+        // In the order of their numbers, entries are read from memory in order.
+        partners
+            .values_mut()
+            .for_each(|rows| rows.sort_by_cached_key(|(_, entries)| entries.iter().min().copied()));
+        let follows_enabling = self.question.follows_enabling();
+        let items =
+            plan.items.iter().filter(|one| follows_enabling || !matches!(one.1, Item::Interaction { .. }));
+        let items: Vec<_> = items.collect();
         let mut memory = Memory::default();
         let mut rows = Rows::default();
         let mut places: Vec<Place> = Vec::new();
         for (shown, entries) in &left.rows {
             self.meter.tick()?;
-            let key: Vec<Place> = plan.shared.iter().map(|(position, _)| shown.places[*position]).collect();
+            let key: Tuple<Place> = plan.shared.iter().map(|(position, _)| shown.places[*position]).collect();
             for (partner, partner_entries) in partners.get(&key).into_iter().flatten() {
                 self.meter.tick()?;
                 places.clear();
                 places.extend_from_slice(&shown.places);
                 places.extend(plan.new.iter().map(|position| partner.places[*position]));
                 let sum = self.store.errors.add(self.question, shown.error, partner.error);
-                let Some(error) = self.error_after(plan, &places, sum) else { continue };
+                let Some(error) = self.error_after(&items, &places, sum) else { continue };
                 let Some(terms) = self.terms_after(plan, &places, error, [shown.terms, partner.terms])?
                 else {
                     continue;
@@ -377,11 +408,16 @@ impl Joiner<'_, '_> {
         Ok(Table { variables: plan.variables.clone(), rows })
     }
 
-    /// The error state once the plan's items are evaluated; `None` if the marking is not reachable or
+    /// The error state once `items` are evaluated; `None` if the marking is not reachable or
     /// the error cannot come true any more.
-    fn error_after(&mut self, plan: &Plan, places: &[Place], mut error: u32) -> Option<u32> {
-        let mut seen: Vec<Place> = Vec::new();
-        for (positions, item) in &plan.items {
+    fn error_after(
+        &mut self,
+        items: &[&(Vec<usize>, Item)],
+        places: &[Place],
+        mut error: u32,
+    ) -> Option<u32> {
+        let mut seen: Tuple<Place> = Tuple::new();
+        for (positions, item) in items {
             seen.clear();
             seen.extend(positions.iter().map(|position| places[*position]));
             let state = match self.question.effect(item, &seen) {
@@ -392,6 +428,9 @@ impl Joiner<'_, '_> {
             };
             let state = self.store.errors.number(self.question, state);
             error = self.store.errors.add(self.question, error, state);
+            if !self.store.errors.is_possible(error) {
+                return None;
+            }
         }
         self.store.errors.is_possible(error).then_some(error)
     }
@@ -432,13 +471,12 @@ impl Joiner<'_, '_> {
             return Ok(*known);
         }
         let groups = memory.groups.entry(right).or_insert_with(|| self.store.group(plan, right));
-        let mut joined: Vec<u32> = Vec::new();
+        let mut joined: Tuple<u32> = Tuple::new();
         for number in self.store.entry_sets.get(left).clone() {
             self.meter.tick()?;
-            let entry = self.store.entries.get(number);
-            let parts = plan.shared.iter().map(|(position, _)| entry.parts[*position]).collect();
-            let Some(group) = groups.get(&(entry.kind, parts)) else { continue };
-            for partner in group {
+            let wanted = self.store.agreement(number, plan.shared.iter().map(|both| both.0));
+            let group = groups[groups.partition_point(|one| one.0 < wanted)..].iter();
+            for (_, partner) in group.take_while(|one| one.0 == wanted) {
                 self.meter.tick()?;
                 let known = match memory.entries.get(&(number, *partner)) {
                     Some(known) => *known,
@@ -453,12 +491,12 @@ impl Joiner<'_, '_> {
         }
         joined.sort_unstable();
         joined.dedup();
-        let result = self.store.entry_sets.intern(joined.into());
+        let result = self.store.entry_sets.intern(joined);
         memory.sets.insert((left, right), result);
         Ok(result)
     }
 
-    /// The union of two sets of places that agree on common variables; `None` if some transition of
+    /// The union of two sets of places; `None` if they differ on common variables, some transition of
     /// the plan's interactions breaks the invariant, or no marking can break it any more.
     fn join_entries(
         &mut self,
@@ -469,27 +507,35 @@ impl Joiner<'_, '_> {
     ) -> Option<u32> {
         let (left, right) = (self.store.entries.get(left), self.store.entries.get(right));
         let kind = left.kind;
+        if kind != right.kind || plan.shared.iter().any(|&(l, r)| left.parts[l] != right.parts[r]) {
+            return None;
+        }
         let initial = kind.add_initial(left.initial, right.initial);
         let marked = kind.add_marked(left.marked, right.marked);
         if !kind.is_useful(initial, marked) {
             return None;
         }
-        let mut parts: Vec<PartId> = left.parts.to_vec();
+        let mut parts = Tuple::from_slice(&left.parts);
         parts.extend(plan.new.iter().map(|position| right.parts[*position]));
+        let kept: Tuple<PartId> = plan.keep.iter().map(|position| parts[*position]).collect();
+        if let Some((count, listed)) = &plan.listed
+            && !listed.contains(&(kind, Tuple::from_slice(&kept[..*count])))
+        {
+            return None;
+        }
         for (number, (positions, item)) in plan.items.iter().enumerate() {
             let Item::Interaction { id, .. } = item else { continue };
-            let of_item: Box<[PartId]> = positions.iter().map(|position| parts[*position]).collect();
+            let of_item: Tuple<PartId> = positions.iter().map(|position| parts[*position]).collect();
             let (question, rule, known_parts) = (self.question, self.rule, self.parts);
             let is_kept = *keeps.entry((number, (kind, of_item))).or_insert_with_key(|(_, (_, of_item))| {
-                let of_item: Vec<&Part> = of_item.iter().map(|part| known_parts.get(*part)).collect();
+                let of_item: Tuple<&Part> = of_item.iter().map(|part| known_parts.get(*part)).collect();
                 question.keeps(rule, *id, kind, &of_item)
             });
             if !is_kept {
                 return None;
             }
         }
-        let parts = plan.keep.iter().map(|position| parts[*position]).collect();
         let summary = self.store.times(Scale::Set(kind), left.summary, right.summary);
-        Some(self.store.entries.intern(Entry { kind, parts, initial, marked, summary }))
+        Some(self.store.entries.intern(Entry { kind, parts: kept, initial, marked, summary }))
     }
 }

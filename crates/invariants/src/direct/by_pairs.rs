@@ -21,8 +21,8 @@ use super::exclusive::{Exclusive, slots};
 use super::{Direct, Learner, Question, Session};
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
+use crate::pairs::Precision;
 use crate::pairs::view::{Class, Layout, Relation, View};
-use crate::pairs::{self, Precision};
 use crate::strategy::Answer;
 
 /// How many looks at a table take about as long as a join.
@@ -91,8 +91,9 @@ impl Session<'_, '_> {
     fn table(&mut self, precision: Precision, joins: u64) -> Result<Option<Rc<[View]>>, Stop> {
         if !self.tables.contains_key(&precision) {
             let looks = looks(joins);
-            let views = pairs::exclusive(self.learner.engine.system, precision, looks, self.learner.budget)?;
-            self.tables.extend(views.map(|views| (precision, views.into())));
+            let Direct { system, memory, .. } = self.learner.engine;
+            let views = memory.table(system, precision, looks, self.learner.budget)?;
+            self.tables.extend(views.map(|views| (precision, views)));
         }
         Ok(self.tables.get(&precision).cloned())
     }

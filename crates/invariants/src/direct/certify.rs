@@ -7,7 +7,7 @@ use crate::kind::InvariantKind;
 use paramcheck_certificate::data::pairs::Pairs;
 use paramcheck_certificate::data::{
     Certificate, Configuration, DroppedChoice, DroppedInteraction, ErrorState, Move, ParameterSet, Part,
-    Place, PredicateSet, Proof, Refuting, VERSION,
+    Place, PredicateSet, Proof, Refuting, UNOBSERVED, VERSION,
 };
 use paramcheck_model::component::{TransitionId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
@@ -129,7 +129,9 @@ pub(crate) fn proof(
             let shown = fixpoint.places_of(symbol, configuration).iter().map(|&place| {
                 let (component, state) = places.get(place);
                 let definition = &system.types[component];
-                Place { component: definition.name.clone(), state: definition.states[state].name.clone() }
+                let is_any = fixpoint.frame().unobserved.representative(place).is_some();
+                let state = if is_any { UNOBSERVED } else { &definition.states[state].name };
+                Place { component: definition.name.clone(), state: state.to_owned() }
             });
             let error = fixpoint.error_of(symbol, configuration);
             let cell = fixpoint.configuration(symbol, configuration).cell;

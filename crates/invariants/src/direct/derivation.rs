@@ -82,12 +82,11 @@ impl Derivation {
                 Step { symbol: pending.symbol, production: None, children: vec![], slots, creates: None };
             match configuration.origin {
                 Origin::Borrowed => {}
-                Origin::Instance { initial } => {
+                Origin::Instance { initial, place } => {
                     if let (SymbolKind::Instance { rule, atom, .. }, Some(node)) =
                         (grammar.symbols[pending.symbol].kind, pending.node)
                         && let Some(instance) = grammar.instance(system, rule, atom)
                     {
-                        let place = fixpoint.places_of(pending.symbol, pending.configuration)[0];
                         derivation.tree.nodes[node].initial[atom] = instance.initial[initial as usize];
                         derivation.marking[node][atom] = places.get(place).1;
                         step.slots[0] = Some((node, atom));
@@ -257,8 +256,8 @@ impl Derivation {
                 let weights = system.types[component].states.indices().map(|state| weight(node, atom, state));
                 Some(Part { component, weights: weights.collect() })
             };
-            let found: Option<Box<[_]>> =
-                owners.iter().map(|owner| Some(sets.parts.intern(part(owner)?))).collect();
+            let found: Option<_> =
+                owners.iter().map(|owner| Some(sets.parts.intern(system, part(owner)?))).collect();
             let Some(found) = found else { return Ok(None) };
             let initial = level::initial(kind, initial[here]);
             let mut below = step.children.iter().map(|child| &states[self.steps.len() - 1 - child].1);

@@ -147,6 +147,11 @@ impl Exclusive {
         })
     }
 
+    /// Whether this is the default: the question does without pairs.
+    pub(crate) fn is_absent(&self) -> bool {
+        self.joins.is_empty()
+    }
+
     /// Whether components bound to the slots of a production are where they are never at once.
     pub(crate) fn forbids(&self, production: ProductionId, bound: &[PlaceId]) -> bool {
         let mut pairs = self.joins.get(production).into_iter().flat_map(|join| &join.bound);

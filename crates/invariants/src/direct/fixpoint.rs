@@ -11,10 +11,8 @@
 //! Lists of configurations are chained through the configurations: there may be a million cells with one
 //! each.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeSet, BinaryHeap};
-
-use rustc_hash::FxHashMap;
+use itertools::Itertools;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_certificate::data::pairs::Piece;
 use paramcheck_text::index::IndexVec;
@@ -22,9 +20,10 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::error::ErrorState;
 use super::frame::{CellId, Frame, Leaf};
-use super::grammar::{ProductionId, SymbolId};
+use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
 use super::intern::Interner;
 use super::place::PlaceId;
+use super::queue::Queue;
 use super::sets::Sets;
 use crate::outcome::Halt;
 
@@ -54,6 +53,8 @@ pub(crate) enum Origin {
     Instance {
         /// Position in `InstanceAtom::initial`.
         initial: u32,
+        /// Where it is; its cell may show another place for that.
+        place: PlaceId,
     },
     /// A guess for a borrowed component.
     Borrowed,
@@ -78,6 +79,8 @@ enum Status {
 /// The configurations of one symbol.
 struct SymbolState {
     refuting: Interner<u64>,
+    /// What productions make of two Q, by the left one, which is of this symbol.
+    joins: Vec<FxHashMap<(ProductionId, u32, u32), u32>>,
     configurations: Vec<Configuration>,
     /// Per cell, the first configuration of its kin that is not dropped, and the first of its own that was met.
     first: Vec<(Option<u32>, Option<u32>)>,
@@ -111,10 +114,11 @@ struct Joined {
     origin: Origin,
 }
 
-/// How many failing configurations of one size are collected before learning from them.
-const BATCH: usize = 64;
-/// How many failing configurations in all, beyond those of the smallest size.
-const BATCHES: usize = 256;
+/// How many batches of failing configurations are collected in all, beyond those of the smallest size.
+const BATCHES: usize = 4;
+/// About so many pairs of a Q and a production share a table of joins. One table for all would be read all over
+/// for each configuration.
+const PER_TABLE: u32 = 256;
 /// How many combinations of elements are about as much work as a join.
 const COMBINATIONS_PER_JOIN: u64 = 16;
 /// How many joins make a run expensive.
@@ -125,10 +129,11 @@ pub(crate) struct Fixpoint<'f, 'a> {
     frame: &'f mut Frame<'a>,
     sets: &'f Sets<'f>,
     symbols: IndexVec<SymbolId, SymbolState>,
-    /// Per production, what it makes of two Q.
-    joins: IndexVec<ProductionId, FxHashMap<(u32, u32), u32>>,
-    queue: BinaryHeap<Reverse<(u32, u64, SymbolId, u32)>>,
-    created: u64,
+    /// How many failing configurations of one size are collected.
+    batch: usize,
+    /// Configurations of this size are not made larger any more, but to a whole instance.
+    last_size: u32,
+    queue: Queue<(SymbolId, u32)>,
     /// Joins tried, not yet taken off the effort.
     joined: u64,
     scratch: Vec<u64>,
@@ -140,21 +145,20 @@ pub(crate) struct Fixpoint<'f, 'a> {
 
 impl<'f, 'a> Fixpoint<'f, 'a> {
     /// Prepares the computation.
-    pub(crate) fn new(frame: &'f mut Frame<'a>, sets: &'f Sets<'f>) -> Self {
+    pub(crate) fn new(frame: &'f mut Frame<'a>, sets: &'f Sets<'f>, batch: usize) -> Self {
         let symbols = sets.symbols.iter().map(|known| SymbolState {
             refuting: Interner::new(known.words()),
+            joins: vec![],
             configurations: vec![],
             first: vec![],
         });
-        let joins = frame.grammar().productions.iter().map(|_| FxHashMap::default());
-        let (symbols, joins) = (symbols.collect(), joins.collect());
         Fixpoint {
             frame,
             sets,
-            symbols,
-            joins,
-            queue: BinaryHeap::new(),
-            created: 0,
+            symbols: symbols.collect(),
+            batch,
+            last_size: u32::MAX,
+            queue: Queue::new(),
             joined: 0,
             scratch: vec![],
             failing: vec![],
@@ -180,11 +184,11 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let (mut settled, mut done) = (0u64, 0u64);
         let mut first_failed = None;
         let mut made = Vec::new();
-        while let Some(Reverse((size, _, symbol, id))) = self.queue.pop() {
+        while let Some((size, (symbol, id))) = self.queue.pop() {
             // Nothing of this size or below fails any more.
             if size > self.failing_size {
                 let enough = *first_failed.get_or_insert(if done < EXPENSIVE { done } else { 2 * done });
-                if done >= enough || self.failing.len() >= BATCHES {
+                if done >= enough || self.failing.len() >= BATCHES * self.batch {
                     break;
                 }
             }
@@ -200,6 +204,10 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             }
             self.meet(symbol, id, &mut made, &mut pause, budget)?;
             let work = std::mem::take(&mut self.joined);
+            if done < EXPENSIVE && done + work >= EXPENSIVE && !self.failing.is_empty() {
+                // It failed while it was cheap: what is larger will not be looked at.
+                (self.last_size, first_failed) = (self.failing_size, Some(0));
+            }
             done += work;
             *effort = effort.checked_sub(work).ok_or(Halt::Effort)?;
             for joined in made.drain(..) {
@@ -217,8 +225,8 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     /// whatever needed ones join to, one that covers it (same cell, no larger Q). Others were
     /// made on the way from configurations that better ones replaced.
     pub(crate) fn needed(&mut self, budget: &Budget) -> Result<IndexVec<SymbolId, Vec<u32>>, Stop> {
-        let mut needed: IndexVec<SymbolId, BTreeSet<u32>> =
-            self.symbols.iter().map(|_| BTreeSet::new()).collect();
+        let mut needed: IndexVec<SymbolId, FxHashSet<u32>> =
+            self.symbols.iter().map(|_| FxHashSet::default()).collect();
         let mut open: Vec<(SymbolId, u32)> = Vec::new();
         let grammar = self.frame.grammar();
         for (symbol, definition) in grammar.symbols.enumerate() {
@@ -244,11 +252,11 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             }
         }
         self.frame.check_complete()?;
-        Ok(needed.iter().map(|ids| ids.iter().copied().collect()).collect())
+        Ok(needed.iter().map(|ids| ids.iter().copied().sorted_unstable().collect()).collect())
     }
 
     /// A configuration that covers `joined`: a needed one, or else one with the smallest Q.
-    fn cover(&self, joined: &Joined, needed: &BTreeSet<u32>) -> Option<u32> {
+    fn cover(&self, joined: &Joined, needed: &FxHashSet<u32>) -> Option<u32> {
         let state = &self.symbols[joined.symbol];
         let wanted = state.refuting.get(joined.refuting);
         let size = |id: u32| state.refuting_of(id).iter().map(|word| word.count_ones()).sum::<u32>();
@@ -308,7 +316,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let start_state = start.map(|(start, _)| self.frame.places().get(start).1);
         let bits = self.sets.leaf_elements(symbol, component, start_state, state);
         let refuting = self.symbols[symbol].refuting.intern(&bits);
-        let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial });
+        let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial, place });
         self.insert(Joined { symbol, cell, refuting, size: u32::from(start.is_some()), origin });
     }
 
@@ -369,8 +377,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         configuration.next = first;
         state.configurations.push(configuration);
         state.at(kin).0 = Some(id);
-        self.created += 1;
-        self.queue.push(Reverse((size, self.created, symbol, id)));
+        self.queue.push(size, (symbol, id));
         compared
     }
 
@@ -387,7 +394,11 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let grammar = self.frame.grammar();
         let definition = &grammar.symbols[symbol];
         let cell = self.configuration(symbol, id).cell;
+        let is_last = self.configuration(symbol, id).size >= self.last_size && !self.failing.is_empty();
         for (position, &production) in definition.as_left.iter().enumerate() {
+            if is_last && grows_below_root(grammar, production) {
+                continue;
+            }
             let Some(right) = grammar.productions[production].right else {
                 self.joined += 1;
                 if let Some(result) = self.frame.join(production, cell, 0) {
@@ -457,8 +468,14 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             size += y.size;
             right_refuting = Some((symbol, y.refuting));
         }
-        let key = (left_refuting, right_refuting.map_or(0, |(_, refuting)| refuting));
-        let refuting = match self.joins[id].get(&key) {
+        let per_table =
+            PER_TABLE.div_ceil(self.frame.grammar().symbols[production.left].as_left.len() as u32);
+        let (table, joins) = ((left_refuting / per_table) as usize, &mut self.symbols[production.left].joins);
+        if joins.len() <= table {
+            joins.resize_with(table + 1, FxHashMap::default);
+        }
+        let key = (id, left_refuting, right_refuting.map_or(0, |(_, refuting)| refuting));
+        let refuting = match joins[table].get(&key) {
             Some(&refuting) => refuting,
             None => {
                 let left = self.symbols[production.left].refuting.get(left_refuting);
@@ -466,7 +483,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 let combined = self.sets.join_elements(id, left, right, &mut self.scratch) as u64;
                 self.joined += combined / COMBINATIONS_PER_JOIN;
                 let refuting = self.symbols[production.result].refuting.intern(&self.scratch);
-                self.joins[id].insert(key, refuting);
+                self.symbols[production.left].joins[table].insert(key, refuting);
                 refuting
             }
         };
@@ -486,7 +503,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             self.failing_size = size;
         }
         let same = self.failing_of.entry(size).or_default();
-        if *same < BATCH && (size == self.failing_size || self.failing.len() < BATCHES) {
+        if *same < self.batch && (size == self.failing_size || self.failing.len() < BATCHES * self.batch) {
             *same += 1;
             let configurations = &mut self.symbols[self.frame.grammar().root].configurations;
             self.failing.push(configurations.len() as u32);
@@ -514,6 +531,13 @@ impl Pause {
     }
 }
 
+/// Whether a production adds a component, and makes no whole instance.
+fn grows_below_root(grammar: &Grammar, id: ProductionId) -> bool {
+    let production = &grammar.productions[id];
+    let is_component = |right: SymbolId| matches!(grammar.symbols[right].kind, SymbolKind::Instance { .. });
+    production.result != grammar.root && production.right.is_some_and(is_component)
+}
+
 fn is_subset(small: &[u64], large: &[u64]) -> bool {
-    small.iter().zip(large).all(|(&s, &l)| s & !l == 0)
+    std::ptr::eq(small, large) || small.iter().zip(large).all(|(&s, &l)| s & !l == 0)
 }

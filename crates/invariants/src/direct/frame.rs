@@ -19,6 +19,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::Direct;
 use super::dead::DeadInteractions;
 use super::error::{ErrorAutomaton, ErrorState, ErrorStateId, Group};
 use super::exclusive::{Exclusive, Seen};
@@ -26,11 +27,16 @@ use super::grammar::{Grammar, Production, ProductionId, SlotInteraction, SymbolI
 use super::intern::Interner;
 use super::place::{PlaceId, Places};
 use super::readiness::{Enabled, Readiness};
+use super::results::{BLOCKED, Results, UNTRIED};
 use super::structure::{Structure, TermTable, TermsId};
 use super::summaries::{NOTHING, SummaryId};
+use super::unobserved::Unobserved;
 
 /// The number of a cell of a symbol.
 pub(crate) type CellId = u32;
+
+/// So many joints are kept. To look one up among more takes longer than to make it.
+const MAX_JOINTS: usize = 14_000;
 
 /// A component alone: what fixpoints begin with.
 #[derive(Clone, Copy)]
@@ -72,8 +78,6 @@ struct SymbolFrame {
 
 /// What one production makes of cells.
 struct ProductionFrame {
-    joints: FxHashMap<(u32, u32), Joint>,
-    results: FxHashMap<(CellId, CellId), Option<CellId>>,
     /// What must agree between left and right parts.
     keys: Interner<PlaceId>,
     /// Per key, the left and the right cells that have it.
@@ -93,6 +97,12 @@ pub(crate) struct Frame<'a> {
     structure: Option<Structure<'a>>,
     symbols: IndexVec<SymbolId, SymbolFrame>,
     productions: IndexVec<ProductionId, ProductionFrame>,
+    results: Results,
+    /// The latest joints: cells with the same places tend to come together.
+    joints: FxHashMap<(ProductionId, u32, u32), Joint>,
+    /// Whether it matters which transitions are enabled.
+    follows_enabling: bool,
+    pub(crate) unobserved: Unobserved,
     leaves: Vec<Leaf>,
     bound: Vec<PlaceId>,
     output: Vec<PlaceId>,
@@ -101,14 +111,17 @@ pub(crate) struct Frame<'a> {
 impl<'a> Frame<'a> {
     /// The leaves' cells.
     pub(crate) fn new(
-        system: &'a System,
-        places: &'a Places,
-        grammar: &'a Grammar,
+        engine: &'a Direct<'a>,
         (dead, exclusive): (DeadInteractions, Exclusive),
         suspect: Option<&'a InteractionFiring>,
         error: ErrorAutomaton,
         budget: &Budget,
     ) -> Self {
+        let Direct { system, places, grammar, .. } = engine;
+        let follows_enabling = error.tracks_deadlock() || suspect.is_some() || !dead.all().is_empty();
+        let merges = engine.scale.merges_states && !follows_enabling && exclusive.is_absent();
+        let unobserved =
+            if merges { Unobserved::new(places, grammar, error.groups()) } else { Unobserved::default() };
         let symbols = grammar.symbols.iter().map(|symbol| SymbolFrame {
             places: Interner::new(symbol.slots),
             cells: vec![],
@@ -118,8 +131,6 @@ impl<'a> Frame<'a> {
             keys: vec![],
         });
         let productions = grammar.productions.iter().map(|production| ProductionFrame {
-            joints: FxHashMap::default(),
-            results: FxHashMap::default(),
             keys: Interner::new(production.shared.len()),
             partners: vec![],
         });
@@ -137,11 +148,16 @@ impl<'a> Frame<'a> {
             readiness: None,
             symbols,
             productions,
+            results: Results::default(),
+            joints: FxHashMap::default(),
+            follows_enabling,
+            unobserved,
             leaves,
             bound,
             output,
         };
         frame.seed();
+        frame.results = Results::new(grammar, |leaf| frame.symbols[leaf].cells.len());
         frame
     }
 
@@ -270,12 +286,12 @@ impl<'a> Frame<'a> {
     /// The cell that two cells make by a production (0 for a part that isn't there); `None` if no reachable
     /// marking or no error looks so.
     pub(crate) fn join(&mut self, production: ProductionId, left: CellId, right: CellId) -> Option<CellId> {
-        if let Some(&known) = self.productions[production].results.get(&(left, right)) {
-            return known;
+        let mut result = *self.results.at(production, left, right);
+        if result == UNTRIED {
+            result = self.result(production, left, right).unwrap_or(BLOCKED);
+            *self.results.at(production, left, right) = result;
         }
-        let result = self.result(production, left, right);
-        self.productions[production].results.insert((left, right), result);
-        result
+        (result != BLOCKED).then_some(result)
     }
 
     fn result(&mut self, id: ProductionId, left: CellId, right: CellId) -> Option<CellId> {
@@ -290,11 +306,14 @@ impl<'a> Frame<'a> {
         if self.error.is_hopeless(error) {
             return None;
         }
-        let joint = match self.productions[id].joints.get(&(left_places, right_places)) {
+        let joint = match self.joints.get(&(id, left_places, right_places)) {
             Some(&joint) => joint,
             None => {
                 let joint = self.joint(id, left_places, right_places);
-                self.productions[id].joints.insert((left_places, right_places), joint);
+                if self.joints.len() == MAX_JOINTS {
+                    self.joints.clear();
+                }
+                self.joints.insert((id, left_places, right_places), joint);
                 joint
             }
         };
@@ -426,7 +445,8 @@ impl<'a> Frame<'a> {
         }
         let (kind, at) = (self.grammar.symbols[symbol].kind, self.places.get(place));
         let Some(terms) = self.structure.as_mut().map_or(Some(0), |all| all.leaf(kind, at)) else { return };
-        let places = self.symbols[symbol].places.intern(&[place]);
+        let places =
+            self.symbols[symbol].places.intern(&[self.unobserved.representative(place).unwrap_or(place)]);
         let cell = self.cell(symbol, places, error, (NOTHING, seen, terms));
         self.leaves.push(Leaf { symbol, place, start, cell });
     }
@@ -451,7 +471,7 @@ impl<'a> Frame<'a> {
 
     fn joint_of(&mut self, production: &Production, bound: &[PlaceId]) -> Joint {
         let (mut live, mut patterns) = (false, 0u64);
-        for interaction in &production.interactions {
+        for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
             if !interaction.participants.iter().all(|&(port, slot)| self.places.offers(bound[slot], port)) {
                 continue;
             }

@@ -28,9 +28,7 @@ impl<T: Copy + Eq + Hash> Interner<T> {
     pub(crate) fn intern(&mut self, row: &[T]) -> u32 {
         debug_assert_eq!(row.len(), self.width);
         let mut hasher = FxHasher::default();
-        for item in row {
-            item.hash(&mut hasher);
-        }
+        T::hash_slice(row, &mut hasher);
         let hash = hasher.finish();
         let last = self.last.get(&hash).copied();
         let mut next = last;

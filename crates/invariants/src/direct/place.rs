@@ -36,6 +36,11 @@ impl Places {
         places
     }
 
+    /// All of them, type by type.
+    pub(crate) fn all(&self) -> impl Iterator<Item = PlaceId> {
+        self.list.indices()
+    }
+
     /// The place of a state.
     pub(crate) fn id(&self, component: TypeId, state: StateId) -> PlaceId {
         PlaceId::new(self.first[component] + state.index())

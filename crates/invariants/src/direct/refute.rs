@@ -5,12 +5,13 @@
 //! show nothing at most nodes of the tree, so what is learnt from them fits many instances. Sets with
 //! weights have clauses of their own, in [`weighted`], and so have collectives, in [`collective`].
 
+pub(super) mod catalogue;
 mod collective;
 mod weighted;
 
-use std::collections::BTreeSet;
-
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
+use rustc_hash::{FxBuildHasher, FxHashSet};
+use smallvec::SmallVec;
 
 use crate::kind::InvariantKind;
 use paramcheck_model::component::TypeId;
@@ -59,36 +60,12 @@ pub(crate) fn find(
     marking: &Marking,
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
-    let alive = net.transitions().iter().filter(|transition| !is_dead(net, dead, transition));
-    let collectives = dead.collectives_left(net);
     if kind.is_weighted() {
-        return weighted::find(net, joins, (alive, &collectives), kind, marking, budget);
+        let alive = net.transitions().iter().filter(|transition| !is_dead(net, dead, transition));
+        return weighted::find(net, joins, (alive, &dead.collectives_left(net)), kind, marking, budget);
     }
-    let mut encoder = Encoder::new(budget);
-    encoder.members = (0..net.place_count()).map(|_| encoder.member()).collect();
-    let mut seen = BTreeSet::new();
-    for transition in alive {
-        let place = |component, state| encoder.members[net.place(component, state)];
-        let mut pre: Vec<Lit> = transition.moves.iter().map(|m| place(m.component, m.from)).collect();
-        let mut post: Vec<Lit> = transition.moves.iter().map(|m| place(m.component, m.to)).collect();
-        encoder.check()?;
-        // What gives back just what it takes forbids nothing, whatever the kind.
-        pre.sort_unstable();
-        post.sort_unstable();
-        if pre != post && seen.insert((pre.clone(), post.clone())) {
-            encoder.transition(kind, &pre, &post);
-        }
-    }
-    let members = encoder.members.clone();
-    let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
-    collective::keep(&mut encoder, net, &collectives, kind, lacks)?;
-    let initial: Vec<Lit> = net
-        .components()
-        .enumerate()
-        .map(|(id, component)| encoder.members[net.place(id, component.initial)])
-        .collect();
-    let marked: Vec<Lit> =
-        marking.enumerate().map(|(id, &state)| encoder.members[net.place(id, state)]).collect();
+    let mut encoder = Encoder::of_transitions(net, dead, kind, budget)?;
+    let (initial, marked) = (encoder.marked(net, &net.initial()), encoder.marked(net, marking));
     encoder.refutes(kind, &initial, &marked);
     let members = encoder.minimal()?;
     Ok(members.map(|members| members.into_iter().map(i8::from).collect()))
@@ -120,6 +97,41 @@ impl<'a> Encoder<'a> {
             members: vec![],
             scratch: vec![],
         }
+    }
+
+    /// The sets without weights that all transitions keep.
+    fn of_transitions(
+        net: &Net,
+        dead: &DeadInteractions,
+        kind: InvariantKind,
+        budget: &'a Budget,
+    ) -> Result<Self, Stop> {
+        let mut encoder = Encoder::new(budget);
+        encoder.members = (0..net.place_count()).map(|_| encoder.member()).collect();
+        let mut seen = FxHashSet::with_capacity_and_hasher(net.transitions().len(), FxBuildHasher);
+        for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
+            let place = |component, state| encoder.members[net.place(component, state)];
+            let mut pre: SmallVec<[Lit; 4]> =
+                transition.moves.iter().map(|m| place(m.component, m.from)).collect();
+            let mut post: SmallVec<[Lit; 4]> =
+                transition.moves.iter().map(|m| place(m.component, m.to)).collect();
+            encoder.check()?;
+            // What gives back just what it takes forbids nothing, whatever the kind.
+            pre.sort_unstable();
+            post.sort_unstable();
+            if pre != post && seen.insert((pre.clone(), post.clone())) {
+                encoder.transition(kind, &pre, &post);
+            }
+        }
+        let members = encoder.members.clone();
+        let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
+        collective::keep(&mut encoder, net, &dead.collectives_left(net), kind, lacks)?;
+        Ok(encoder)
+    }
+
+    /// The variables of the places that a marking marks.
+    fn marked(&self, net: &Net, marking: &Marking) -> Vec<Lit> {
+        marking.enumerate().map(|(id, &state)| self.members[net.place(id, state)]).collect()
     }
 
     /// Why the run must end, if it must.

@@ -16,10 +16,9 @@
 
 mod collective;
 
-use std::collections::BTreeSet;
-use std::rc::Rc;
-
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
+use smallvec::{SmallVec, smallvec};
 
 use crate::kind::InvariantKind;
 use paramcheck_model::component::{PortId, StateId, TypeId};
@@ -52,7 +51,7 @@ pub(crate) struct SetState {
     /// The kind of invariant it is to be.
     pub(crate) kind: InvariantKind,
     /// Its part at each slot.
-    pub(crate) parts: Box<[PartId]>,
+    pub(crate) parts: SmallVec<[PartId; 6]>,
     /// How many of its places are initially marked by the components created below; saturated; 0 for
     /// relative kinds, which count them with the marked ones.
     pub(crate) initial: u8,
@@ -60,25 +59,26 @@ pub(crate) struct SetState {
     pub(crate) summary: SummaryId,
 }
 
-/// Weights before and after transitions, each pair once.
-type Pairs = Rc<[(i8, i8)]>;
-
 /// The parts interned so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Parts {
     list: Vec<Part>,
     ids: FxHashMap<Part, PartId>,
-    /// Per part and port: which pairs (weight before, weight after) its transitions have.
-    by_port: FxHashMap<(PartId, PortId), Pairs>,
+    /// Per part the ports of its transitions, with the weights before and after; ascending, each once.
+    by_port: Vec<Vec<(PortId, i8, i8)>>,
 }
 
 impl Parts {
     /// The id of a part.
-    pub(crate) fn intern(&mut self, part: Part) -> PartId {
+    pub(crate) fn intern(&mut self, system: &System, part: Part) -> PartId {
         if let Some(&id) = self.ids.get(&part) {
             return id;
         }
         let id = PartId(self.list.len() as u32);
+        let weight = |state: StateId| part.weights[state.index()];
+        let transitions = system.types[part.component].transitions.iter();
+        let by_port = transitions.filter_map(|one| Some((one.port?, weight(one.from), weight(one.to))));
+        self.by_port.push(by_port.sorted_unstable().dedup().collect());
         self.list.push(part.clone());
         self.ids.insert(part, id);
         id
@@ -89,17 +89,10 @@ impl Parts {
         &self.list[id.0 as usize]
     }
 
-    fn pairs(&mut self, system: &System, id: PartId, port: PortId) -> Pairs {
-        if let Some(pairs) = self.by_port.get(&(id, port)) {
-            return Rc::clone(pairs);
-        }
-        let part = self.get(id);
-        let weight = |state: StateId| part.weights[state.index()];
-        let transitions = system.types[part.component].transitions_on(port);
-        let pairs: BTreeSet<(i8, i8)> = transitions.map(|(_, t)| (weight(t.from), weight(t.to))).collect();
-        let pairs: Pairs = pairs.into_iter().collect();
-        self.by_port.insert((id, port), Rc::clone(&pairs));
-        pairs
+    fn pairs(&self, id: PartId, port: PortId) -> impl Iterator<Item = (i64, i64)> {
+        let all = &self.by_port[id.0 as usize];
+        let own = all[all.partition_point(|one| one.0 < port)..].iter().take_while(move |one| one.0 == port);
+        own.map(|&(_, from, to)| (from.into(), to.into()))
     }
 }
 
@@ -141,7 +134,7 @@ impl SymbolSets {
 
 /// The positions of the bits that are set, ascending.
 fn ones(words: &[u64]) -> impl Iterator<Item = usize> + '_ {
-    words.iter().enumerate().flat_map(|(word, &bits)| {
+    words.iter().enumerate().filter(|(_, bits)| **bits != 0).flat_map(|(word, &bits)| {
         let mut rest = bits;
         std::iter::from_fn(move || {
             let position = rest.trailing_zeros();
@@ -163,7 +156,7 @@ fn set_bit(words: &mut [u64], position: usize) {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ProductionSets {
     /// Per state of the left, the states of right and result that go with it, by their first elements.
-    pub(crate) by_left: Vec<Vec<(u32, u32)>>,
+    pub(crate) by_left: Vec<SmallVec<[(u32, u32); 2]>>,
     /// Combinations for which a result may yet be learnt, by all of it but the summary.
     waiting: FxHashMap<SetState, Vec<(usize, usize, SummaryId)>>,
     /// Per side and state its factors.
@@ -274,7 +267,7 @@ impl<'a> Sets<'a> {
         let to = self.symbols[definition.result].first_element[result];
         let table = &mut self.productions[production].by_left;
         if table.len() <= left {
-            table.resize(left + 1, vec![]);
+            table.resize(left + 1, SmallVec::new());
         }
         table[left].push((with as u32, to as u32));
     }
@@ -283,7 +276,7 @@ impl<'a> Sets<'a> {
     fn combine(&mut self, id: ProductionId, left: usize, right: Option<usize>) {
         let production = &self.grammar.productions[id];
         let x = &self.symbols[production.left].states[left];
-        let mut parts = x.parts.to_vec();
+        let mut parts: SmallVec<[PartId; 16]> = SmallVec::from_slice(&x.parts);
         let mut initial = i64::from(x.initial);
         let kind = x.kind;
         if let (Some(symbol), Some(right)) = (production.right, right) {
@@ -291,7 +284,7 @@ impl<'a> Sets<'a> {
             if y.kind != kind || production.shared.iter().any(|&(l, r)| x.parts[l] != y.parts[r]) {
                 return;
             }
-            parts.extend(&y.parts);
+            parts.extend_from_slice(&y.parts);
             initial += i64::from(y.initial);
         }
         if !production
@@ -322,7 +315,7 @@ impl<'a> Sets<'a> {
 
     /// Whether all net transitions that an interaction stands for meet the kind's condition.
     fn admits(
-        &mut self,
+        &self,
         kind: InvariantKind,
         rule: RuleId,
         interaction: &SlotInteraction,
@@ -332,12 +325,11 @@ impl<'a> Sets<'a> {
             return self.admits_but(kind, interaction, parts, dead);
         }
         // Only the sums matter: which (pre, post) can the combinations have?
-        let mut sums = vec![(0i64, 0i64)];
+        let mut sums: SmallVec<[(i64, i64); 4]> = smallvec![(0, 0)];
         for &(port, slot) in &interaction.participants {
-            let pairs = self.parts.pairs(self.system, parts[slot], port);
-            let mut next = Vec::new();
-            for &(from, to) in pairs.iter() {
-                next.extend(sums.iter().map(|&(pre, post)| (pre + i64::from(from), post + i64::from(to))));
+            let mut next: SmallVec<[_; 4]> = SmallVec::new();
+            for (from, to) in self.parts.pairs(parts[slot], port) {
+                next.extend(sums.iter().map(|&(pre, post)| (pre + from, post + to)));
             }
             next.sort_unstable();
             next.dedup();

@@ -2,6 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
+use super::refute::catalogue::{Catalogue, Refuting};
 use crate::kind::InvariantKind;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
@@ -112,6 +113,7 @@ fn refuting_sets_are_found_exactly_where_there_are_some_and_are_minimal() {
         "component P { states a, b, c; init a; a -x-> b; b -x-> c; c -y-> a; a -y-> a; }
          S() <- new u, v . <x(u) y(v) + x(v) + y(u) y(v)> (P(u), P[b, c](v));",
     ];
+    let mut looked_up = 0;
     let mut found = std::collections::BTreeMap::new();
     for text in models {
         let system = system(text);
@@ -123,8 +125,18 @@ fn refuting_sets_are_found_exactly_where_there_are_some_and_are_minimal() {
                         continue;
                     }
                     let sets = all_sets(&net, kind);
+                    let catalogue = Catalogue::new(&net, kind, &Budget::unlimited()).unwrap();
                     for marking in markings(&net) {
-                        let Some(set) = find(&net, kind, &marking) else {
+                        let set = find(&net, kind, &marking);
+                        match catalogue.as_ref().map(|all| all.refuting(&net, &marking)) {
+                            Some(Refuting::None) => assert_eq!(set, None),
+                            Some(Refuting::Least(least)) => {
+                                assert_eq!(set.as_deref(), Some(least));
+                                looked_up += 1;
+                            }
+                            Some(Refuting::Several) | None => {}
+                        }
+                        let Some(set) = set else {
                             let missed = sets.iter().find(|set| refutes(&net, kind, set, &marking));
                             assert_eq!(missed, None, "{kind} misses a set for {marking:?}");
                             continue;
@@ -148,6 +160,7 @@ fn refuting_sets_are_found_exactly_where_there_are_some_and_are_minimal() {
         assert!(found.contains_key(&kind), "{found:?}");
     }
     assert!(found.values().sum::<usize>() > 50, "{found:?}");
+    assert!(looked_up > 20, "{looked_up}");
 }
 
 /// Reachable markings are never refuted.

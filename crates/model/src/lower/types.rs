@@ -19,8 +19,8 @@ use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
-/// How many pairs of a variable and a type the inference may find.
-const MAX_INFERENCE: usize = 1_000_000;
+/// How many pairs of a variable and a type the inference may find: 2,048 rules with as many types.
+const MAX_INFERENCE: usize = 4_250_000;
 
 /// At most this many types are named in a complaint.
 const SHOWN_TYPES: usize = 5;

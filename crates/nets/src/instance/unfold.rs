@@ -120,7 +120,7 @@ pub fn try_unfold(
 ) -> Result<Net, NotUnfolded> {
     let step = &mut budget.pace();
     let layout = Layout::new(system, tree, step)?;
-    if layout.transition_count(system, tree, step)? > most {
+    if most < usize::MAX && layout.transition_count(system, tree, step)? > most {
         return Err(NotUnfolded::TooLarge);
     }
     Ok(layout.net(system, tree, step)?)

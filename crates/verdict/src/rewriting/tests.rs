@@ -48,7 +48,8 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let tried = vec![InvariantKind::TRAP];
     let outcome =
         Outcome::<()>::Stopped { reason: Unfinished::Stopped(stop), candidate: None, tried, dropped: vec![] };
-    let question = Question { system: &system, error: &error, options: &options };
+    let shared = Decider::new(&system);
+    let question = Question { shared: &shared, system: &system, error: &error, options: &options };
     question.settle(EngineName::Direct, outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
 }
 

@@ -76,7 +76,8 @@ fn what_happens_in_large_instances_only_is_not_called_impossible() {
     let length = 20;
     let system = load(&signal(length)).system.expect("a model");
     let error = system.error_named("late").expect("an error");
-    let found = vacuous(&system, &error, 1, &Budget::unlimited()).expect("no bug").expect("a remark");
+    let found =
+        vacuous(&Decider::new(&system), &error, 1, &Budget::unlimited()).expect("no bug").expect("a remark");
     let &[(_, UpTo::Size(size))] = found.states.as_slice() else { panic!("{found:?}") };
     assert!(size > 4 && size < 2 * length, "{size}");
     assert!(found.interactions.iter().all(|&(_, up_to)| up_to == UpTo::Size(size)), "{found:?}");
@@ -158,5 +159,5 @@ fn without_time_there_is_no_remark() {
     let system = users("taken", "error exclusion = #crit >= 2;");
     let error = system.error_named("exclusion").expect("an error");
     let budget = Budget::for_duration(Duration::ZERO);
-    assert_eq!(vacuous(&system, &error, 2, &budget), Ok(None));
+    assert_eq!(vacuous(&Decider::new(&system), &error, 2, &budget), Ok(None));
 }

@@ -177,8 +177,8 @@ fn one_rule_of_many_variables() {
 
 #[test]
 fn many_types_of_many_variables_are_refused() {
-    // 1,200 types at each of 1,200 predicates, and as often at their rules.
-    let count = 1_200;
+    // 1,500 types at each of 1,500 predicates, and as often at their rules.
+    let count = 1_500;
     let mut text = String::new();
     for i in 0..count {
         writeln!(text, "component C{i} {{ states s; init s; }}").unwrap();

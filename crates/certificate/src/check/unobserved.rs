@@ -1,0 +1,57 @@
+//! States that no rule tells apart, for proofs that write [`UNOBSERVED`] in place of them.
+//!
+//! What a state adds to counts, terms and sets is added where its component is created. From then on only the items
+//! of rules look at it. Where these are patterns alone, all states of a type that no pattern names do the same,
+//! and the first of them stands for all. Which these are is found here, never read from the document.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::premises::occurring_rules;
+use super::question::{Item, Question};
+use super::resolve::Place;
+use crate::data::{Proof, UNOBSERVED};
+use paramcheck_model::component::{StateId, TypeId};
+
+/// Which state stands for which; by default each for itself.
+#[derive(Debug, Default)]
+pub(super) struct Unobserved {
+    observed: FxHashSet<Place>,
+    first: FxHashMap<TypeId, StateId>,
+}
+
+impl Unobserved {
+    /// None, unless `proof` speaks of them and nothing but patterns looks at states.
+    pub(super) fn of(question: &Question<'_>, proof: &Proof) -> Self {
+        let mut places = proof.configurations.iter().flat_map(|configuration| &configuration.places);
+        if question.follows_enabling() || !places.any(|place| place.state == UNOBSERVED) {
+            return Self::default();
+        }
+        let mut observed = FxHashSet::default();
+        for (_, item) in occurring_rules(question.system).into_iter().flat_map(|rule| question.items(rule)) {
+            match item {
+                Item::Pattern { matches, .. } => observed.extend(matches.into_iter().flatten()),
+                Item::Interaction { .. } | Item::Tie { .. } => {}
+                Item::Exclusive { .. } | Item::Bound { .. } => return Self::default(),
+            }
+        }
+        let first = question.system.types.enumerate().filter_map(|(component, definition)| {
+            definition
+                .states
+                .indices()
+                .map(|state| (component, state))
+                .find(|place| !observed.contains(place))
+        });
+        Unobserved { first: first.collect(), observed }
+    }
+
+    /// The state that stands for the unobserved ones of a type, if it has any.
+    pub(super) fn first(&self, component: TypeId) -> Option<StateId> {
+        self.first.get(&component).copied()
+    }
+
+    /// The place that rows show for a component in `state`.
+    pub(super) fn shown(&self, component: TypeId, state: StateId) -> Place {
+        let first = self.first(component).filter(|_| !self.observed.contains(&(component, state)));
+        (component, first.unwrap_or(state))
+    }
+}

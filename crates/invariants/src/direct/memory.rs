@@ -1,0 +1,115 @@
+//! What the engine remembers from one error to the next: small instances, their invariants, tables of pairs.
+//!
+//! All of it depends on the system alone, and gives what would be computed without it. So answers and
+//! certificates do not depend on which questions came before. Learnt states are not kept, for they would.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::dead::DeadInteractions;
+use super::refute::catalogue::{Catalogue, Refuting};
+use super::refute::{self, Joins};
+use crate::kind::InvariantKind;
+use crate::pairs::{self, Precision, view::View};
+
+/// How many instances are kept, and how many places and transitions each may have.
+const MAX_INSTANCES: usize = 64;
+const MAX_NET: usize = 10_000;
+
+/// After so many searches for one kind in one instance, a catalogue is tried. It costs about as much as they did.
+const SEARCHES_BEFORE_CATALOGUE: usize = 16;
+
+/// Exclusive views; `None` if the effort was not enough.
+type Table = Option<Rc<[View]>>;
+
+/// What is remembered of one system.
+#[derive(Default)]
+pub(super) struct Memory {
+    instances: RefCell<FxHashMap<RewritingTree, Rc<Instance>>>,
+    tables: RefCell<FxHashMap<(Precision, u64), Table>>,
+}
+
+/// An instance in which sets are looked for.
+pub(super) struct Instance {
+    pub(super) net: Net,
+    /// Per kind the number of searches so far, and all its sets.
+    searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalogue>)>>,
+}
+
+impl Memory {
+    /// The instance of a tree.
+    pub(super) fn instance(
+        &self,
+        system: &System,
+        tree: &RewritingTree,
+        budget: &Budget,
+    ) -> Result<Rc<Instance>, NotUnfolded> {
+        let mut instances = self.instances.borrow_mut();
+        if let Some(known) = instances.get(tree) {
+            return Ok(Rc::clone(known));
+        }
+        let net = try_unfold(system, tree, usize::MAX, budget)?;
+        let is_small = net.place_count() + net.transitions().len() + net.member_count() <= MAX_NET;
+        let instance = Rc::new(Instance { net, searched: RefCell::default() });
+        if is_small {
+            if instances.len() == MAX_INSTANCES {
+                instances.clear();
+            }
+            instances.insert(tree.clone(), Rc::clone(&instance));
+        }
+        Ok(instance)
+    }
+
+    /// See [`pairs::exclusive`].
+    pub(super) fn table(
+        &self,
+        system: &System,
+        precision: Precision,
+        effort: u64,
+        budget: &Budget,
+    ) -> Result<Table, Stop> {
+        let mut tables = self.tables.borrow_mut();
+        if let Some(known) = tables.get(&(precision, effort)) {
+            return Ok(known.clone());
+        }
+        let table = pairs::exclusive(system, precision, effort, budget)?.map(Rc::from);
+        tables.insert((precision, effort), table.clone());
+        Ok(table)
+    }
+}
+
+impl Instance {
+    /// See [`refute::find`].
+    pub(super) fn refute(
+        &self,
+        joins: &Joins<'_>,
+        dead: &DeadInteractions,
+        kind: InvariantKind,
+        marking: &Marking,
+        budget: &Budget,
+    ) -> Result<Option<Vec<i8>>, Stop> {
+        if dead.all().is_empty() {
+            let mut searched = self.searched.borrow_mut();
+            let (searches, catalogue) = searched.entry(kind).or_default();
+            if *searches == SEARCHES_BEFORE_CATALOGUE {
+                *catalogue = Catalogue::new(&self.net, kind, budget)?;
+            }
+            *searches += 1;
+            match catalogue.as_ref().map(|all| all.refuting(&self.net, marking)) {
+                Some(Refuting::None) => return Ok(None),
+                Some(Refuting::Least(set)) => return Ok(Some(set.to_vec())),
+                Some(Refuting::Several) | None => {}
+            }
+        }
+        refute::find(&self.net, joins, dead, kind, marking, budget)
+    }
+}

@@ -1,0 +1,70 @@
+//! Which cell two cells have made by a production: the memory of a [frame](super::frame).
+//!
+//! Most joins add one component that shares no variable. There a cell meets every cell of the leaf, production
+//! after production, so its results stand in one row and are read in order. Other joins are hashed.
+
+use rustc_hash::FxHashMap;
+
+use paramcheck_text::index::IndexVec;
+
+use super::frame::CellId;
+use super::grammar::{Grammar, ProductionId, SymbolId};
+
+/// In place of a cell: the join was not tried.
+pub(super) const UNTRIED: CellId = CellId::MAX;
+/// In place of a cell: the join makes none.
+pub(super) const BLOCKED: CellId = CellId::MAX - 1;
+
+enum Table {
+    /// The left symbol, and where in its rows the production begins.
+    Columns(SymbolId, usize),
+    Hashed(FxHashMap<(CellId, CellId), CellId>),
+}
+
+#[derive(Default)]
+struct Rows {
+    width: usize,
+    /// Per cell where its row begins, once it was joined.
+    begin: Vec<Option<usize>>,
+    results: Vec<CellId>,
+}
+
+/// The results of all productions.
+#[derive(Default)]
+pub(super) struct Results {
+    tables: IndexVec<ProductionId, Table>,
+    rows: IndexVec<SymbolId, Rows>,
+}
+
+impl Results {
+    /// Nothing tried yet. `cells` says how many a leaf has.
+    pub(super) fn new(grammar: &Grammar, cells: impl Fn(SymbolId) -> usize) -> Self {
+        let mut rows: IndexVec<SymbolId, Rows> = grammar.symbols.iter().map(|_| Rows::default()).collect();
+        let tables = grammar.productions.iter().map(|production| {
+            let is_leaf = |right: SymbolId| grammar.symbols[right].made_by.is_empty();
+            if !production.shared.is_empty() || !production.right.is_none_or(is_leaf) {
+                return Table::Hashed(FxHashMap::default());
+            }
+            let first = rows[production.left].width;
+            rows[production.left].width += production.right.map_or(1, &cells);
+            Table::Columns(production.left, first)
+        });
+        Results { tables: tables.collect(), rows }
+    }
+
+    /// Where the result of a join is kept.
+    pub(super) fn at(&mut self, production: ProductionId, left: CellId, right: CellId) -> &mut CellId {
+        let (Rows { width, begin, results }, column) = match &mut self.tables[production] {
+            Table::Hashed(results) => return results.entry((left, right)).or_insert(UNTRIED),
+            Table::Columns(symbol, first) => (&mut self.rows[*symbol], *first + right as usize),
+        };
+        if begin.len() <= left as usize {
+            begin.resize(left as usize + 1, None);
+        }
+        let begin = *begin[left as usize].get_or_insert_with(|| {
+            results.resize(results.len() + *width, UNTRIED);
+            results.len() - *width
+        });
+        &mut results[begin + column]
+    }
+}

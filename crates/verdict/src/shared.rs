@@ -1,0 +1,96 @@
+//! What the questions about one system share: the direct engine, and what exploration has seen.
+//!
+//! All of it depends on the system alone, and only ever saves work whose result it knows. So a verdict does not
+//! depend on which questions came before.
+
+use std::cell::{Cell, OnceCell, RefCell};
+
+use rustc_hash::FxHashMap;
+
+use paramcheck_invariants::direct::Direct;
+use paramcheck_invariants::strategy::QUICK_STATES;
+use paramcheck_model::error::NamedError;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::search::reachable;
+use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::unfold::{check_tree, try_unfold};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::vacuity::Open;
+
+/// So often a thing is done for one question alone, before it is done for all, which costs more.
+const TIMES_ALONE: usize = 8;
+
+/// How many instances are kept, and how many transitions and components each may have.
+const MAX_INSTANCES: usize = 64;
+const MAX_TRANSITIONS: usize = 10_000;
+const MAX_COMPONENTS: usize = 32;
+
+/// Something that is made once it was asked for often enough.
+struct OnDemand<T> {
+    asked: Cell<usize>,
+    made: OnceCell<Option<T>>,
+}
+
+impl<T> OnDemand<T> {
+    fn new() -> Self {
+        OnDemand { asked: Cell::new(0), made: OnceCell::new() }
+    }
+
+    fn get(&self, make: impl FnOnce() -> Option<T>) -> Option<&T> {
+        self.asked.set(self.asked.get() + 1);
+        if self.asked.get() > TIMES_ALONE { self.made.get_or_init(make).as_ref() } else { None }
+    }
+}
+
+/// An instance with all its reachable markings.
+type Explored = (Net, Vec<Marking>);
+
+/// Answers many questions about one system: each as [`decide`](crate::decide) does, but sooner.
+pub struct Decider<'a> {
+    pub(super) system: &'a System,
+    engine: OnceCell<Direct<'a>>,
+    explored: RefCell<FxHashMap<RewritingTree, OnDemand<Explored>>>,
+    unseen: OnDemand<Open>,
+}
+
+impl<'a> Decider<'a> {
+    /// Nothing is known of `system` yet.
+    pub fn new(system: &'a System) -> Self {
+        Decider { system, engine: OnceCell::new(), explored: RefCell::default(), unseen: OnDemand::new() }
+    }
+
+    /// The direct engine.
+    pub(super) fn engine(&self, budget: &Budget) -> Result<&Direct<'a>, Stop> {
+        match self.engine.get() {
+            Some(engine) => Ok(engine),
+            None => Direct::within(self.system, budget).map(|engine| self.engine.get_or_init(|| engine)),
+        }
+    }
+
+    /// Whether all markings that the instance of `tree` reaches are known, and none is in the error.
+    pub(super) fn is_known_safe(&self, tree: &RewritingTree, error: &NamedError, budget: &Budget) -> bool {
+        let mut explored = self.explored.borrow_mut();
+        if tree.size() > MAX_COMPONENTS || (explored.len() == MAX_INSTANCES && !explored.contains_key(tree)) {
+            return false;
+        }
+        let known = explored.entry(tree.clone()).or_insert_with(OnDemand::new).get(|| {
+            check_tree(self.system, tree).ok()?;
+            let net = try_unfold(self.system, tree, MAX_TRANSITIONS, budget).ok()?;
+            let mut markings = Vec::new();
+            let is_whole = reachable(&net, QUICK_STATES, budget, |marking| markings.push(marking.clone()));
+            is_whole.then_some((net, markings))
+        });
+        known.is_some_and(|(net, markings)| {
+            let (check, mut pace) = (ErrorCheck::new(self.system, net, &error.formula), budget.pace());
+            markings.iter().all(|marking| pace().is_ok() && check.holds(net, marking) == Some(false))
+        })
+    }
+
+    /// The states and interactions that small instances do not show, if they are known.
+    pub(super) fn unseen(&self, budget: &Budget) -> Option<&Open> {
+        self.unseen.get(|| Open::of_all(self.system, budget))
+    }
+}

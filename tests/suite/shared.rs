@@ -1,0 +1,46 @@
+//! Many questions about one system: what they share saves work, and changes no answer and no certificate.
+
+use paramcheck_model::system::System;
+use paramcheck_verdict::{Decider, Options, decide};
+
+use super::support::{case, errors, system};
+
+/// A lock with six ways to hold it, and an error per pair of states of its users. Those with `idle` are violated,
+/// those with `lost` are vacuous.
+fn lock() -> System {
+    let ways = ["a", "b", "c", "d", "e", "f"];
+    let moves = ways.map(|way| format!("idle -get_{way}-> {way}; {way} -put_{way}-> idle;")).concat();
+    let uses = ways.map(|way| format!("give(l) get_{way}(u) + take(l) put_{way}(u)")).join(" + ");
+    let states = [&ways[..], &["idle", "lost"]].concat();
+    let mut text = format!(
+        "component Lock {{ states free, held; init free; free -give-> held; held -take-> free; }}
+         component User {{ states {}; init idle; {moves} }}
+         Main() <- new l . (Lock(l), Users(l));
+         Users(l) <- new u . <{uses}> (User(u), Users(l)) | new u . <{uses}> User(u);",
+        states.join(", ")
+    );
+    for (at, one) in states.iter().enumerate() {
+        for other in &states[..at] {
+            text += &format!("error {one}_{other} = #{one} >= 1 & #{other} >= 1;");
+        }
+    }
+    system(&text)
+}
+
+#[test]
+fn answers_are_those_of_one_question_alone_in_any_order() {
+    let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rs"];
+    for system in cases.map(case).into_iter().chain([lock()]) {
+        let (errors, options) = (errors(&system), Options::default());
+        let alone: Vec<_> =
+            errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
+        for stride in [1, errors.len() - 1] {
+            let decider = Decider::new(&system);
+            // Often enough for everything that is made on demand.
+            for at in (0..errors.len() + 18).map(|turn| turn * stride % errors.len()) {
+                let shared = decider.decide(&errors[at], &options).unwrap().status;
+                assert_eq!(format!("{shared:?}"), format!("{:?}", alone[at]), "{}", errors[at].name);
+            }
+        }
+    }
+}
