@@ -7,7 +7,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Question, engine_budget};
 use crate::scout::Explorer;
-use crate::{EngineName, Options, Reason, Status};
+use crate::{Decider, EngineName, Options, Reason, Status};
 
 /// A ring with a token, which reaches its error with three nodes at the least.
 const RING: &str = "component Node { states idle, busy, done; init idle; busy -out-> done; idle -in-> busy; }

@@ -6,7 +6,7 @@ use paramcheck_text::limits::Budget;
 
 use super::spoken::{spoken_of, suffices};
 use super::{UpTo, Vacuous, vacuous};
-use crate::{Options, Status, decide};
+use crate::{Decider, Options, Status, decide};
 
 /// Users of a lock, which starts in `STATE`.
 fn users(state: &str, errors: &str) -> System {
