@@ -289,8 +289,8 @@ impl Derivation {
                 let weights = system.types[component].states.indices().map(|state| weight(node, atom, state));
                 Some(Part { component, weights: weights.collect() })
             };
-            let found: Option<Box<[_]>> =
-                owners.iter().map(|owner| Some(sets.parts.intern(part(owner)?))).collect();
+            let found: Option<_> =
+                owners.iter().map(|owner| Some(sets.parts.intern(system, part(owner)?))).collect();
             let Some(found) = found else { return Ok(None) };
             let initial = level::initial(kind, initial[here]);
             let mut below = step.children.iter().map(|child| &states[self.steps.len() - 1 - child].1);

@@ -7,7 +7,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Question, engine_budget};
 use crate::scout::Explorer;
-use crate::{EngineName, Options, Reason, Status};
+use crate::{Decider, EngineName, Options, Reason, Status};
 
 /// A ring with a token, which reaches its error with three nodes at the least.
 const RING: &str = "component Node { states idle, busy, done; init idle; busy -out-> done; idle -in-> busy; }
@@ -48,7 +48,8 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let tried = vec![InvariantKind::TRAP];
     let outcome =
         Outcome::<()>::Stopped { reason: Unfinished::Stopped(stop), candidate: None, tried, dropped: vec![] };
-    let question = Question { system: &system, error: &error, options: &options };
+    let shared = Decider::new(&system);
+    let question = Question { shared: &shared, system: &system, error: &error, options: &options };
     question.settle(EngineName::Direct, outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
 }
 
