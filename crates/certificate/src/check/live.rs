@@ -31,7 +31,7 @@ use paramcheck_model::live::{Fairness, Live, NamedLive};
 use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
 /// The first version of certificates that had live properties.
 const FIRST_VERSION: u32 = 2;
@@ -49,8 +49,8 @@ const WORK_PER_CHECK: usize = 1 << 14;
 /// `granted`. The certificate may assume less. For what stays possible, `granted` plays no part.
 ///
 /// # Errors
-/// A [`Rejection`] that names what fails first. [`Rejection::Stopped`] and [`Rejection::TooManyLimits`] imply
-/// nothing about the certificate.
+/// A [`Rejection`] that names what fails first. [`Rejection::Stopped`] implies nothing about the certificate: the
+/// budget is used up, or the work that any document may cause.
 pub fn check(
     system: &System,
     live: &NamedLive,
@@ -122,13 +122,13 @@ impl Question<'_> {
         if self.work.replace(after) / WORK_PER_CHECK != after / WORK_PER_CHECK {
             self.budget.check()?;
         }
-        if after > MAX_WORK { Err(Rejection::TooManyLimits) } else { Ok(()) }
+        if after > MAX_WORK { Err(Stop::Work.into()) } else { Ok(()) }
     }
 }
 
 /// Gives up if so many items of this size are too much to keep.
 fn hold(count: usize, size: usize) -> Result<(), Rejection> {
-    if count.saturating_mul(size + 1) > MAX_HELD { Err(Rejection::TooManyLimits) } else { Ok(()) }
+    if count.saturating_mul(size + 1) > MAX_HELD { Err(Stop::Work.into()) } else { Ok(()) }
 }
 
 fn malformed(item: impl Into<String>, problem: impl Into<String>) -> Rejection {

@@ -102,9 +102,6 @@ pub enum Rejection {
         /// Its position.
         configuration: usize,
     },
-    /// The check of a live property was given up: nothing is known about the certificate.
-    #[error("the check was not finished: the certificate leaves too many limits to go through")]
-    TooManyLimits,
 }
 
 impl From<Stop> for Rejection {

@@ -7,6 +7,7 @@ use paramcheck_model::component::{StateId, Transition, TransitionId, TypeId};
 use paramcheck_model::live::{Fairness, Strength};
 use paramcheck_model::rule::{Interaction, Rule, VariableId};
 use paramcheck_model::system::System;
+use paramcheck_text::limits::Stop;
 
 /// How many net transitions one interaction may stand for.
 const MAX_STEPS: usize = 1 << 16;
@@ -86,7 +87,7 @@ pub(super) fn of_interactions<'a>(
                 moves.extend(transitions.map(|transition| Move::new(variable, component, transition)));
             }
             if begun.len().saturating_mul(moves.len()) > MAX_STEPS {
-                return Err(Rejection::TooManyLimits);
+                return Err(Stop::Work.into());
             }
             begun = begun
                 .iter()
