@@ -25,6 +25,7 @@ mod fmt;
 mod instances;
 mod labs;
 mod list;
+mod live;
 #[cfg(feature = "lsp")]
 mod lsp;
 mod man;

@@ -27,6 +27,7 @@ pub mod kind;
 pub mod labs;
 pub mod lasso;
 pub mod listed;
+pub mod live;
 pub mod names;
 pub mod processes;
 pub mod rcheck;

@@ -26,6 +26,7 @@ pub(super) mod explore;
 pub(super) mod instances;
 pub(super) mod labs;
 pub(super) mod limits;
+pub(super) mod live;
 #[cfg(feature = "lsp")]
 mod lsp;
 mod new;
@@ -43,6 +44,7 @@ pub(super) use deny::Denied;
 pub(super) use draw::{DrawArguments, DrawFormat, DrawSubject, WantedSet};
 pub(super) use emit::{EmitArguments, Format};
 pub(super) use limits::LimitArguments;
+pub(super) use live::LiveArguments;
 #[cfg(feature = "lsp")]
 pub(super) use lsp::LspArguments;
 pub(super) use new::{NewArguments, Shape};
@@ -58,7 +60,7 @@ mod tests;
 const AFTER_HELP: &str = "\
 Exit codes:
     0  every question is proved
-    1  some error is reached by some instance
+    1  some error is reached, or some live property violated, by some instance
     2  the call or an input file is wrong
     3  nothing is violated, but some question is unknown
   101  a bug in paramcheck: it refuted its own evidence
@@ -66,9 +68,10 @@ Exit codes:
 Of several that apply, the first of 101, 130, 2, 1, 3 is returned.
 
 Examples:
-  paramcheck ring.rs                            deadlock and every error of the file
+  paramcheck ring.rs                            deadlock and every question of the file
   paramcheck ring.rs --error exclusion          one question
   paramcheck ring.rs --error 'two = #busy >= 2' an error defined on the spot
+  paramcheck ring.rs --live 'on = idle ~> busy' whoever is idle gets busy some day
   paramcheck *.rs --quiet                       one line per question
   paramcheck *.rs --json | jq .results          for programs
   paramcheck new my --shape star                writes a model to begin with
@@ -197,10 +200,14 @@ pub(super) struct CheckArguments {
         value_name = "ERROR",
         long_help = "\
 Ask about this error only: `deadlock`, an error of the file, or a definition as in \
-'two = #busy >= 2'. Can be given several times. Without it, `deadlock` and every error of the file \
-are asked about."
+'two = #busy >= 2'. Can be given several times. Without it and --live, `deadlock`, every error and \
+every live property of the file are asked about."
     )]
     pub errors: Vec<String>,
+
+    /// Live properties, and their fairness.
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Use exactly these invariants, together: trap, mutex, exactly:2, … or all
     #[arg(long, value_name = "LIST", value_parser = parse_invariants, long_help = "\
@@ -251,17 +258,17 @@ Who is asked for a proof:
     #[arg(long)]
     pub watch: bool,
 
-    /// Write the certificate of the proof to this file (one FILE and one --error only)
+    /// Write the certificate of the proof to this file (one FILE and one --error or --live only)
     #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath)]
     pub certificate: Option<PathBuf>,
 
-    /// Write the trace of the violation to this file (one FILE and one --error only)
+    /// Write the trace of the violation to this file (one FILE and one --error or --live only)
     #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath)]
     pub trace: Option<PathBuf>,
 
     /// Write the candidate of an unknown answer to this file (one FILE and one --error only), for draw, step,
     /// explore and replay
-    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath)]
+    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, conflicts_with = "lives")]
     pub candidate: Option<PathBuf>,
 
     /// Time and memory.

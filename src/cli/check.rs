@@ -2,6 +2,8 @@
 //!
 //! Lines are printed as soon as an answer is there; a JSON document at the end ([`session`]).
 
+mod live;
+
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,6 +11,7 @@ use std::time::Duration;
 use clap::error::ErrorKind;
 
 use paramcheck::report::candidate::CandidateDocument;
+use paramcheck::report::live::Checked;
 use paramcheck::report::text::{self, Detail, Style};
 use paramcheck::report::trace::TraceDocument;
 use paramcheck::report::why::{self, Why};
@@ -60,7 +63,8 @@ pub(super) fn run(arguments: &CheckArguments, console: &mut Console) -> Result<E
 /// Refuses what the argument parser can't see.
 fn refuse_impossible(arguments: &CheckArguments) -> Result<(), Failure> {
     let usage = |kind, message: &str| Err(Failure::misuse(kind, message));
-    let is_one_question = arguments.files.len() == 1 && arguments.errors.len() == 1;
+    let is_one_question =
+        arguments.files.len() == 1 && arguments.errors.len() + arguments.live.lives.len() == 1;
     let outputs = [
         ("--certificate", "proof", &arguments.certificate),
         ("--trace", "trace", &arguments.trace),
@@ -69,8 +73,9 @@ fn refuse_impossible(arguments: &CheckArguments) -> Result<(), Failure> {
     for (option, evidence, output) in outputs {
         let Some(output) = output else { continue };
         if !is_one_question {
-            let message =
-                format!("{option} writes the {evidence} of one question: give one FILE and one --error");
+            let message = format!(
+                "{option} writes the {evidence} of one question: give one FILE and one --error or --live"
+            );
             return usage(ErrorKind::ArgumentConflict, &message);
         }
         if files::is_stdin(output) {
@@ -136,7 +141,7 @@ struct Call<'a, 'c> {
     engine: &'a EngineChoice,
     threads: usize,
     watch: &'a Watch,
-    session: &'a mut Session<'c, (), Question>,
+    session: &'a mut Session<'c, (), Checked>,
 }
 
 /// What the questions about one file have in common.
@@ -175,14 +180,16 @@ impl Call<'_, '_> {
     fn file(&mut self, source: &SourceFile) -> Result<(), Failure> {
         let Some(system) = self.session.system(source) else { return Ok(()) };
         let statistics = Statistics::of(&system);
-        let questions = self.session.questions(&system, &self.arguments.errors);
+        let (questions, lives) =
+            self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
+        let names = questions.iter().map(|error| &error.name).chain(lives.iter().map(|live| &live.name));
         let style = Style {
             color: self.session.console.output_color(),
             detail: self.arguments.detail(),
             full: self.arguments.full,
-            name_width: columns::width(questions.iter().map(|error| error.name.as_str()), columns::NAMES),
+            name_width: columns::width(names.map(String::as_str), columns::NAMES),
         };
-        if !questions.is_empty() && style.detail > Detail::Quiet {
+        if questions.len() + lives.len() > 0 && style.detail > Detail::Quiet {
             self.session.lines(&text::header(&source.name, system.name(), &statistics, &style))?;
         }
         let wanted = self.arguments.why.as_ref().map(|wanted| {
@@ -197,42 +204,53 @@ impl Call<'_, '_> {
             shown: shown.as_ref(),
         };
         let later_files = self.arguments.files.len().saturating_sub(self.session.document.files.len());
+        self.errors(&subject, &questions, lives.len() + later_files)?;
+        self.lives(&subject, &lives, later_files)
+    }
+
+    /// Answers the questions about errors, and keeps time for so many `later` questions and files.
+    fn errors(
+        &mut self,
+        subject: &Subject<'_>,
+        questions: &[NamedError],
+        later: usize,
+    ) -> Result<(), Failure> {
         // Each question may take its share of the time; one that ran out of it is tried again when the others had
         // theirs. What would help with open ones is looked for at the end. Answers are printed in the order of the
         // questions, each as soon as those before it are there.
         let mut verdicts: VecDeque<Found> = VecDeque::new();
         let mut printed = 0;
         for (position, error) in questions.iter().enumerate() {
-            let open = questions.len() - position + later_files;
-            let verdict = self.decide(&subject, error, self.watch.share(open));
+            let open = questions.len() - position + later;
+            let verdict = self.decide(subject, error, self.watch.share(open));
             verdicts.push_back(verdict);
             while verdicts.front().is_some_and(is_settled) {
                 let Some(verdict) = verdicts.pop_front() else { break };
                 let share = if open > 1 { self.watch.share(open) } else { None };
-                self.report(&subject, &questions[printed], verdict, share)?;
+                self.report(subject, &questions[printed], verdict, share)?;
                 printed += 1;
             }
         }
-        let mut open = verdicts.iter().filter(|verdict| has_run_out(verdict)).count() + later_files;
+        let mut open = verdicts.iter().filter(|verdict| has_run_out(verdict)).count() + later;
         for (verdict, error) in verdicts.iter_mut().zip(&questions[printed..]) {
-            if questions.len() + later_files <= 1 || !has_run_out(verdict) {
+            if questions.len() + later <= 1 || !has_run_out(verdict) {
                 continue;
             }
             let spent = verdict.as_ref().map_or(Duration::ZERO, |verdict| verdict.elapsed);
             // In less time it would come no further than before.
             if let Some(share) = self.watch.share(open).filter(|share| *share > spent) {
-                let again = self.decide(&subject, error, Some(share));
+                let again = self.decide(subject, error, Some(share));
                 if !has_run_out(&again) {
                     *verdict = again;
                 }
             }
             open -= 1;
         }
-        let mut open = verdicts.iter().filter(|verdict| !is_settled(verdict)).count() + later_files;
+        let mut open = verdicts.iter().filter(|verdict| !is_settled(verdict)).count() + later;
         for (verdict, error) in verdicts.into_iter().zip(&questions[printed..]) {
             let share = if open > 1 { self.watch.share(open) } else { None };
             open -= usize::from(!is_settled(&verdict));
-            self.report(&subject, error, verdict, share)?;
+            self.report(subject, error, verdict, share)?;
         }
         Ok(())
     }
@@ -285,12 +303,11 @@ impl Call<'_, '_> {
             return;
         }
         let Subject { system, source, .. } = *subject;
-        let is_stdin = self.arguments.files.iter().all(|file| files::is_stdin(file));
         let written = |path: &Option<PathBuf>| path.as_deref().map(files::name);
         let (candidate, trace) = (written(&self.arguments.candidate), written(&self.arguments.trace));
         let options = self.given_limits();
         let call = advice::Call {
-            file: if is_stdin { "-" } else { &source.name },
+            file: self.file_word(source),
             candidate: candidate.as_deref(),
             trace: trace.as_deref(),
             options: &options,
@@ -338,20 +355,34 @@ impl Call<'_, '_> {
         self.write_trace(system, &question);
         self.write_candidate(system, &question);
         self.advise(subject, &verdict, &mut question, share);
-        self.session.raise(match question.verdict {
+        self.raise(question.verdict);
+        self.session.lines(&text::question(&question, &self.prefix(subject), style))?;
+        self.session.document.add(Checked::Error(Box::new(question)));
+        Ok(())
+    }
+
+    /// Lets the exit code tell of an answer.
+    fn raise(&mut self, answer: Answer) {
+        self.session.raise(match answer {
             Answer::Proved => Exit::AllProved,
             Answer::Violated => Exit::Violated,
             Answer::Unknown => Exit::Unknown,
         });
+    }
+
+    /// What stands before a verdict.
+    fn prefix(&self, Subject { source, style, .. }: &Subject<'_>) -> String {
         let is_alone = self.arguments.files.len() == 1;
-        let prefix = match style.detail {
+        match style.detail {
             Detail::Quiet if is_alone => String::new(),
             Detail::Quiet => format!("{}: ", source.name),
             _ => "  ".to_owned(),
-        };
-        self.session.lines(&text::question(&question, &prefix, style))?;
-        self.session.document.add(question);
-        Ok(())
+        }
+    }
+
+    /// The model as a word of a command.
+    fn file_word<'s>(&self, source: &'s SourceFile) -> &'s str {
+        if self.arguments.files.iter().all(|file| files::is_stdin(file)) { "-" } else { &source.name }
     }
 
     /// Why it is proved, if it is.
@@ -367,28 +398,12 @@ impl Call<'_, '_> {
     /// Writes the certificate, if one is wanted and there is one.
     fn write_certificate(&mut self, verdict: &Verdict, question: &mut Question) {
         let Some(path) = &self.arguments.certificate else { return };
-        let name = files::name(path);
-        let Status::Proved(proved) = &verdict.status else {
-            self.session.console.note(&format!("no certificate written to {name}: the error is not proved"));
-            return;
+        let (certificate, why) = match &verdict.status {
+            Status::Proved(proved) => (proved.certificate.as_ref(), "only MONA proved the error"),
+            Status::Violated(_) | Status::Unknown(_) => (None, "the error is not proved"),
         };
-        // Where MONA alone proved it, there is none.
-        let Some(certificate) = &proved.certificate else {
-            self.session
-                .console
-                .note(&format!("no certificate written to {name}: only MONA proved the error"));
-            return;
-        };
-        let written = serde_json::to_string_pretty(certificate)
-            .map_err(std::io::Error::from)
-            .and_then(|text| files::replace(path, &(text + "\n")));
-        match written {
-            Ok(()) => question.certificate = Some(name),
-            Err(error) => {
-                let what = format!("the certificate to `{name}`");
-                self.session.diagnostic(&files::unwritable(&what, &error), None);
-            }
-        }
+        let text = certificate.map(|certificate| Ok(serde_json::to_string_pretty(certificate)? + "\n"));
+        question.certificate = self.write("certificate", path, text, why);
     }
 
     /// Writes the trace, if one is wanted and there is one.
@@ -409,16 +424,24 @@ impl Call<'_, '_> {
         self.write("candidate", path, document, why);
     }
 
-    /// Writes the text of a document to a file, or a note why there is none.
-    fn write(&mut self, what: &str, path: &Path, text: Option<serde_json::Result<String>>, why: &str) {
+    /// Writes the text of a document to a file, or a note why there is none; the name of what was written.
+    fn write(
+        &mut self,
+        what: &str,
+        path: &Path,
+        text: Option<serde_json::Result<String>>,
+        why: &str,
+    ) -> Option<String> {
         let name = files::name(path);
         let Some(text) = text else {
             self.session.console.note(&format!("no {what} written to {name}: {why}"));
-            return;
+            return None;
         };
         let written = text.map_err(std::io::Error::from).and_then(|text| files::replace(path, &text));
         if let Err(error) = written {
             self.session.diagnostic(&files::unwritable(&format!("the {what} to `{name}`"), &error), None);
+            return None;
         }
+        Some(name)
     }
 }

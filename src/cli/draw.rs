@@ -1,9 +1,10 @@
 //! `paramcheck draw`: pictures of a model, an instance, a proof or a trace.
 //!
 //! What is drawn is decided from the call alone; [`process`] has the pictures of processes and choreographies,
-//! [`labs`] and [`rcheck`] those of agents, [`proof`] those of a proof.
+//! [`labs`] and [`rcheck`] those of agents, [`proof`] those of a proof, [`limit`] that of an open live property.
 
 mod labs;
+mod limit;
 mod process;
 mod proof;
 mod rcheck;
@@ -48,6 +49,7 @@ pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Ex
         true => DrawSubject::Components,
         false => subject(arguments)?,
     };
+    limit::refuse_misuse(arguments, what)?;
     let inputs = || std::iter::once(arguments.file.as_path()).chain(arguments.instance.document());
     files::refuse_stdin_twice(inputs())?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
@@ -92,13 +94,14 @@ fn picture(
             DrawFormat::Svg => picture::automata(&system),
             DrawFormat::Dot => Ok(dot::automata(&system)),
         },
-        DrawSubject::Proof => match proof::drawn(&system, &source, arguments, session.console)? {
-            Ok(text) => text,
-            Err(exit) => {
-                session.raise(exit);
-                return Ok(None);
-            }
-        },
+        DrawSubject::Proof | DrawSubject::Limit => {
+            let drawn = match what {
+                DrawSubject::Proof => proof::drawn(&system, &source, arguments, session.console)?,
+                _ => limit::drawn(&system, &source, arguments, session.console),
+            };
+            let Ok(text) = drawn.map_err(|exit| session.raise(exit)) else { return Ok(None) };
+            text
+        }
         _ => {
             let error = arguments.error.as_deref();
             let console = &mut *session.console;
@@ -219,6 +222,7 @@ fn subject(arguments: &DrawArguments) -> Result<DrawSubject, Failure> {
     let default = match (has_trace, arguments.instance.is_given()) {
         (true, _) if !is_marking => DrawSubject::Trace,
         (_, true) => DrawSubject::Architecture,
+        (_, false) if !arguments.live.lives.is_empty() => DrawSubject::Limit,
         (_, false) => DrawSubject::Components,
     };
     let what = arguments.what.unwrap_or(default);
@@ -273,6 +277,7 @@ fn subject(arguments: &DrawArguments) -> Result<DrawSubject, Failure> {
 fn alternative(what: DrawSubject) -> &'static str {
     match what {
         DrawSubject::Components => "write DOT, which has no limit, for Graphviz to lay out: `--as dot`",
+        DrawSubject::Limit => "read it in the answer: `paramcheck FILE --live NAME --verbose`",
         DrawSubject::Proof => "draw it in a smaller instance: `--size N` or `--tree TERM`",
         DrawSubject::Architecture | DrawSubject::Tree => {
             "leave --all out, or draw a smaller instance, or write DOT, which has no limit: `--as dot`"

@@ -1,5 +1,5 @@
-//! `--list`: the questions of files, without answers: errors of rewriting systems, checks of processes, each with
-//! what it means.
+//! `--list`: the questions of files, without answers: errors and live properties of rewriting systems, checks of
+//! processes, each with what it means.
 
 use std::path::{Path, PathBuf};
 
@@ -55,6 +55,7 @@ pub(super) fn of_agents(
     if let Some(loaded) = labs::load(path, parameters, None, &mut session) {
         let properties = loaded.system.properties.iter().map(|property| ListedQuestion {
             error: None,
+            live: None,
             check: Some(property.name.clone()),
             formula: property.text(&loaded.source.text),
         });
@@ -76,7 +77,12 @@ fn of_file(
         let specs = system.specs.iter();
         return Some(
             specs
-                .map(|spec| ListedQuestion { error: None, check: Some(spec.name()), formula: spec.line() })
+                .map(|spec| ListedQuestion {
+                    error: None,
+                    live: None,
+                    check: Some(spec.name()),
+                    formula: spec.line(),
+                })
                 .collect(),
         );
     }
@@ -87,6 +93,7 @@ fn of_file(
         let system = system?;
         let checks = system.checks.iter().map(|check| ListedQuestion {
             error: None,
+            live: None,
             check: Some(check.name.clone()),
             formula: show::goal(&system, &check.goal),
         });
@@ -97,15 +104,24 @@ fn of_file(
     let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
     let questions = errors.map(|error| ListedQuestion {
         check: None,
+        live: None,
         formula: print_formula(&system, &error.formula),
         error: Some(error.name),
     });
-    Some(questions.collect())
+    let lives = system.lives.iter().map(|live| ListedQuestion {
+        error: None,
+        live: Some(live.name.clone()),
+        check: None,
+        formula: live.text.clone(),
+    });
+    Some(questions.chain(lives).collect())
 }
 
 /// A line per question, below the name of the file unless quiet.
 fn text(file: &str, questions: &[ListedQuestion], is_quiet: bool) -> String {
-    let name = |one: &ListedQuestion| one.error.clone().or(one.check.clone()).unwrap_or_default();
+    let name = |one: &ListedQuestion| {
+        one.error.clone().or(one.live.clone()).or(one.check.clone()).unwrap_or_default()
+    };
     let names: Vec<String> = questions.iter().map(name).collect();
     let width = columns::width(names.iter().map(String::as_str), columns::NAMES);
     let mut text = String::new();

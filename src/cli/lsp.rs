@@ -8,17 +8,20 @@ mod rcheck;
 
 use std::io::{self, BufReader};
 
+use paramcheck::report::live::LiveQuestion;
 use paramcheck::report::processes::{CheckResult, RunReport, StepReport, Verification};
 use paramcheck::report::text::{self, Detail, Style, plural};
 use paramcheck::report::{Answer as Word, Question, Step as StepOfTrace, build};
 use paramcheck_language_server::{Answer, Decider, Place, Settings, Step, Subject, serve};
 use paramcheck_model::error::NamedError;
+use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
 use paramcheck_process::model::System as ProcessSystem;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::show;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::live::FairnessChoice;
 use paramcheck_verdict::process::{self as process_verdict, ProcessChecks};
 use paramcheck_verdict::{Options, Status};
 
@@ -47,7 +50,10 @@ struct Direct;
 impl Decider for Direct {
     fn decide(&self, subject: &Subject<'_>, question: usize, budget: &Budget) -> Option<Answer> {
         match *subject {
-            Subject::Rewriting { system, errors } => rewriting(system, errors.get(question)?, budget),
+            Subject::Rewriting { system, errors } => match errors.get(question) {
+                Some(error) => rewriting(system, error, budget),
+                None => live(system, system.lives.get(question - errors.len())?, budget),
+            },
             Subject::Process { name, system } => process(name, system, question, budget),
             Subject::Rcheck { name, text, system } => {
                 rcheck::answer(&SourceFile::new(name, text), system, question, budget)
@@ -74,6 +80,29 @@ fn rewriting(system: &System, error: &NamedError, budget: &Budget) -> Option<Ans
         title: title(&question),
         steps: steps.collect(),
         text: text::question(&question, "", &STYLE),
+    })
+}
+
+fn live(system: &System, live: &NamedLive, budget: &Budget) -> Option<Answer> {
+    let options = Options { budget: budget.clone(), ..Options::default() };
+    let verdict = paramcheck_verdict::live::decide(system, live, FairnessChoice::Weakest, &options).ok()?;
+    let question = LiveQuestion::new(system, &verdict);
+    let start = match question.verdict {
+        Word::Proved => "proved",
+        Word::Violated => "violated with",
+        Word::Unknown => "unknown:",
+    };
+    let remark = if question.remarks.is_empty() { "" } else { ", with a remark" };
+    let steps = question.lasso.iter().flat_map(|lasso| &lasso.trace);
+    Some(Answer {
+        verdict: question.verdict.word(),
+        title: format!(
+            "{start} {}{remark} ({})",
+            text::live::summary(&question),
+            text::time(question.time_ms)
+        ),
+        steps: steps.map(|step| Step { text: text::step(step), place: place(step) }).collect(),
+        text: text::live::question(&question, "", &STYLE),
     })
 }
 

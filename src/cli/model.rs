@@ -222,7 +222,7 @@ pub(super) fn evidence(system: &System, name: &str, formula: &str) -> String {
     if system.error_named(name).is_some() { name.to_owned() } else { format!("{name} = {formula}") }
 }
 
-fn defined_twice(option: &str, text: &str, name: &str) -> Found {
+pub(super) fn defined_twice(option: &str, text: &str, name: &str) -> Found {
     let message = format!("`{name}` is defined twice in this call");
     let diagnostic = Diagnostic::new(&DUPLICATE_DEFINITION, message, place(text, name), "the second time")
         .help("give each definition a name of its own");
@@ -230,7 +230,7 @@ fn defined_twice(option: &str, text: &str, name: &str) -> Found {
 }
 
 /// Where `name` first stands in `text`.
-fn place(text: &str, name: &str) -> Span {
+pub(super) fn place(text: &str, name: &str) -> Span {
     let start = text.find(name).unwrap_or(0);
     Span::new(start, start + name.len())
 }
@@ -240,6 +240,7 @@ fn no_such_error(system: &System, text: &str, name: &str) -> Diagnostic {
     known.extend(system.errors.iter().map(|error| error.name.as_str()));
     let list = itertools::join(known.iter().map(|name| format!("`{name}`")), ", ");
     let help = match nearest(name, known) {
+        _ if system.live_named(name).is_some() => format!("it is a live property: ask with `--live {name}`"),
         Some(near) => format!("did you mean `{near}`? The errors of this model are {list}"),
         None => format!("the errors of this model are {list}; 'NAME = #state >= 2' defines another"),
     };

@@ -15,6 +15,7 @@ use paramcheck::report::document::Document;
 use paramcheck::report::json::SizeReport;
 use paramcheck::report::written::Written;
 use paramcheck_model::error::NamedError;
+use paramcheck_model::live::NamedLive;
 use paramcheck_model::lower::{Lowered, load};
 use paramcheck_model::statistics::Statistics;
 use paramcheck_model::system::System;
@@ -26,7 +27,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::process::Instead;
 use super::watch::{Interrupt, Watch, refuse_memory_limit};
-use super::{Failure, bug, files, model};
+use super::{Failure, bug, files, live, model};
 
 /// A call in progress: what was found so far, and where it is reported.
 pub(super) struct Session<'a, F, R> {
@@ -151,6 +152,22 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         questions.errors
     }
 
+    /// The errors and the live properties to ask about: all, or where any is wanted only those.
+    pub(super) fn all_questions(
+        &mut self,
+        system: &System,
+        errors: &[String],
+        lives: &[String],
+    ) -> (Vec<NamedError>, Vec<NamedLive>) {
+        if errors.is_empty() && lives.is_empty() {
+            return (self.questions(system, errors), system.lives.clone());
+        }
+        let errors = if errors.is_empty() { Vec::new() } else { self.questions(system, errors) };
+        let asked = live::questions(system, lives);
+        self.definitions(&asked.found);
+        (errors, asked.lives)
+    }
+
     /// What was read; why it was refused is reported.
     pub(super) fn accept<T>(&mut self, read: Result<T, files::Refused>) -> Option<T> {
         read.map_err(|refused| self.diagnostic(&refused.0, refused.1.as_ref())).ok()
@@ -182,7 +199,20 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         found: &(impl Display + Debug),
         details: &str,
     ) -> Option<String> {
-        let kept = bug::keep(model, error, found, details, self.bugs);
+        self.written_bug(bug::keep(model, error, found, details, self.bugs))
+    }
+
+    /// The same about a live property.
+    pub(super) fn live_bug(
+        &mut self,
+        source: &SourceFile,
+        live: &NamedLive,
+        found: &impl Display,
+    ) -> Option<String> {
+        self.written_bug(bug::keep_text(source, &live.name, &found.to_string(), "", self.bugs))
+    }
+
+    fn written_bug(&mut self, kept: bug::WrittenBug) -> Option<String> {
         self.bugs += 1;
         self.diagnostic(&kept.diagnostic, None);
         self.raise(Exit::Bug);

@@ -4,6 +4,7 @@
 //! From the [`Advice`](paramcheck_verdict::advice::Advice) of a verdict to lines with names of the model, and
 //! commands for a shell. Whether a command is worth giving is decided here; what would help is not.
 
+pub mod live;
 mod memory;
 mod never;
 pub mod violated;
@@ -229,21 +230,11 @@ impl Commands<'_> {
 
     /// What helps where a limit, or the engine, ended the run.
     fn about_limits(&self, code: &str) -> Vec<Advice> {
+        if let Some(more) = about_stop(code) {
+            return vec![more];
+        }
         let direct = || self.check(" --engine direct");
         vec![match code {
-            "time-limit" => Advice::new(
-                "more-time",
-                "give it more time (`--time-limit`); fewer invariants (`--invariants trap,mutex`) take less, and prove \
-                 less",
-            ),
-            "memory-limit" => Advice::new(
-                "more-memory",
-                "give it more memory (`--memory-limit`), fewer states (`--max-states`) or fewer invariants \
-                 (`--invariants trap,mutex`)",
-            ),
-            "interrupted" => {
-                Advice::new("run-to-the-end", "let it run to the end, or set a limit (`--time-limit`)")
-            }
             "mona-nodes" | "mona-failed" => Advice::new(
                 "other-engine",
                 "ask the other engine (`--engine direct`), or use fewer invariants (`--invariants trap,mutex`)",
@@ -316,6 +307,26 @@ impl Commands<'_> {
         let is_formula = |known: &NamedError| print_formula(self.system, &known.formula) == *formula;
         self.system.error_named(error).as_ref().is_some_and(is_formula)
     }
+}
+
+/// What helps where time, memory or an interrupt ended the run; `None` for another reason.
+fn about_stop(code: &str) -> Option<Advice> {
+    Some(match code {
+        "time-limit" => Advice::new(
+            "more-time",
+            "give it more time (`--time-limit`); fewer invariants (`--invariants trap,mutex`) take less, and prove \
+             less",
+        ),
+        "memory-limit" => Advice::new(
+            "more-memory",
+            "give it more memory (`--memory-limit`), fewer states (`--max-states`) or fewer invariants \
+             (`--invariants trap,mutex`)",
+        ),
+        "interrupted" => {
+            Advice::new("run-to-the-end", "let it run to the end, or set a limit (`--time-limit`)")
+        }
+        _ => return None,
+    })
 }
 
 /// The parts of the names of files are cut to so many characters.

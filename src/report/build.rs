@@ -108,7 +108,7 @@ fn candidate(system: &System, candidate: &paramcheck_verdict::Candidate) -> Cand
     }
 }
 
-fn proof_size(certificate: &Certificate) -> ProofSize {
+pub(super) fn proof_size(certificate: &Certificate) -> ProofSize {
     let mut size = ProofSize { configurations: 0, sets: 0, parts: 0 };
     let dropped = certificate.dropped.iter().map(|dropped| &dropped.proof);
     for Proof { parts, sets, configurations, .. } in dropped.chain([&certificate.proof]) {

@@ -9,6 +9,9 @@ pub struct ListedQuestion {
     /// The error's name; missing for a process.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// The name of a live property, in place of `error`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub live: Option<String>,
     /// The check's name; missing for a rewriting system.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<String>,

@@ -4,6 +4,7 @@
 use serde::Serialize;
 
 use crate::report::Answer;
+use crate::report::live::Rung;
 
 /// The answer to one question, and what was expected.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -11,6 +12,9 @@ pub struct TestResult {
     /// The error's name; missing for a process.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// The name of a live property, in place of `error`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub live: Option<String>,
     /// The check's name; missing for a rewriting system.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<String>,
@@ -25,6 +29,9 @@ pub struct TestResult {
     pub steps: Option<usize>,
     /// The kinds of invariants that the proof needs.
     pub invariants: Vec<String>,
+    /// The fairness that the proof of a live property needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fairness: Option<Rung>,
     /// What was expected; `None` where nothing was.
     pub expected: Option<ExpectedAnswer>,
     /// Whether the answer is as expected.
@@ -44,4 +51,7 @@ pub struct ExpectedAnswer {
     pub steps: Option<usize>,
     /// The kinds of invariants that the proof needs.
     pub invariants: Option<Vec<String>>,
+    /// The fairness that the proof of a live property needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fairness: Option<Rung>,
 }

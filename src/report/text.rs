@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use crate::report::advice::Advice;
 use crate::report::explored::reach_word;
-use crate::report::{Answer, Instance, Place, Question};
+use crate::report::{Answer, Instance, Place, ProofSize, Question};
 use paramcheck_model::statistics::Statistics;
 use paramcheck_nets::explore::Reach;
 use paramcheck_text::columns;
@@ -16,6 +16,7 @@ use paramcheck_text::columns;
 pub mod crosscheck;
 mod engines;
 pub(super) mod formula;
+pub mod live;
 mod steps;
 pub mod table;
 mod unknown;
@@ -200,7 +201,7 @@ pub fn summary(question: &Question) -> String {
 
 fn summary_of_reason(code: &str) -> &'static str {
     match code {
-        "spurious" => "not proved, no violation found",
+        "spurious" | "too-many-limits" => "not proved, no violation found",
         "candidate-too-large" => "the candidate's instance is too large to explore",
         "time-limit" => "time limit reached",
         "memory-limit" => "memory limit reached",
@@ -232,14 +233,7 @@ fn violated(question: &Question, lines: &mut Lines<'_>) {
 }
 
 fn verbose(question: &Question, lines: &mut Lines<'_>) {
-    if let Some(proof) = &question.proof {
-        let size = [
-            plural(proof.configurations, "configuration"),
-            plural(proof.sets, "set"),
-            plural(proof.parts, "part"),
-        ];
-        lines.fact("proof", &format!("checked: {}", size.join(", ")));
-    }
+    question.proof.iter().for_each(|proof| lines.proof_size(proof));
     if let Some(why) = &question.why {
         lines.briefly(why);
     }
@@ -287,6 +281,15 @@ impl Lines<'_> {
     fn line(&mut self, line: &str) {
         self.text.push_str(line.trim_end());
         self.text.push('\n');
+    }
+
+    fn proof_size(&mut self, proof: &ProofSize) {
+        let size = [
+            plural(proof.configurations, "configuration"),
+            plural(proof.sets, "set"),
+            plural(proof.parts, "part"),
+        ];
+        self.fact("proof", &format!("checked: {}", size.join(", ")));
     }
 
     fn instance(&mut self, name: &str, instance: &Instance) {

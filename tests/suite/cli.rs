@@ -30,6 +30,7 @@ mod labs_large;
 mod labs_ltl;
 mod limits;
 mod list;
+mod live;
 mod long_names;
 mod mistakes;
 mod new;

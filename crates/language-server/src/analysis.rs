@@ -98,7 +98,8 @@ impl Analysis {
     pub(crate) fn questions(&self) -> Vec<Question> {
         match &self.meaning {
             Meaning::Rewriting { tree, system: Some(system) } => {
-                errors(system).into_iter().map(|error| error_question(tree, &error.name)).collect()
+                let errors = errors(system).into_iter().map(|error| error_question(tree, &error.name));
+                errors.chain(system.lives.iter().map(|live| error_question(tree, &live.name))).collect()
             }
             Meaning::Process { system: Some(system), .. } => system
                 .checks
@@ -131,11 +132,12 @@ pub(crate) fn errors(system: &System) -> Vec<NamedError> {
     std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()
 }
 
-/// Where the answer about an error is shown: over its definition. `deadlock` has none: over `system`, or over
-/// the first rule, whose predicate is the system where nothing else says so.
+/// Where the answer about an error or a live property is shown: over its definition. `deadlock` has none: over
+/// `system`, or over the first rule, whose predicate is the system where nothing else says so.
 fn error_question(tree: &ast::Model, name: &str) -> Question {
     let defined = tree.items.iter().find_map(|item| match item {
         ast::Item::Error(error) if error.name.text == name => Some(error.span),
+        ast::Item::Live(live) if live.name.text == name => Some(live.span),
         ast::Item::Critical(critical) if name == "critical" => Some(critical.span),
         _ => None,
     });

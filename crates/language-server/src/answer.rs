@@ -21,7 +21,7 @@ pub trait Decider: Send + Sync {
 /// What questions are about.
 #[derive(Clone, Copy, Debug)]
 pub enum Subject<'a> {
-    /// A rewriting system and its errors: `deadlock`, then those of the text.
+    /// A rewriting system and its errors: `deadlock`, then those of the text. Its live properties come after them.
     Rewriting {
         /// The system.
         system: &'a System,

@@ -9,6 +9,8 @@
 //! the plain semantics, *unknown* the candidate and what was explored. Nothing is proved here, no file is
 //! read and no process started: a back end is what the caller hands in as a [`Verifier`](process::Verifier).
 //!
+//! [`live::decide`] answers about a live property for every size, in the same way.
+//!
 //! # Example
 //!
 //! ```
@@ -33,6 +35,7 @@ pub mod crosscheck;
 mod formulas;
 mod further_candidates;
 pub mod labs;
+pub mod live;
 pub mod process;
 pub mod rcheck;
 mod recheck;

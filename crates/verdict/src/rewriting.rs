@@ -82,6 +82,14 @@ pub enum InternalBug {
         /// Why.
         reason: TraceError,
     },
+    /// A lasso that the search found is no fair run that violates its property.
+    #[error("the lasso that was found for `{live}` is refused: {reason}")]
+    Lasso {
+        /// The property in question.
+        live: String,
+        /// Why.
+        reason: paramcheck_nets::explore::fair::Refusal,
+    },
     /// A run of a process does not replay, and the rules find no other.
     #[error("{0}")]
     Run(Mismatch),
@@ -318,7 +326,7 @@ impl Question<'_, '_> {
 
 /// What an engine may use of a question's budget: where there is a deadline, four fifths of the time from `now`
 /// on, so that instances are explored also where it does not come to an end.
-fn engine_budget(budget: &Budget, now: Instant) -> Budget {
+pub(super) fn engine_budget(budget: &Budget, now: Instant) -> Budget {
     let deadline = budget.deadline.map(|deadline| now + deadline.saturating_duration_since(now) / 5 * 4);
     Budget { deadline, ..budget.clone() }
 }

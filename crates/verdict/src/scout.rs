@@ -24,7 +24,7 @@ use super::{Candidate, Explored};
 /// Markings visited to see which interactions fire.
 const ALIVE_STATES: usize = 20_000;
 /// The markings that an instance counts for, however few it has.
-const STATES_PER_INSTANCE: usize = 20;
+pub(super) const STATES_PER_INSTANCE: usize = 20;
 /// So much of [`Sweep::extra_work`] counts for one marking, where no size ends a sweep.
 const WORK_PER_STATE: usize = 4;
 /// Markings visited by each way to search far from the initial marking, before all that may be visited are.
@@ -257,7 +257,7 @@ pub(super) fn each_net(
 }
 
 /// The sizes worth exploring: from 1 until it looks as if the system had no larger instance.
-struct Sizes<'a> {
+pub(super) struct Sizes<'a> {
     system: &'a System,
     /// The size of the smallest instance.
     smallest: usize,
@@ -270,7 +270,7 @@ struct Sizes<'a> {
 }
 
 impl<'a> Sizes<'a> {
-    fn new(system: &'a System) -> Self {
+    pub(super) fn new(system: &'a System) -> Self {
         // Between two sizes of instances lies at most what a cycle of rules adds. After a longer gap the
         // search ends, and nothing wrong is claimed by ending.
         let atoms: usize = system.rules.iter().map(|rule| rule.instance_atoms().count()).sum();
@@ -282,7 +282,7 @@ impl<'a> Sizes<'a> {
     ///
     /// # Errors
     /// `budget` ended.
-    fn next_within(&mut self, budget: &Budget) -> Result<Option<usize>, Stop> {
+    pub(super) fn next_within(&mut self, budget: &Budget) -> Result<Option<usize>, Stop> {
         budget.check()?;
         self.last += 1;
         let is_empty = self.last < self.smallest

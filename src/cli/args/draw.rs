@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, ValueHint};
 
-use super::SelectedArguments;
 use super::labs::{Parameter, parse_parameter};
+use super::{LiveArguments, SelectedArguments};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -26,7 +26,7 @@ Examples:
 
 /// `draw`
 #[derive(Debug, Args)]
-#[command(after_help = AFTER_HELP)]
+#[command(after_help = AFTER_HELP, mut_arg("lives", |argument| argument.help("The live property whose limit is drawn: a name, or 'NAME = …'")))]
 pub(crate) struct DrawArguments {
     /// The model; `-` is standard input
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
@@ -40,7 +40,7 @@ pub(crate) struct DrawArguments {
     #[command(flatten)]
     pub instance: SelectedArguments,
 
-    /// What to draw: components, architecture, trace, tree or proof
+    /// What to draw: components, architecture, trace, tree, proof or limit
     #[arg(
         long,
         value_name = "WHAT",
@@ -52,7 +52,8 @@ What to draw:
   architecture  an instance: components, and interactions as hyperedges (the default with one)
   trace         the steps of a trace as a chart (the default with --trace)
   tree          the rewriting tree of an instance
-  proof         an instance, with a set of places coloured that the proof of --error rests on"
+  proof         an instance, with a set of places coloured that the proof of --error rests on
+  limit         what could not be excluded of --live, where the answer is unknown"
     )]
     pub what: Option<DrawSubject>,
 
@@ -70,6 +71,10 @@ What to draw:
     /// agents: the check whose run is drawn
     #[arg(long, value_name = "ERROR", visible_alias = "check")]
     pub error: Option<String>,
+
+    /// Live properties, and their fairness.
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Which set of the proof, as numbered by `why` (the default is 1); 2.3 is the third of those that are
     /// spelled out for set 2; `all` the first of each, in colours
@@ -117,6 +122,8 @@ pub(crate) enum DrawSubject {
     Tree,
     /// A set of a proof
     Proof,
+    /// What is left of a live property
+    Limit,
 }
 
 /// What a picture is written as.
@@ -136,6 +143,7 @@ impl DrawSubject {
             DrawSubject::Components => "components",
             DrawSubject::Architecture => "architecture",
             DrawSubject::Proof => "proof",
+            DrawSubject::Limit => "limit",
             DrawSubject::Trace => "trace",
             DrawSubject::Tree => "tree",
         }

@@ -7,7 +7,7 @@ use clap::{Args, ValueHint};
 use paramcheck_verdict::InvariantChoice;
 
 use super::selection::{parse_instance, parse_size};
-use super::{CheckArguments, EngineArgument, LimitArguments, parse_count, parse_invariants};
+use super::{CheckArguments, EngineArgument, LimitArguments, LiveArguments, parse_count, parse_invariants};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -28,6 +28,10 @@ pub(crate) struct WhyArguments {
     /// Ask about this error only: a name, or a definition as in 'two = #busy >= 2' (repeatable)
     #[arg(long = "error", value_name = "ERROR")]
     pub errors: Vec<String>,
+
+    /// Live properties, and their fairness.
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Which instance the sets are spelled out in.
     #[command(flatten)]
@@ -76,6 +80,7 @@ impl WhyArguments {
         CheckArguments {
             files: vec![self.file.clone()],
             errors: self.errors.clone(),
+            live: self.live.clone(),
             invariants: self.invariants.clone(),
             engine: EngineArgument::Direct,
             json: self.json,

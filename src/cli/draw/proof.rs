@@ -22,10 +22,10 @@ use crate::cli::{Failure, bug, files, model, selected};
 
 /// How much work may be spent on a proof that is to be drawn, in looks at the budget: what is drawn does not depend on
 /// how quick a machine is.
-const MAX_WORK: u64 = 4_000_000;
+pub(super) const MAX_WORK: u64 = 4_000_000;
 
 /// A picture, or with which exit code there is none, the reason reported.
-type Drawn = Result<Result<String, TooLarge>, Exit>;
+pub(super) type Drawn = Result<Result<String, TooLarge>, Exit>;
 
 /// The picture that is wanted.
 pub(super) fn drawn(
@@ -148,7 +148,7 @@ pub(super) fn drawn(
 }
 
 /// Reports why there is no picture.
-fn refuse(console: &mut Console, message: String, help: Option<&str>) -> Exit {
+pub(super) fn refuse(console: &mut Console, message: String, help: Option<&str>) -> Exit {
     let diagnostic = files::plain(&codes::UNDRAWABLE, message);
     console.diagnostic(&help.into_iter().fold(diagnostic, |known, help| known.help(help)), None);
     Exit::InputError

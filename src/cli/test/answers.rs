@@ -1,5 +1,6 @@
 //! The answers about one model, by the library: as in checking, and for a process as in `verify`.
 
+mod live;
 mod rcheck;
 
 use std::path::Path;
@@ -7,6 +8,7 @@ use std::time::Duration;
 
 use paramcheck::report::Answer;
 use paramcheck::report::labs::FAULT;
+use paramcheck::report::live::Rung;
 use paramcheck_labs::model::Property;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule as Turns};
 use paramcheck_model::system::System;
@@ -41,6 +43,10 @@ pub(super) struct Answered {
     pub steps: Option<usize>,
     /// The kinds of invariants of a proof, sorted.
     pub kinds: Vec<String>,
+    /// Whether it is about a live property.
+    pub is_live: bool,
+    /// The fairness that the proof of one needs.
+    pub fairness: Option<Rung>,
     /// Whether a limit of time or memory, or an interrupt, ended the search for an answer.
     pub is_cut_off: bool,
     /// How long it took.
@@ -101,6 +107,19 @@ impl Decider<'_> {
         self.own.max_states.or(self.all.max_states).unwrap_or(default)
     }
 
+    fn options(&self, budget: Budget) -> Options {
+        let mut options = Options {
+            threads: std::thread::available_parallelism().map_or(1, usize::from),
+            budget: self.budget(budget),
+            ..Options::default()
+        };
+        options.max_states = self.max_states(options.max_states);
+        if let Some(choice) = self.own.invariants.as_ref().or(self.all.invariants.as_ref()) {
+            options.invariants = choice.clone();
+        }
+        options
+    }
+
     fn of_system(
         &self,
         source: &SourceFile,
@@ -111,18 +130,7 @@ impl Decider<'_> {
         let decider = paramcheck_verdict::Decider::new(system);
         for error in std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()) {
             let title = format!("{}: {}", source.name, error.name);
-            let verdict = self.watch.run(&title, |budget| {
-                let mut options = Options {
-                    threads: std::thread::available_parallelism().map_or(1, usize::from),
-                    budget: self.budget(budget),
-                    ..Options::default()
-                };
-                options.max_states = self.max_states(options.max_states);
-                if let Some(choice) = self.own.invariants.as_ref().or(self.all.invariants.as_ref()) {
-                    options.invariants = choice.clone();
-                }
-                decider.decide(&error, &options)
-            });
+            let verdict = self.watch.run(&title, |budget| decider.decide(&error, &self.options(budget)));
             let verdict = match verdict {
                 Ok(verdict) => verdict,
                 Err(bug) => {
@@ -137,6 +145,8 @@ impl Decider<'_> {
                 size: None,
                 steps: None,
                 kinds: Vec::new(),
+                is_live: false,
+                fairness: None,
                 is_cut_off: false,
                 elapsed: verdict.elapsed,
             };
@@ -156,6 +166,9 @@ impl Decider<'_> {
                 }
             }
             answers.push(answer);
+        }
+        for live in &system.lives {
+            answers.push(self.of_live(source, system, live, session)?);
         }
         Some(answers)
     }
@@ -213,6 +226,8 @@ impl Decider<'_> {
                     size: None,
                     steps: answer.and_then(|answer| answer.steps),
                     kinds: Vec::new(),
+                    is_live: false,
+                    fairness: None,
                     is_cut_off,
                     elapsed: verdict.elapsed(),
                 });
@@ -264,6 +279,8 @@ impl Decider<'_> {
                 size: None,
                 steps,
                 kinds: Vec::new(),
+                is_live: false,
+                fairness: None,
                 is_cut_off,
                 elapsed,
             };

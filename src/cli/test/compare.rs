@@ -1,6 +1,7 @@
 //! Expected answers and answers, side by side: the lines and results of `paramcheck test`.
 
 use paramcheck::report::Answer;
+use paramcheck::report::live::Rung;
 use paramcheck::report::tested::{ExpectedAnswer, TestResult};
 use paramcheck::report::text::plural;
 use paramcheck_text::source::SourceFile;
@@ -35,6 +36,7 @@ pub(super) fn is_as(wanted: &Wanted, found: &Answered) -> bool {
     wanted.verdict == found.verdict
         && (wanted.size.is_none() || wanted.size == found.size)
         && (wanted.steps.is_none() || wanted.steps == found.steps)
+        && (wanted.fairness.is_none() || wanted.fairness == found.fairness)
         && wanted.kinds.as_ref().is_none_or(|kinds| *kinds == found.kinds)
 }
 
@@ -57,14 +59,17 @@ impl Compared<'_> {
         };
         match (self.expected, self.found) {
             (Some(expected), Some(found)) => {
-                let Wanted { size, steps, kinds, .. } = &expected.wanted;
-                let wanted = describe(expected.wanted.verdict, *size, *steps, kinds.as_deref());
+                let Wanted { size, steps, kinds, fairness, .. } = &expected.wanted;
+                let under =
+                    |rung: Option<Rung>| rung.map_or(String::new(), |rung| format!(" {}", rung.phrase()));
+                let wanted =
+                    describe(expected.wanted.verdict, *size, *steps, kinds.as_deref()) + &under(*fairness);
                 let found = describe(
                     found.verdict,
                     found.size.filter(|_| size.is_some()),
                     found.steps.filter(|_| steps.is_some()),
                     kinds.as_ref().map(|_| found.kinds.as_slice()),
-                );
+                ) + &under(fairness.and(found.fairness));
                 format!("{}: expected {wanted} ({}), is {found}", self.name(), place(expected))
             }
             (Some(expected), None) => {
@@ -96,19 +101,24 @@ impl Compared<'_> {
         let name = self.expected.map_or(self.found.map(|one| &one.name), |one| Some(&one.name)).cloned();
         let (error, check) = if schedule.is_some() { (None, name) } else { (name, None) };
         let found = self.found;
+        let (error, live) =
+            if found.is_some_and(|found| found.is_live) { (None, error) } else { (error, None) };
         TestResult {
             error,
+            live,
             check,
             schedule: schedule.map(word),
             verdict: found.map(|found| found.verdict),
             size: found.and_then(|found| found.size),
             steps: found.and_then(|found| found.steps),
             invariants: found.map(|found| found.kinds.clone()).unwrap_or_default(),
+            fairness: found.and_then(|found| found.fairness),
             expected: self.expected.map(|Expectation { wanted, .. }| ExpectedAnswer {
                 verdict: wanted.verdict,
                 size: wanted.size,
                 steps: wanted.steps,
                 invariants: wanted.kinds.clone(),
+                fairness: wanted.fairness,
             }),
             as_expected: self.is_right(),
             time_ms: found.map(|found| found.elapsed.as_secs_f64() * 1000.0),

@@ -9,6 +9,7 @@ use std::time::Duration;
 use toml_edit::{Document, Item, TableLike, Value};
 
 use paramcheck::report::Answer;
+use paramcheck::report::live::Rung;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_labs::Parameters;
 use paramcheck_process::semantics::check::Schedule;
@@ -79,6 +80,8 @@ pub(super) struct Wanted {
     pub steps: Option<usize>,
     /// The kinds of invariants of the proof, sorted.
     pub kinds: Option<Vec<String>>,
+    /// The fairness that the proof of a live property needs.
+    pub fairness: Option<Rung>,
 }
 
 /// How questions are decided; what is `None` is as in checking.
@@ -220,7 +223,7 @@ impl Reader {
 
     /// An answer: a word, or a table.
     fn wanted(&mut self, item: &Item, is_process: bool, place: &Range<usize>) -> Option<Wanted> {
-        let none = |verdict| Wanted { verdict, size: None, steps: None, kinds: None };
+        let none = |verdict| Wanted { verdict, size: None, steps: None, kinds: None, fairness: None };
         if item.is_str() {
             return self.verdict(item, place).map(none);
         }
@@ -243,8 +246,13 @@ impl Reader {
                 "size" if !is_process => wanted.size = self.number(key, item, &place),
                 "steps" => wanted.steps = self.number(key, item, &place),
                 "kinds" if !is_process => wanted.kinds = self.kinds(item, &place),
+                "fairness" if !is_process => wanted.fairness = self.rung(item, &place),
                 _ if is_process => self.unknown_key(key, &place, &["verdict", "steps"]),
-                _ => self.unknown_key(key, &place, &["verdict", "violated", "size", "steps", "kinds"]),
+                _ => self.unknown_key(
+                    key,
+                    &place,
+                    &["verdict", "violated", "size", "steps", "kinds", "fairness"],
+                ),
             }
         }
         if self.diagnostics.len() > before {
@@ -256,8 +264,9 @@ impl Reader {
             return None;
         };
         let numbers = wanted.size.is_some() || wanted.steps.is_some();
-        if numbers && verdict != Answer::Violated || wanted.kinds.is_some() && verdict != Answer::Proved {
-            let help = "`size` and `steps` belong to \"violated\", `kinds` to \"proved\"";
+        let of_proof = wanted.kinds.is_some() || wanted.fairness.is_some();
+        if numbers && verdict != Answer::Violated || of_proof && verdict != Answer::Proved {
+            let help = "`size` and `steps` belong to \"violated\", `kinds` and `fairness` to \"proved\"";
             let message = format!("the verdict \"{}\" has no such detail", verdict.word());
             self.report(message, place, "of this question", help);
             return None;
@@ -274,6 +283,17 @@ impl Reader {
             let help = format!("{near}There are \"proved\", \"violated\" and \"unknown\"");
             let place = item.span().unwrap_or_else(|| place.clone());
             self.report("this is no verdict".to_owned(), &place, "unknown", help);
+        }
+        found
+    }
+
+    fn rung(&mut self, item: &Item, place: &Range<usize>) -> Option<Rung> {
+        let found = [Rung::None, Rung::Weak, Rung::Strong]
+            .into_iter()
+            .find(|rung| item.as_str() == Some(rung.word()));
+        if found.is_none() {
+            let help = "there are \"none\", \"weak\" and \"strong\"";
+            self.report("this is no fairness".to_owned(), place, "unknown", help);
         }
         found
     }

@@ -129,6 +129,7 @@ fn value(answer: &Answered, before: Option<&Wanted>) -> Value {
     let is_process = answer.schedule.is_some();
     let with_steps = before.is_some_and(|wanted| wanted.steps.is_some());
     let with_kinds = before.is_some_and(|wanted| wanted.kinds.is_some());
+    let fairness = before.and_then(|wanted| wanted.fairness).and(answer.fairness);
     let mut table = InlineTable::new();
     match answer.verdict {
         Answer::Violated if !is_process || with_steps => {
@@ -140,9 +141,12 @@ fn value(answer: &Answered, before: Option<&Wanted>) -> Value {
                 table.insert("steps", number(steps));
             }
         }
-        Answer::Proved if with_kinds => {
+        Answer::Proved if with_kinds || fairness.is_some() => {
             table.insert("verdict", answer.verdict.word().into());
-            table.insert("kinds", Value::Array(answer.kinds.iter().collect::<Array>()));
+            if with_kinds {
+                table.insert("kinds", Value::Array(answer.kinds.iter().collect::<Array>()));
+            }
+            table.extend(fairness.map(|rung| ("fairness", rung.word())));
         }
         verdict => return verdict.word().into(),
     }

@@ -47,7 +47,7 @@ fn write(call: &str, path: &str) -> Advice {
     Advice::new("write", "write the evidence down").by(format!("{call} --json >{path}"))
 }
 
-fn of_trace(file: &str, path: &str, error: &str, picture: &str) -> [Advice; 2] {
+pub(super) fn of_trace(file: &str, path: &str, error: &str, picture: &str) -> [Advice; 2] {
     let draw = format!("paramcheck draw {file} --trace {path}{error} --output {picture}");
     let step = format!("paramcheck step {file} --trace {path}");
     [

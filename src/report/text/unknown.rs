@@ -92,7 +92,7 @@ fn nearest_words(nearest: &Nearest) -> String {
 }
 
 /// What can be done: what would help, then the commands that take up the candidate.
-fn advice(advice: &[Advice], lines: &mut Lines<'_>) {
+pub(super) fn advice(advice: &[Advice], lines: &mut Lines<'_>) {
     let (take_up, helps): (Vec<&Advice>, Vec<&Advice>) =
         advice.iter().partition(|one| TAKE_UP.contains(&one.code));
     for Advice { text, command, model, .. } in helps {
@@ -143,6 +143,6 @@ fn others(question: &Question, lines: &mut Lines<'_>) {
     }
 }
 
-fn is_stop(code: &str) -> bool {
+pub(super) fn is_stop(code: &str) -> bool {
     matches!(code, "time-limit" | "memory-limit" | "interrupted")
 }

@@ -16,8 +16,9 @@ fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
 }
 
 /// Models of each kind whose questions are answered quickly.
-const REPRESENTATIVE: [&str; 12] = [
+const REPRESENTATIVE: [&str; 13] = [
     RING,
+    "tests/cases/liveness/resource-allocator.rs",
     "examples/philosophers/alt-philo-sym.rs",
     "tests/cases/classic/herman-ring.rs",
     "tests/cases/classic/mux-array.rs",
@@ -43,7 +44,7 @@ fn verdicts_are_those_of_checking() {
         let word = |value: &Value| value.as_str().unwrap().to_owned();
         let results = document["results"].as_array().unwrap().iter();
         let expected: BTreeMap<String, String> =
-            results.map(|one| (word(&one[key]), word(&one["verdict"]))).collect();
+            results.map(|one| (word(one.get("live").unwrap_or(&one[key])), word(&one["verdict"]))).collect();
         editor.open(path, &text(path));
         assert_eq!(verdicts(&mut editor, path), expected, "{path}");
         for verdict in expected.into_values() {

@@ -64,6 +64,8 @@ fn answered(schedule: Schedule, result: RcheckResult) -> Answered {
         size: None,
         steps: result.run.map(|run| run.steps.len()),
         kinds: Vec::new(),
+        is_live: false,
+        fairness: None,
         is_cut_off: result
             .reason
             .is_some_and(|why| matches!(why.code, "time-limit" | "memory-limit" | "interrupted")),

@@ -1,0 +1,286 @@
+//! Live properties of rewriting systems: from a question to a verdict, for every size.
+//!
+//! The rungs of [`fairness`] are climbed, the least first. On each the smallest instances are [searched](search)
+//! for a moment, then the direct engine is asked, and the instance of each limit that it leaves is searched. A proof
+//! is the answer once the checker accepts it under the fairness of its rung. A lasso is checked by the plain
+//! semantics, and is the answer on the last rung only. Nothing is proved here.
+
+mod fairness;
+mod search;
+
+use std::time::{Duration, Instant};
+
+use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::data::live::LiveCertificate;
+use paramcheck_invariants::direct::Direct;
+use paramcheck_invariants::direct::live::{Limit, LiveOutcome};
+use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::fair::Lasso;
+use paramcheck_nets::instance::enumerate::smallest_tree;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_text::limits::{Budget, Phase, Stop};
+
+use super::rewriting::engine_budget;
+use super::{Explored, InternalBug, Options, Status};
+pub use fairness::{FairnessChoice, strongest};
+use search::Search;
+
+/// How many markings are visited before the engine is asked.
+const FIRST_STATES: usize = 300;
+/// How many are visited in a search that the verdict does not depend on.
+const SIDE_STATES: usize = 3_000;
+/// How many joins an attempt may take below the last rung.
+const MAX_EFFORT_BELOW: u64 = 300_000;
+/// How often the question whether anybody ever waits may look at its budget.
+const MAX_VACUITY_WORK: u64 = 5_000;
+
+/// The answer about a live property, with its evidence.
+#[derive(Clone, Debug)]
+pub struct LiveVerdict {
+    /// The property in question.
+    pub live: NamedLive,
+    /// The fairness that it was asked under.
+    pub choice: FairnessChoice,
+    /// The answer.
+    pub status: Status<LiveProved, LiveViolated, LiveUnknown>,
+    /// The rungs without a proof, the least first, each with the size of the smallest violation that was found.
+    pub rungs: Vec<(Strength, Option<usize>)>,
+    /// The smallest instance of the system.
+    pub smallest: RewritingTree,
+    /// How long it took.
+    pub elapsed: Duration,
+}
+
+/// Evidence of *proved*.
+#[derive(Clone, Debug)]
+pub struct LiveProved {
+    /// The least rung with a proof.
+    pub fairness: Fairness,
+    /// Accepted by the checker under that fairness.
+    pub certificate: Box<LiveCertificate>,
+    /// Whether it is proved that nobody is ever in a state left of `~>`.
+    pub is_vacuous: bool,
+}
+
+/// Evidence of *violated*.
+#[derive(Clone, Debug)]
+pub struct LiveViolated {
+    /// The instance's rewriting tree.
+    pub tree: RewritingTree,
+    /// The instance.
+    pub net: Net,
+    /// A fair run that violates the property, checked by the plain semantics.
+    pub lasso: Lasso,
+    /// Whether more fairness would help; `None` where there is no more, or nothing was seen.
+    pub more: Option<MoreFairness>,
+}
+
+/// What small instances show if everything that is not unfair is fair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MoreFairness {
+    /// With this strength the instance has the property, and no other violation was seen.
+    MayHelp(Strength),
+    /// An instance of this size violates it even under strong fairness.
+    InVain(usize),
+}
+
+/// What is known where the answer is *unknown*.
+#[derive(Clone, Debug)]
+pub struct LiveUnknown {
+    /// Why there is no answer.
+    pub reason: LiveReason,
+    /// The last limit that nothing refuted.
+    pub limit: Option<Limit>,
+    /// The instances that have the property.
+    pub explored: Explored,
+}
+
+/// Why a live property is not decided.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LiveReason {
+    /// A limit is left, but its instance has the property.
+    Spurious,
+    /// A limit is left, and its instance has more markings than may be visited.
+    TooLarge,
+    /// The engine gave up before it had a proof or a limit.
+    Effort,
+    /// Time or memory ran out, or the run was interrupted.
+    Stopped(Stop),
+    /// The engine proves nothing of this system; why.
+    Unsupported(String),
+}
+
+/// Answers whether every instance of `system` has `live`. The engine is the direct one, whatever `options` say.
+///
+/// # Errors
+/// [`InternalBug`] where a certificate or a lasso does not stand up to its recheck.
+pub fn decide(
+    system: &System,
+    live: &NamedLive,
+    choice: FairnessChoice,
+    options: &Options,
+) -> Result<LiveVerdict, InternalBug> {
+    let start = Instant::now();
+    let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
+    let search = Search::new(system, live, options);
+    let mut question = Question { system, live, options, search, rungs: Vec::new() };
+    let status = question.climb(choice)?;
+    let (rungs, elapsed) = (question.rungs, start.elapsed());
+    Ok(LiveVerdict { live: live.clone(), choice, status, rungs, smallest, elapsed })
+}
+
+type LiveStatus = Status<LiveProved, LiveViolated, LiveUnknown>;
+
+/// A question in progress.
+struct Question<'a> {
+    system: &'a System,
+    live: &'a NamedLive,
+    options: &'a Options,
+    search: Search<'a>,
+    rungs: Vec<(Strength, Option<usize>)>,
+}
+
+impl Question<'_> {
+    fn climb(&mut self, choice: FairnessChoice) -> Result<LiveStatus, InternalBug> {
+        let granted = choice.of(&self.system.fairness);
+        if self.live.form.is_possibility() {
+            return self.rung(&granted, true);
+        }
+        for fairness in choice.below(&self.system.fairness) {
+            let size = match self.rung(&fairness, false)? {
+                proved @ Status::Proved(_) => return Ok(proved),
+                Status::Violated(violated) => Some(violated.tree.size()),
+                Status::Unknown(_) => None,
+            };
+            self.rungs.push((strongest(&fairness), size));
+        }
+        let mut status = self.rung(&granted, true)?;
+        match &mut status {
+            Status::Proved(_) => {}
+            Status::Violated(violated) => {
+                let size = violated.tree.size();
+                self.rungs.push((strongest(&granted), Some(size)));
+                // A run that is fair here is fair on the rungs below.
+                for (_, known) in &mut self.rungs {
+                    *known = Some(known.map_or(size, |known| known.min(size)));
+                }
+                violated.more = self.more(&granted, &violated.tree)?;
+            }
+            Status::Unknown(_) => self.rungs.push((strongest(&granted), None)),
+        }
+        Ok(status)
+    }
+
+    /// The answer under one fairness; with little effort unless it `is_last`.
+    fn rung(&mut self, fairness: &Fairness, is_last: bool) -> Result<LiveStatus, InternalBug> {
+        let options = self.options;
+        self.search.raise(fairness);
+        self.search.sweep(FIRST_STATES);
+        let (mut reason, limit) = match self.prove(fairness, is_last) {
+            LiveOutcome::Proved(certificate) => match self.recheck(fairness, &certificate)? {
+                Ok(()) => {
+                    let (fairness, is_vacuous) = (fairness.clone(), self.is_vacuous()?);
+                    return Ok(Status::Proved(LiveProved { fairness, certificate, is_vacuous }));
+                }
+                Err(stop) => (LiveReason::Stopped(stop), None),
+            },
+            LiveOutcome::Open { limit, stopped } => {
+                (stopped.map_or(LiveReason::Effort, LiveReason::Stopped), limit)
+            }
+            LiveOutcome::Unsupported(why) => (LiveReason::Unsupported(why), None),
+        };
+        options.budget.progress.enter(Phase::Exploring);
+        let states = if is_last { usize::MAX } else { SIDE_STATES };
+        self.search.sweep(states);
+        if let Some(limit) = &limit {
+            let holds = self.search.holds_in(&limit.tree, states);
+            if reason == LiveReason::Effort {
+                reason = if holds { LiveReason::Spurious } else { LiveReason::TooLarge };
+            }
+        }
+        if let Some(violated) = self.search.violation()? {
+            return Ok(Status::Violated(violated));
+        }
+        let reason = options.budget.check().map_or_else(LiveReason::Stopped, |()| reason);
+        Ok(Status::Unknown(LiveUnknown { reason, limit, explored: self.search.explored }))
+    }
+
+    /// What the engine finds, unless a violation is known.
+    fn prove(&mut self, fairness: &Fairness, is_last: bool) -> LiveOutcome {
+        if self.search.is_violated() {
+            return LiveOutcome::Open { limit: None, stopped: None };
+        }
+        let budget = self.engine_budget(is_last);
+        let engine = match Direct::within(self.system, &budget) {
+            Ok(engine) if is_last => engine,
+            Ok(engine) => engine.with_effort(MAX_EFFORT_BELOW),
+            Err(stop) => return LiveOutcome::Open { limit: None, stopped: Some(stop) },
+        };
+        // The longer the engine takes, the further the search goes.
+        let mut is_real = |limit: &Limit| {
+            self.search.holds_in(&limit.tree, SIDE_STATES);
+            self.search.sweep(FIRST_STATES);
+            self.search.is_violated()
+        };
+        engine.decide_live(self.live, fairness, &self.options.invariants, &mut is_real, &budget)
+    }
+
+    /// Most of the time is kept for the last rung.
+    fn engine_budget(&self, is_last: bool) -> Budget {
+        let (budget, now) = (&self.options.budget, Instant::now());
+        match budget.deadline {
+            Some(deadline) if !is_last => budget.within(deadline.saturating_duration_since(now) / 4),
+            _ => engine_budget(budget, now),
+        }
+    }
+
+    fn recheck(
+        &self,
+        fairness: &Fairness,
+        certificate: &LiveCertificate,
+    ) -> Result<Result<(), Stop>, InternalBug> {
+        let budget = &self.options.budget;
+        budget.progress.enter(Phase::Certifying);
+        match check::live::check(self.system, self.live, fairness, certificate, budget) {
+            Ok(()) => Ok(Ok(())),
+            Err(Rejection::Stopped(stop)) => Ok(Err(stop)),
+            Err(rejection) => Err(InternalBug::Certificate { error: self.live.name.clone(), rejection }),
+        }
+    }
+
+    fn is_vacuous(&self) -> Result<bool, InternalBug> {
+        let Live::Response { from, .. } = &self.live.form else { return Ok(false) };
+        let weights = from.iter().map(|&(component, state)| (component, state, 1)).collect();
+        let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
+        let error = NamedError { name: self.live.name.clone(), formula };
+        let budget = self.options.budget.with_work(MAX_VACUITY_WORK);
+        let options = Options { max_states: SIDE_STATES, budget, ..Options::default() };
+        Ok(matches!(super::decide(self.system, &error, &options)?.status, Status::Proved(_)))
+    }
+
+    /// Whether more than `granted` would help, where the instance of `tree` violates the property.
+    fn more(
+        &mut self,
+        granted: &Fairness,
+        tree: &RewritingTree,
+    ) -> Result<Option<MoreFairness>, InternalBug> {
+        let mut seen = None;
+        for strength in [Strength::Weak, Strength::Strong] {
+            let fairness = granted.throughout(strength);
+            if strength < strongest(granted) || fairness == *granted {
+                continue;
+            }
+            self.search.raise(&fairness);
+            let holds = self.search.holds_in(tree, self.options.sweep_states());
+            self.search.sweep(SIDE_STATES);
+            seen = self.search.violation()?.map(|violated| MoreFairness::InVain(violated.tree.size()));
+            if seen.is_none() {
+                return Ok(holds.then_some(MoreFairness::MayHelp(strength)));
+            }
+        }
+        Ok(seen)
+    }
+}

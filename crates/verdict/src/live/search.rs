@@ -1,0 +1,160 @@
+//! The search for a violation of one live property: in all instances, the smallest first, and in single ones.
+//!
+//! What holds under some fairness holds under more. So the fairness only ever rises, and the sweep goes on where it
+//! stood. All is bounded by counts of markings: an answer does not depend on how quick a machine is.
+
+use rustc_hash::FxHashSet;
+
+use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::fair::{self, Graph, Outcome, Refusal};
+use paramcheck_nets::instance::enumerate::{Trees, trees_within};
+use paramcheck_nets::instance::select::MAX_TRANSITIONS;
+use paramcheck_nets::instance::unfold::try_unfold;
+
+use super::LiveViolated;
+use crate::scout::{STATES_PER_INSTANCE, Sizes};
+use crate::{Explored, InternalBug, Options};
+
+/// A marking with more steps, or more components, counts for several.
+const PER_STATE: usize = 16;
+
+/// A search in progress.
+pub(super) struct Search<'a> {
+    system: &'a System,
+    live: &'a NamedLive,
+    options: &'a Options,
+    fairness: Fairness,
+    /// The smallest violation under that fairness that was found.
+    found: Option<LiveViolated>,
+    /// Single instances that have the property.
+    holding: FxHashSet<RewritingTree>,
+    sizes: Sizes<'a>,
+    /// What is left of the size that the sweep is at: the tree that it broke off at, and the others.
+    next: Option<RewritingTree>,
+    trees: Option<Trees<'a>>,
+    /// What it has seen to have the property, with that size and without.
+    begun: Explored,
+    pub(super) explored: Explored,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(system: &'a System, live: &'a NamedLive, options: &'a Options) -> Self {
+        Search {
+            system,
+            live,
+            options,
+            fairness: Fairness::default(),
+            found: None,
+            holding: FxHashSet::default(),
+            sizes: Sizes::new(system),
+            next: None,
+            trees: None,
+            begun: Explored::default(),
+            explored: Explored::default(),
+        }
+    }
+
+    /// Goes on under `fairness`, which owes no transition less than what was searched under before.
+    pub(super) fn raise(&mut self, fairness: &Fairness) {
+        (self.fairness, self.found) = (fairness.clone(), None);
+    }
+
+    pub(super) fn is_violated(&self) -> bool {
+        self.found.is_some()
+    }
+
+    /// Takes the violation that was found, once it is rechecked.
+    pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, InternalBug> {
+        let Some(found) = self.found.take() else { return Ok(None) };
+        let Options { budget, .. } = self.options;
+        let check = |budget: &_| {
+            fair::check(
+                self.system,
+                &found.net,
+                &self.live.form,
+                &self.fairness,
+                &found.lasso,
+                usize::MAX,
+                budget,
+            )
+        };
+        let checked = match check(budget) {
+            Err(Refusal::Stopped(_)) => check(&budget.for_evidence()),
+            checked => checked,
+        };
+        match checked {
+            Ok(()) => Ok(Some(found)),
+            Err(reason) if reason.is_undecided() => Ok(None),
+            Err(reason) => Err(InternalBug::Lasso { live: self.live.name.clone(), reason }),
+        }
+    }
+
+    /// Searches one instance, within `states` markings; whether it was seen to have the property.
+    pub(super) fn holds_in(&mut self, tree: &RewritingTree, states: usize) -> bool {
+        if tree.size() <= self.explored.up_to_size || self.holding.contains(tree) {
+            return true;
+        }
+        self.instance(tree, states.min(self.options.max_states)).is_some()
+            && self.holding.insert(tree.clone())
+    }
+
+    /// Goes on through the instances for `states` markings, until none can have a smaller violation.
+    pub(super) fn sweep(&mut self, states: usize) {
+        let mut left = states.min(self.options.sweep_states());
+        while let Some(tree) = self.next_tree() {
+            let Some((states, work)) = self.instance(&tree, left) else {
+                self.next = Some(tree);
+                return;
+            };
+            self.begun.instances += 1;
+            self.begun.states += states;
+            left = left.saturating_sub(work);
+        }
+    }
+
+    /// `None` also where the run must end, which the budget tells again.
+    fn next_tree(&mut self) -> Option<RewritingTree> {
+        let Options { budget, max_size, .. } = self.options;
+        while self.next.is_none() {
+            if let Some(trees) = &mut self.trees {
+                self.next = trees.next_within(budget).ok()?;
+                if self.next.is_none() {
+                    (self.explored, self.trees) = (self.begun, None);
+                }
+                continue;
+            }
+            let size = self.sizes.next_within(budget).ok()??;
+            if size != self.begun.up_to_size + 1 || max_size.is_some_and(|most| size > most) {
+                // It has ended before.
+                return None;
+            }
+            self.trees = Some(trees_within(self.system, size, budget).ok()?);
+            self.begun.up_to_size = size;
+        }
+        self.next.take()
+    }
+
+    /// If the instance has the property: its markings, and how many the work counts for. It is not searched unless
+    /// it is smaller than the known violation.
+    fn instance(&mut self, tree: &RewritingTree, max_states: usize) -> Option<(usize, usize)> {
+        if max_states == 0 || self.found.as_ref().is_some_and(|found| found.tree.size() <= tree.size()) {
+            return None;
+        }
+        let net = try_unfold(self.system, tree, MAX_TRANSITIONS, &self.options.budget).ok()?;
+        let mut graph = Graph::new(&net, max_states);
+        match graph.search(&self.live.form, &self.fairness, &self.options.budget) {
+            Outcome::Holds => {
+                // Each component may be searched for by itself.
+                let work = graph.states().max(graph.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
+                return Some((graph.states(), work + STATES_PER_INSTANCE + net.member_count()));
+            }
+            Outcome::Violated(lasso) => {
+                self.found = Some(LiveViolated { tree: tree.clone(), net, lasso, more: None })
+            }
+            Outcome::StateLimit | Outcome::Stopped(_) => {}
+        }
+        None
+    }
+}
