@@ -191,8 +191,8 @@ impl Commands<'_> {
             Some(format!("what keeps {component} from being `{candidate}` (by {ways})"))
         });
         format!(
-            "no set of places excludes the candidate, whatever its kind and bound, and no component type has a \
-             history state that settles it. Perhaps {} is an order of several events: {}",
+            "no set of places excludes the candidate, whatever its kind and bound, and no history state was \
+             found that settles it. Perhaps {} is an order of several events: {}",
             what.as_deref().unwrap_or("what keeps it from being reached"),
             memory::of_several(self.system, memorable, self.question),
         )
@@ -205,7 +205,8 @@ impl Commands<'_> {
         let name = |number: usize| format!("`{}{number}`", self.system.ports[*port]);
         let variables = partners.iter().map(|one| rule.variables[*one].name.as_str());
         format!(
-            "{} goes on by `{}` more than once, and meets {} of {} alike by it: it knows how often, not whose it was.              Perhaps it is to remember that: a port for each ({}), and states that tell who came first",
+            "{} goes on by `{}` more than once, and meets {} of {} alike by it: it knows how often, not whose it was. \
+             Perhaps it is to remember that: a port for each ({}), and states that tell who came first",
             self.system.types[*component].name,
             self.system.ports[*port],
             itertools::join(variables, " and "),

@@ -12,9 +12,11 @@ use serde::Serialize;
 use super::advice::Advice;
 use super::text::plural;
 use super::trace::TraceDocument;
+use super::why::Why;
 use super::{Answer, Explored, Instance, ProofSize, Question, Reason, Remark, build, lasso, names};
 use limit::LimitReport;
 use paramcheck_certificate::data::live::{LiveCertificate, RANK};
+use paramcheck_explanation::live::LiveExplanation;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::Strength;
 use paramcheck_model::system::System;
@@ -71,6 +73,9 @@ pub struct LiveQuestion {
     pub proof: Option<ProofSize>,
     /// Where the certificate was written, if it was.
     pub certificate: Option<String>,
+    /// Why it is proved, if that was asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<Why<LiveExplanation>>,
 }
 
 /// Which runs an answer is about.
@@ -152,6 +157,7 @@ impl LiveQuestion {
             advice: Vec::new(),
             proof: None,
             certificate: None,
+            why: None,
         };
         match status {
             Status::Proved(proved) => question.prove(proved, rungs),

@@ -262,13 +262,18 @@ impl Lines<'_> {
         self.wrapped(" ".repeat(17), what);
     }
 
-    fn wrapped(&mut self, mut start: String, what: &str) {
+    fn wrapped(&mut self, start: String, what: &str) {
+        self.hanging(start, 17, what);
+    }
+
+    /// Lines after the first are indented by `indent`.
+    fn hanging(&mut self, mut start: String, indent: usize, what: &str) {
         let mut width = 0;
         for word in what.split(' ') {
             let length = word.chars().count() + 1;
             if width > 0 && width + length > FACT_WIDTH {
                 self.line(&start);
-                start = " ".repeat(17);
+                start = " ".repeat(indent);
                 width = 0;
             }
             start.push_str(word);

@@ -3,19 +3,21 @@
 use serde::Serialize;
 
 use paramcheck_certificate::data::Certificate;
+use paramcheck_explanation::live::{self, LiveExplanation};
 use paramcheck_explanation::{Explained, Explanation, NotExplained, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::limits::Budget;
+use paramcheck_verdict::live::LiveVerdict;
 use paramcheck_verdict::{Status, Verdict, proof_by};
 
 /// What is known of why a proof holds.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
-pub enum Why {
+pub enum Why<E = Explanation> {
     /// In terms of the model.
-    Explained(Box<Explanation>),
+    Explained(Box<E>),
     /// There is a proof, but not in words.
     Unexplained {
         /// The reason.
@@ -66,6 +68,28 @@ pub fn of(
         }
     }
     Some(best.map_err(|reason: NotExplained| reason.to_string()))
+}
+
+/// The same for a live property.
+pub fn of_live(
+    system: &System,
+    verdict: &LiveVerdict,
+    wanted: Option<&RewritingTree>,
+    budget: &Budget,
+) -> Option<Why<LiveExplanation>> {
+    let Status::Proved(proved) = &verdict.status else { return None };
+    Some(
+        match live::explain(
+            system,
+            (&verdict.live.form, &proved.fairness),
+            &proved.certificate,
+            wanted,
+            budget,
+        ) {
+            Ok(explanation) => Why::Explained(Box::new(explanation)),
+            Err(stop) => Why::Unexplained { unexplained: stop.to_string() },
+        },
+    )
 }
 
 /// How hard an explanation is to follow: how many sets there are, "exactly one of" counting least, and how many

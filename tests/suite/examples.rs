@@ -2,8 +2,8 @@
 //! beside it, every answer is that of the library, and together they show the whole language.
 //!
 //! The right answers do not come from the library: the sizes of violations were found by exploring all
-//! instances in order of size with a separate program, and what is proved is argued in each model's
-//! header.
+//! instances in order of size with a separate program, or by hand (`structure`, and live properties), and what is
+//! proved is argued in each model's header.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

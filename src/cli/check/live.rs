@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use paramcheck::report::live::{Checked, LiveQuestion};
 use paramcheck::report::trace::TraceDocument;
-use paramcheck::report::{advice, text};
+use paramcheck::report::{advice, text, why};
 use paramcheck_model::live::NamedLive;
 use paramcheck_text::limits::Stop;
 use paramcheck_verdict::live::{LiveReason, LiveVerdict, decide};
@@ -69,6 +69,11 @@ impl Call<'_, '_> {
             return Ok(());
         };
         let mut question = LiveQuestion::new(system, &verdict);
+        if self.arguments.why.is_some() {
+            let title = format!("{}: {}", source.name, live.name);
+            question.why =
+                self.watch.run(&title, |budget| why::of_live(system, &verdict, subject.shown, &budget));
+        }
         self.write_evidence(&verdict, &mut question);
         let trace = self.arguments.trace.as_deref().map(files::name);
         let (file, options) = (self.file_word(source), &self.given_limits());

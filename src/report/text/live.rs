@@ -4,9 +4,14 @@ use super::{DIM, Detail, Lines, Style, length, plural, summary_of_reason, time, 
 use crate::report::Answer;
 use crate::report::live::LiveQuestion;
 use crate::report::live::limit::LimitReport;
+use crate::report::why::Why;
+use paramcheck_explanation::live::LiveExplanation;
 
 /// So many transitions of a limit are listed, unless details are wanted.
 const MAX_RECURRING: usize = 12;
+/// So many sentences of an argument are shown, and so many of each other list, unless all are wanted.
+const MAX_SENTENCES: usize = 24;
+const MAX_LISTED: usize = 6;
 
 /// The lines of one question; as [`question`](super::question) has them of an error.
 pub fn question(question: &LiveQuestion, prefix: &str, style: &Style) -> String {
@@ -46,6 +51,13 @@ impl Lines<'_> {
             self.text.push_str(&super::trace(lasso, lasso.trace.len(), self.style));
         }
         self.open(question);
+        match &question.why {
+            Some(Why::Explained(explanation)) => self.why_live(explanation),
+            Some(Why::Unexplained { unexplained }) => {
+                self.fact("why", &format!("not in words: {unexplained}"))
+            }
+            None => {}
+        }
         if question.verdict != Answer::Violated && !question.rungs.is_empty() {
             let rungs = question.rungs.iter();
             let rungs =
@@ -61,6 +73,42 @@ impl Lines<'_> {
             question.proof.iter().for_each(|proof| self.proof_size(proof));
             question.certificate.iter().for_each(|path| self.fact("written", path));
             self.instance("smallest", &question.smallest_instance);
+        }
+    }
+
+    fn why_live(&mut self, explanation: &LiveExplanation) {
+        let LiveExplanation { ending, never, rankings, subtrees, instance, argument, is_whole } = explanation;
+        ending.iter().for_each(|text| self.fact("ends", text));
+        let lists = [
+            ("never", "in no instance are these places marked, or marked together:", never),
+            ("rankings", "some weights are sums over several components:", rankings),
+            (
+                "for ever",
+                "no fair run that violates it goes on for ever. In such a run, whatever the size:",
+                subtrees,
+            ),
+        ];
+        for (name, lead, sentences) in lists.into_iter().filter(|list| !list.2.is_empty()) {
+            self.fact(name, lead);
+            let most = self.at_most(MAX_LISTED);
+            sentences
+                .iter()
+                .take(most)
+                .for_each(|text| self.hanging(" ".repeat(19), 21, &format!("- {text}")));
+            self.left_out(sentences.len().saturating_sub(most), "more sentence");
+        }
+        let Some(instance) = instance else {
+            return self.fact("example", "none: the instance is too large; a smaller one may do");
+        };
+        self.fact("example", &format!("in {instance}"));
+        let most = self.at_most(MAX_SENTENCES);
+        for sentence in argument.iter().take(most) {
+            let indent = 17 + 2 * sentence.depth;
+            self.hanging(" ".repeat(indent), indent + 2, &format!("- {}", sentence.text));
+        }
+        self.left_out(argument.len().saturating_sub(most), "more sentence");
+        if !is_whole {
+            self.fact("left out", "some cases are not put into words; the certificate has them all");
         }
     }
 

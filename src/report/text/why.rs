@@ -70,12 +70,12 @@ impl Lines<'_> {
     }
 
     /// As many as `most`, unless nothing is to be left out.
-    fn at_most(&self, most: usize) -> usize {
+    pub(super) fn at_most(&self, most: usize) -> usize {
         if self.style.detail == Detail::WhyInFull { usize::MAX } else { most }
     }
 
     /// Says that the proof needs `count` things that were not said, if any.
-    fn left_out(&mut self, count: usize, noun: &str) {
+    pub(super) fn left_out(&mut self, count: usize, noun: &str) {
         if count > 0 {
             self.fact("left out", &format!("{} needed: `why --verbose` shows all", plural_are(count, noun)));
         }

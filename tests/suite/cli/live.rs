@@ -150,3 +150,19 @@ fn the_fairness_of_a_proof_can_be_expected() {
     );
     assert!(test("--json", 0).contains("\"live\": \"served\""));
 }
+
+#[test]
+fn proofs_are_put_into_words() {
+    let asked = [
+        ("token-ring.rs", "served"),
+        ("resource-allocator.rs", "served"),
+        ("binary-counter.rs", "ends"),
+        ("philosophers-asym.rs", "eats"),
+    ];
+    let said = asked.map(|(model, live)| {
+        let call = ["why", &format!("{CASES}/{model}"), "--live", live];
+        assert_eq!(result(&call, "", 0)["why"]["is_whole"], true, "{model}");
+        run(&call).output_of(0)
+    });
+    assert_snapshot!(said.concat());
+}

@@ -1,0 +1,31 @@
+//! Liveness: `cargo bench -p paramcheck-bench --bench liveness`.
+//!
+//! Every property of the cases as a whole process, and growth in the states of a component.
+
+#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a program of its own")]
+
+use paramcheck_bench::{cases, measure};
+
+/// A token ring whose stations have `n` states. Who has the token may skip a state, or go back to the first.
+fn ring(n: usize) -> String {
+    let states: String = (1..n).map(|k| format!(", s{k}")).collect();
+    let steps: String = (2..n).map(|k| format!("s{} -> s{k};", k - 1)).collect();
+    let skips: String = (3..n).step_by(3).map(|k| format!("s{} -> s{k}; s{k} -> s1;", k - 2)).collect();
+    format!(
+        "component Node {{ states idle{states}; init idle; idle -in-> s1; {steps} {skips} s{} -out-> idle; }}
+         Ring() <- new x, z . <out(z) in(x)> Chain(x, z);
+         Chain(x, z) <- <out(x) in(z)> (Node(x), Node[s1](z)) | new y . <out(x) in(y)> (Node(x), Chain(y, z));
+         fair strong *;
+         live served = idle ~> s1;",
+        n - 1
+    )
+}
+
+fn main() {
+    cases::questions("liveness");
+    println!("states:");
+    for n in [5, 10, 20, 40] {
+        let run = measure::run(&["-", "--live", "served", "--quiet", "--time-limit", "60"], &ring(n));
+        println!("  {n:>5}  {:>10.1} ms  exit {}", run.time.as_secs_f64() * 1e3, run.code);
+    }
+}
