@@ -20,6 +20,7 @@ mod suite {
     mod explanation;
     mod explore;
     mod forged;
+    mod forged_live;
     mod formats;
     mod formulas;
     mod history;

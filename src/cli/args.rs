@@ -399,6 +399,14 @@ pub(super) struct CertifyArguments {
     #[arg(long = "error", value_name = "ERROR")]
     pub error: Option<String>,
 
+    /// The live property's definition, where the model does not have it: 'served = waits ~> holds'
+    #[arg(long, value_name = "PROPERTY")]
+    pub live: Option<String>,
+
+    /// The fairness that a live property is granted: as-written (the default), none, weak or strong
+    #[arg(long, value_name = "WHICH", value_parser = live::fairness(), hide_possible_values = true)]
+    pub fairness: Option<paramcheck_verdict::live::FairnessChoice>,
+
     /// Print one JSON document
     #[arg(long)]
     pub json: bool,

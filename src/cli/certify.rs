@@ -1,25 +1,30 @@
 //! `paramcheck certify`: whether a certificate proves what it claims about a model.
 
-use paramcheck::report::evidence::Certified;
+use serde::de::DeserializeOwned;
+
+use paramcheck::report::evidence::{Certified, Claimed};
 use paramcheck::report::kind::Kind;
 use paramcheck::report::reading;
-use paramcheck_certificate::check;
+use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::{Heading, LiveCertificate};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::print::print_formula;
+use paramcheck_model::live::print;
 use paramcheck_model::lower;
 use paramcheck_model::statistics::Statistics;
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
 
 use super::args::CertifyArguments;
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
 use super::watch::Interrupt;
-use super::{Failure, files, model, replay};
+use super::{Failure, files, live, model, replay};
 
 /// Runs the command.
 pub(super) fn run(arguments: &CertifyArguments, console: &mut Console) -> Result<Exit, Failure> {
@@ -29,28 +34,30 @@ pub(super) fn run(arguments: &CertifyArguments, console: &mut Console) -> Result
     let mut session = Session::about(&arguments.model, style, console);
     match certify(arguments, &mut session) {
         None => session.raise(Exit::InputError),
-        Some(answer) => {
-            let (answer, is_claimed) = answer;
-            let Certified { error, formula, refusal, .. } = &answer;
-            let whose = if is_claimed { CLAIMED } else { "" };
-            let line = match refusal {
-                // What was proved is printed in the model's words, not in those of the certificate.
-                None => {
-                    let system = session.system_name();
-                    format!("accepted: no instance of {system} reaches `{error}` ({formula}){whose}\n")
-                }
-                Some(reason) => format!("refused: {reason}{whose}\n"),
+        Some((certificate, Checked { about, outcome, claimed })) => {
+            let whose =
+                claimed.map(|noun| format!("; the certificate defines this {noun}, the model does not"));
+            let (verdict, said, exit) = match &outcome {
+                Ok(statement) => ("accepted", statement.clone(), Exit::AllProved),
+                Err(reason) => ("refused", reason.to_string(), Exit::Violated),
             };
-            session.lines(&line)?;
-            session.raise(if refusal.is_none() { Exit::AllProved } else { Exit::Violated });
+            session.lines(&format!("{verdict}: {said}{}\n", whose.unwrap_or_default()))?;
+            session.raise(exit);
+            let answer = Certified { about, verdict, certificate, refusal: outcome.is_err().then_some(said) };
             session.document.add(answer);
         }
     }
     session.finish()
 }
 
-/// Said where the error comes from the certificate.
-const CLAIMED: &str = "; the certificate defines this error, the model does not";
+/// What the checker has found.
+struct Checked {
+    about: Claimed,
+    /// What is proved: in the model's words, not in those of the certificate.
+    outcome: Result<String, Rejection>,
+    /// What the question is called, if only the certificate defines it.
+    claimed: Option<&'static str>,
+}
 
 /// The error that the certificate is about, where the model does not have it: by the formula that it claims to be
 /// never reached. The checker compares that with what it checks.
@@ -62,12 +69,11 @@ fn claimed(system: &System, certificate: &Certificate) -> Option<NamedError> {
     model::question(system, &model::evidence(system, error, formula)).ok().map(|(error, _)| error)
 }
 
-/// The answer, and whether the error is one of the certificate alone; `None`, with the reason reported, where there
-/// is no answer.
+/// The certificate's file and the answer; `None`, with the reason reported, where there is no answer.
 fn certify(
     arguments: &CertifyArguments,
     session: &mut Session<'_, (), Certified>,
-) -> Option<(Certified, bool)> {
+) -> Option<(String, Checked)> {
     let source = session.accept(model::read_text(&arguments.model, None));
     let document = session.accept(files::read(&arguments.certificate, files::CERTIFICATE_BYTES));
     let (source, document) = (source?, document?);
@@ -81,35 +87,91 @@ fn certify(
     if let Some(system) = &loaded.system {
         session.describe(system.name().to_owned(), Some(&Statistics::of(system)));
     }
-    let read = reading::read(&document, &BAD_CERTIFICATE, "certificate", "docs/certificate.md");
-    let certificate: Certificate = match read {
-        Ok(certificate) => certificate,
-        Err(diagnostic) => {
-            let other = Kind::of(&document).filter(|kind| *kind != Kind::Certificate);
-            let diagnostic = match other {
-                Some(other) => other.instead_of("certificate", &BAD_CERTIFICATE, &document),
-                None => diagnostic,
-            };
-            let document = (!diagnostic.labels.is_empty()).then_some(&document);
-            session.diagnostic(&diagnostic, document);
+    let checked = if matches!(serde_json::from_str(&document.text), Ok(Heading { live: Some(_) })) {
+        let certificate = read(&document, "docs/certificate-live.md", session)?;
+        of_live(arguments, &loaded.system?, &certificate, session.console)?
+    } else {
+        let certificate = read(&document, "docs/certificate.md", session)?;
+        of_error(arguments, &loaded.system?, &certificate, session.console)?
+    };
+    Some((document.name, checked))
+}
+
+/// The certificate that `page` describes; `None` with the reason reported.
+fn read<T: DeserializeOwned>(
+    document: &SourceFile,
+    page: &str,
+    session: &mut Session<'_, (), Certified>,
+) -> Option<T> {
+    let report = |diagnostic| {
+        let other = Kind::of(document).filter(|kind| *kind != Kind::Certificate);
+        let diagnostic =
+            other.map_or(diagnostic, |other| other.instead_of("certificate", &BAD_CERTIFICATE, document));
+        session.diagnostic(&diagnostic, (!diagnostic.labels.is_empty()).then_some(document));
+    };
+    reading::read(document, &BAD_CERTIFICATE, "certificate", page).map_err(report).ok()
+}
+
+fn of_error(
+    arguments: &CertifyArguments,
+    system: &System,
+    certificate: &Certificate,
+    console: &mut Console,
+) -> Option<Checked> {
+    if arguments.live.is_some() || arguments.fairness.is_some() {
+        let what = format!("the error `{}`", certificate.error);
+        return about_another(&what, "`--live` and `--fairness` are for live properties", console);
+    }
+    let own = if arguments.error.is_none() { claimed(system, certificate) } else { None };
+    let claimed = own.is_some().then_some("error");
+    let wanted = arguments.error.as_deref().unwrap_or(&certificate.error);
+    let error = own.or_else(|| replay::evidence_about(system, wanted, arguments.error.is_some(), console))?;
+    let formula = print_formula(system, &error.formula);
+    let outcome = check::check(system, &error, certificate, &Budget::unlimited())
+        .map(|()| format!("no instance of {} reaches `{}` ({formula})", system.name(), error.name));
+    Some(Checked { about: Claimed::Error { error: error.name, formula }, outcome, claimed })
+}
+
+fn of_live(
+    arguments: &CertifyArguments,
+    system: &System,
+    certificate: &LiveCertificate,
+    console: &mut Console,
+) -> Option<Checked> {
+    let name = &certificate.live;
+    if arguments.error.is_some() {
+        return about_another(
+            &format!("the live property `{name}`"),
+            "give `--live` in place of `--error`",
+            console,
+        );
+    }
+    let is_claimed = arguments.live.is_none() && system.live_named(name).is_none();
+    let own = if is_claimed { format!("{name} = {}", certificate.property) } else { name.clone() };
+    let property = match live::question(system, arguments.live.as_ref().unwrap_or(&own)) {
+        Ok((property, _)) => property,
+        Err(_) if is_claimed => {
+            let what = format!("`{name}`, a live property that the model does not define");
+            return about_another(&what, "is it the right model?", console);
+        }
+        Err(problem) => {
+            console.diagnostics(&problem.diagnostics, &problem.source);
             return None;
         }
     };
-    let system = loaded.system?;
-    let claimed = if arguments.error.is_none() { claimed(&system, &certificate) } else { None };
-    let is_claimed = claimed.is_some();
-    let wanted = arguments.error.as_deref().unwrap_or(&certificate.error);
-    let error = match claimed {
-        Some(error) => error,
-        None => replay::evidence_about(&system, wanted, arguments.error.is_some(), session.console)?,
-    };
-    let checked = check::check(&system, &error, &certificate, &Budget::unlimited());
-    let answer = Certified {
-        formula: print_formula(&system, &error.formula),
-        error: error.name,
-        verdict: if checked.is_ok() { "accepted" } else { "refused" },
-        certificate: document.name,
-        refusal: checked.err().map(|reason| reason.to_string()),
-    };
-    Some((answer, is_claimed))
+    let granted = arguments.fairness.unwrap_or_default().of(&system.fairness);
+    let outcome = check::live::check(system, &property, &granted, certificate, &Budget::unlimited())
+        .map(|()| check::live::statement(system, &property, &granted));
+    let fairness = (!property.form.is_possibility()).then(|| print::fairness(system, &granted));
+    let about = Claimed::Live { live: property.name, formula: property.text, fairness };
+    Some(Checked { about, outcome, claimed: is_claimed.then_some("property") })
+}
+
+/// Reports that the certificate is about `what`, which is not the question. So there is no answer.
+fn about_another(what: &str, help: &str, console: &mut Console) -> Option<Checked> {
+    console.diagnostic(
+        &files::plain(&BAD_CERTIFICATE, format!("the certificate is about {what}")).help(help),
+        None,
+    );
+    None
 }

@@ -93,11 +93,6 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         }
     }
 
-    /// The name of the system that the current file is about; empty where it is about none.
-    pub(super) fn system_name(&self) -> &str {
-        self.document.files.last().and_then(|report| report.system.as_deref()).unwrap_or_default()
-    }
-
     /// Sets what the command found out about the current file as a whole.
     pub(super) fn found(&mut self, found: F) {
         if let Some(report) = self.document.file() {

@@ -11,16 +11,37 @@ use crate::report::trace::TraceDocument;
 /// Whether a certificate proves what it claims.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Certified {
-    /// The error's name.
-    pub error: String,
-    /// Its definition in the model, the names of other errors replaced by what they mean.
-    pub formula: String,
+    /// What it is to prove.
+    #[serde(flatten)]
+    pub about: Claimed,
     /// `accepted` or `refused`.
     pub verdict: &'static str,
     /// The certificate's file.
     pub certificate: String,
     /// What is wrong with it; `None` where it is accepted.
     pub refusal: Option<String>,
+}
+
+/// What a certificate is to prove, in the words of the model.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+pub enum Claimed {
+    /// That an error is not reached.
+    Error {
+        /// The error's name.
+        error: String,
+        /// Its definition, the names of other errors replaced by what they mean.
+        formula: String,
+    },
+    /// A live property.
+    Live {
+        /// Its name.
+        live: String,
+        /// Its definition.
+        formula: String,
+        /// The declarations of fairness that are granted; `None` for what stays possible.
+        fairness: Option<String>,
+    },
 }
 
 /// Whether a trace is one of the model, or a candidate fits it.

@@ -8,6 +8,7 @@ mod answers;
 #[cfg(unix)]
 mod backends;
 mod candidate;
+mod certify_live;
 mod classic;
 mod collective_steps;
 mod commands;

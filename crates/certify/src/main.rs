@@ -7,16 +7,18 @@
 //!
 //! What is not here: anything that makes certificates. They come from `paramcheck --certificate FILE MODEL`.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 
-use paramcheck_certificate::check::check;
+use paramcheck_certificate::check::{check, live};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::{Heading, LiveCertificate};
 use paramcheck_model::error::{NamedError, print::print_formula};
-use paramcheck_model::lower::{self, lower_error};
-use paramcheck_model::syntax::parser::parse_error_definition;
+use paramcheck_model::live::{NamedLive, Strength};
+use paramcheck_model::lower::{self, lower_error, lower_live};
+use paramcheck_model::syntax::parser::{parse_error_definition, parse_live_definition};
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::{Diagnostic, render::render};
 use paramcheck_text::limits::Budget;
@@ -25,11 +27,13 @@ use paramcheck_text::source::SourceFile;
 const HELP: &str = "\
 Checks that a certificate proves what it claims about a model
 
-Usage: paramcheck-certify MODEL CERTIFICATE [ERROR]
+Usage: paramcheck-certify MODEL CERTIFICATE [ERROR] [--fairness WHICH]
 
   MODEL        the model that the certificate is about
   CERTIFICATE  a file written by `paramcheck --certificate`
   ERROR        the error's definition, instead of the model's or the certificate's: 'two = #busy >= 2'
+               or that of the live property: 'served = waits ~> holds'
+  --fairness   what a live property is granted: as-written (the default), none, weak or strong
   --help       this text
   --version    the version
 
@@ -41,14 +45,18 @@ const BAD_INPUT: u8 = 2;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
-    let answer = match arguments.as_slice() {
+    let (arguments, fairness) = match arguments.as_slice() {
+        [before @ .., flag, word] if flag == "--fairness" => (before, Some(word.as_os_str())),
+        all => (all, None),
+    };
+    let answer = match arguments {
         [flag] if flag == "--help" => Ok((ACCEPTED, HELP.to_owned())),
         [flag] if flag == "--version" => {
             Ok((ACCEPTED, format!("paramcheck-certify {}", env!("CARGO_PKG_VERSION"))))
         }
-        [model, certificate] => certify(model.as_ref(), certificate.as_ref(), None),
+        [model, certificate] => certify(model.as_ref(), certificate.as_ref(), None, fairness),
         [model, certificate, error] => match error.to_str() {
-            Some(error) => certify(model.as_ref(), certificate.as_ref(), Some(error)),
+            Some(error) => certify(model.as_ref(), certificate.as_ref(), Some(error), fairness),
             // Another error than the one in question would be checked.
             None => Err("error: ERROR is no text in UTF-8".to_owned()),
         },
@@ -63,11 +71,25 @@ fn main() -> ExitCode {
 }
 
 /// Exit code and answer, or what is wrong with the input.
-fn certify(model: &Path, certificate: &Path, definition: Option<&str>) -> Result<(u8, String), String> {
+fn certify(
+    model: &Path,
+    certificate: &Path,
+    definition: Option<&str>,
+    fairness: Option<&OsStr>,
+) -> Result<(u8, String), String> {
     let system = read_model(model)?;
     let text = read(certificate)?;
-    let certificate: Certificate = serde_json::from_str(&text.text)
-        .map_err(|error| format!("error: `{}` is no certificate: {error}", text.name))?;
+    let unreadable = |error| format!("error: `{}` is no certificate: {error}", text.name);
+    if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_) })) {
+        let certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
+        return certify_live(&system, &certificate, definition, fairness);
+    }
+    let certificate: Certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
+    if fairness.is_some() {
+        return Err(
+            "error: the certificate is about an error, and `--fairness` is for live properties".to_owned()
+        );
+    }
     let known = system.error_named(&certificate.error);
     let is_claimed = definition.is_none() && known.is_none();
     let error = match (definition, known) {
@@ -90,6 +112,48 @@ fn certify(model: &Path, certificate: &Path, definition: Option<&str>) -> Result
         }
         Err(reason) => (REFUSED, format!("refused: {reason}{whose}")),
     })
+}
+
+/// The same for a live property.
+fn certify_live(
+    system: &System,
+    certificate: &LiveCertificate,
+    definition: Option<&str>,
+    fairness: Option<&OsStr>,
+) -> Result<(u8, String), String> {
+    let granted = match fairness.map(OsStr::to_string_lossy).as_deref() {
+        None | Some("as-written" | "weakest") => system.fairness.clone(),
+        Some("none") => system.fairness.at_most(Strength::Progress),
+        Some("weak") => system.fairness.throughout(Strength::Weak),
+        Some("strong") => system.fairness.throughout(Strength::Strong),
+        Some(other) => {
+            return Err(format!("error: `--fairness` is as-written, none, weak or strong, not `{other}`"));
+        }
+    };
+    let name = &certificate.live;
+    let (property, whose) = match (definition, system.live_named(name)) {
+        (Some(text), _) => (define_live(system, text)?, ""),
+        (None, Some(known)) => (known, ""),
+        (None, None) => {
+            let claimed = define_live(system, &format!("{name} = {}", certificate.property)).map_err(|_| {
+                format!("error: the certificate is about `{name}`, a live property that the model does not define")
+            })?;
+            (claimed, "; the certificate defines this property, the model does not")
+        }
+    };
+    Ok(match live::check(system, &property, &granted, certificate, &Budget::unlimited()) {
+        Ok(()) => (ACCEPTED, format!("accepted: {}{whose}", live::statement(system, &property, &granted))),
+        Err(reason) => (REFUSED, format!("refused: {reason}{whose}")),
+    })
+}
+
+/// The live property that the text defines.
+fn define_live(system: &System, text: &str) -> Result<NamedLive, String> {
+    let lowered = match parse_live_definition(text) {
+        (Some(definition), diagnostics) if diagnostics.is_empty() => lower_live(system, &definition),
+        (_, diagnostics) => Err(diagnostics),
+    };
+    lowered.map(|(live, _)| live).map_err(|diagnostics| show(&SourceFile::new("ERROR", text), &diagnostics))
 }
 
 fn read_model(path: &Path) -> Result<System, String> {

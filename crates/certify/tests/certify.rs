@@ -125,3 +125,21 @@ fn an_error_that_is_no_text_is_bad_input() {
     let (code, output, errors) = call.run(&[std::ffi::OsStr::from_bytes(b"two = #busy >= 2\xff")]);
     assert_eq!((code, output.as_str(), errors.as_str()), (2, "", "error: ERROR is no text in UTF-8\n"));
 }
+
+#[test]
+fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
+    // Written by `paramcheck --fairness as-written --certificate`.
+    let certificate = include_str!("served.json");
+    let call =
+        Call::new(&format!("{MODEL} fair weak out; live served = Node.idle ~> Node.busy;"), certificate);
+    let line = "accepted: `served` (Node.idle ~> Node.busy) holds in every instance of Ring, under `fair weak out;`\n";
+    assert_eq!(call.run::<&str>(&[]), (0, line.to_owned(), String::new()));
+    assert_eq!(["none", "strong", "some"].map(|word| call.run(&["--fairness", word]).0), [1, 0, 2]);
+
+    let bare = Call::new(MODEL, certificate);
+    assert!(bare.run::<&str>(&[]).1.starts_with("refused: the certificate assumes more fairness"));
+    let (code, output, _) = bare.run(&["--fairness", "weak"]);
+    assert!(code == 0 && output.contains("the certificate defines this property"), "{output}");
+    assert_eq!(bare.run(&["served = terminates", "--fairness", "weak"]).0, 1);
+    assert_eq!(Call::new(MODEL, CERTIFICATE).run(&["--fairness", "weak"]).0, 2);
+}

@@ -16,7 +16,7 @@ pub(crate) struct LiveArguments {
     #[arg(
         long,
         value_name = "WHICH",
-        value_parser = PossibleValuesParser::new(FairnessChoice::ALL.map(FairnessChoice::word)).map(choice),
+        value_parser = fairness(),
         hide_possible_values = true,
         long_help = "\
 Which runs count for live properties:
@@ -27,6 +27,11 @@ Which runs count for live properties:
   strong      everything that is not `unfair` is strongly fair"
     )]
     pub fairness: Option<FairnessChoice>,
+}
+
+/// Reads the word behind `--fairness`.
+pub(super) fn fairness() -> impl TypedValueParser<Value = FairnessChoice> {
+    PossibleValuesParser::new(FairnessChoice::ALL.map(FairnessChoice::word)).map(choice)
 }
 
 fn choice(word: String) -> FairnessChoice {

@@ -27,7 +27,7 @@ use super::{FORMAT, compare, premises};
 use crate::data::VERSION;
 use crate::data::live::{LiveCertificate, Precision};
 use paramcheck_model::component::TypeId;
-use paramcheck_model::live::{Fairness, Live, NamedLive};
+use paramcheck_model::live::{Fairness, Live, NamedLive, print};
 use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
@@ -40,7 +40,7 @@ const FIRST_VERSION: u32 = 2;
 const MAX_WORK: usize = 2_000_000_000;
 
 /// How many slots, claims and the like one collection may hold.
-const MAX_HELD: usize = 1 << 24;
+const MAX_HELD: usize = 1 << 22;
 
 /// How much work is done between two looks at the budget.
 const WORK_PER_CHECK: usize = 1 << 14;
@@ -92,6 +92,16 @@ pub fn check(
     closure::check(&question, &grammar, &reader.listed(&grammar, certificate)?)?;
     safety::check_never(&question, certificate.never_proof.as_ref())?;
     safety::check_ending(&question, certificate.ending.as_ref())
+}
+
+/// What an accepted certificate proves, as a sentence in the words of the model.
+pub fn statement(system: &System, live: &NamedLive, granted: &Fairness) -> String {
+    let under = match print::fairness(system, granted) {
+        _ if live.form.is_possibility() => String::new(),
+        declared if declared.is_empty() => ", without fairness".to_owned(),
+        declared => format!(", under `{declared}`"),
+    };
+    format!("`{}` ({}) holds in every instance of {}{under}", live.name, live.text, system.name())
 }
 
 /// What is to be proved, and by which means.

@@ -46,6 +46,13 @@ pub struct LiveCertificate {
     pub configurations: Vec<Configuration>,
 }
 
+/// What tells a [`LiveCertificate`] from a [`Certificate`]; any object can be read as this.
+#[derive(Debug, Deserialize)]
+pub struct Heading {
+    /// There if the document is about a live property.
+    pub live: Option<serde::de::IgnoredAny>,
+}
+
 /// Which runs count.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
