@@ -19,6 +19,7 @@ mod suite {
     mod examples;
     mod explanation;
     mod explore;
+    mod fair;
     mod forged;
     mod forged_live;
     mod formats;

@@ -8,12 +8,14 @@ use std::time::Instant;
 use paramcheck::report::crosscheck::{self as report, Compared, Crosscheck};
 use paramcheck::report::text::{self, Detail, Style};
 use paramcheck_model::error::NamedError;
+use paramcheck_model::live::NamedLive;
 use paramcheck_model::statistics::Statistics;
 use paramcheck_model::system::System;
 use paramcheck_text::columns;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::crosscheck::{Observation, Plan, compare, sweep};
+use paramcheck_verdict::crosscheck::{self, Observation, Plan, compare, sweep};
+use paramcheck_verdict::live::{LiveReason, LiveVerdict};
 use paramcheck_verdict::{EngineChoice, InternalBug, Options, Reason, Status, Verdict};
 
 use super::args::crosscheck::CrosscheckArguments;
@@ -42,6 +44,9 @@ pub(super) fn run(arguments: &CrosscheckArguments, console: &mut Console) -> Res
     })
 }
 
+/// Per question its verdict, unless the evidence was refused.
+type Found<V> = Vec<Result<V, InternalBug>>;
+
 /// A call in progress.
 struct Call<'a, 'c> {
     arguments: &'a CrosscheckArguments,
@@ -55,8 +60,13 @@ impl Call<'_, '_> {
     /// Compares all verdicts about one file.
     fn file(&mut self, source: &SourceFile) -> Result<(), Failure> {
         let Some(system) = self.session.system(source) else { return Ok(()) };
-        let errors = self.session.questions(&system, &self.arguments.errors);
-        if errors.is_empty() { Ok(()) } else { self.compare(&system, source, &errors) }
+        let (errors, lives) =
+            self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
+        if errors.is_empty() && lives.is_empty() {
+            Ok(())
+        } else {
+            self.compare(&system, source, &errors, &lives)
+        }
     }
 
     fn compare(
@@ -64,12 +74,14 @@ impl Call<'_, '_> {
         system: &System,
         source: &SourceFile,
         errors: &[NamedError],
+        lives: &[NamedLive],
     ) -> Result<(), Failure> {
         let mut report = Crosscheck::default();
+        let names = errors.iter().map(|error| &error.name).chain(lives.iter().map(|live| &live.name));
         let style = Style {
             color: self.session.console.output_color(),
             detail: if self.arguments.quiet { Detail::Quiet } else { Detail::Normal },
-            name_width: columns::width(errors.iter().map(|error| error.name.as_str()), columns::NAMES),
+            name_width: columns::width(names.map(String::as_str), columns::NAMES),
             ..Style::default()
         };
         if !self.arguments.quiet {
@@ -80,7 +92,7 @@ impl Call<'_, '_> {
                 &style,
             ))?;
         }
-        let verdicts = self.verdicts(system, source, errors);
+        let (verdicts, of_lives) = self.verdicts(system, source, errors, lives);
         let title = format!("{}: exploring", source.name);
         let seen = self.watch.run(&title, |budget| sweep(system, errors, self.plan, &budget));
         report.explored(errors, &seen);
@@ -95,6 +107,14 @@ impl Call<'_, '_> {
                     Compared { reproducer: path, ..Compared::bug(system, error, &seen, position, found) }
                 }
             };
+            report.questions.push(compared);
+        }
+        for (live, verdict) in lives.iter().zip(of_lives) {
+            let compared = verdict.and_then(|verdict| self.live(system, source, &verdict));
+            let mut compared = compared.unwrap_or_else(|bug| Compared::live_bug(live, &bug));
+            if !compared.agrees {
+                compared.reproducer = self.session.live_bug(source, live, &compared.text);
+            }
             report.questions.push(compared);
         }
         let prefix = match style.detail {
@@ -122,24 +142,48 @@ impl Call<'_, '_> {
         system: &System,
         source: &SourceFile,
         errors: &[NamedError],
-    ) -> Vec<Result<Verdict, InternalBug>> {
+        lives: &[NamedLive],
+    ) -> (Found<Verdict>, Found<LiveVerdict>) {
         let now = Instant::now();
         let half = self.watch.deadline.map(|deadline| now + deadline.saturating_duration_since(now) / 2);
-        let decide = |error: &NamedError| {
-            self.watch.run(&format!("{}: {}", source.name, error.name), |budget| {
-                let mut options = Options {
-                    engine: self.engine.clone(),
-                    max_states: self.arguments.max_states,
-                    budget: Budget { deadline: half, ..budget },
-                    ..Options::default()
-                };
-                if let Some(choice) = &self.arguments.invariants {
-                    options.invariants = choice.clone();
-                }
-                paramcheck_verdict::decide(system, error, &options)
+        let options = |budget| Options {
+            engine: self.engine.clone(),
+            invariants: self.arguments.invariants.clone().unwrap_or_else(|| Options::default().invariants),
+            max_states: self.arguments.max_states,
+            budget: Budget { deadline: half, ..budget },
+            ..Options::default()
+        };
+        let title = |name: &str| format!("{}: {name}", source.name);
+        let choice = self.arguments.live.fairness.unwrap_or_default();
+        let of_error = |error: &NamedError| {
+            self.watch.run(&title(&error.name), |budget| {
+                paramcheck_verdict::decide(system, error, &options(budget))
             })
         };
-        errors.iter().map(decide).collect()
+        let of_live = |live: &NamedLive| {
+            self.watch.run(&title(&live.name), |budget| {
+                paramcheck_verdict::live::decide(system, live, choice, &options(budget))
+            })
+        };
+        (errors.iter().map(of_error).collect(), lives.iter().map(of_live).collect())
+    }
+
+    /// Holds the verdict about a live property against a search of its own.
+    fn live(
+        &mut self,
+        system: &System,
+        source: &SourceFile,
+        verdict: &LiveVerdict,
+    ) -> Result<Compared, InternalBug> {
+        let title = format!("{}: {}", source.name, verdict.live.name);
+        let seen =
+            self.watch.run(&title, |budget| crosscheck::live::sweep(system, verdict, self.plan, &budget))?;
+        let is_stopped =
+            matches!(&verdict.status, Status::Unknown(one) if matches!(one.reason, LiveReason::Stopped(_)));
+        if is_stopped || (seen.smallest.is_none() && seen.holds_up_to < self.plan.max_size) {
+            self.session.raise(Exit::Unknown);
+        }
+        Ok(Compared::of_live(system, verdict, &seen, crosscheck::live::compare(verdict, &seen)))
     }
 
     /// Holds one verdict against what was seen.

@@ -8,13 +8,17 @@ use std::time::{Duration, Instant};
 use clap::error::ErrorKind;
 
 use paramcheck::replay::StandingCandidate;
-use paramcheck::report::explored::{self, ErrorReport, Explored, InstanceReport, MarkingReport};
+use paramcheck::report::explored::{
+    self, Explored, ExploredResult, InstanceReport, LiveReport, MarkingReport,
+};
 use paramcheck::report::text::Style;
 use paramcheck_model::error::NamedError;
+use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::Reach;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
+use paramcheck_nets::explore::fair::Outcome;
 use paramcheck_nets::explore::search::{NetExploration, Reduction, find_marking};
 use paramcheck_nets::explore::sweep::{ExploredInstance, Sweep};
 use paramcheck_nets::instance::marking::Marking;
@@ -24,6 +28,7 @@ use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::live::LiveInstance;
 use paramcheck_verdict::recheck;
 
 use super::args::explore::ExploreArguments;
@@ -42,9 +47,15 @@ mod rcheck;
 const PRINT_EVERY: Duration = Duration::from_millis(100);
 /// After this many instances what was found is printed.
 const PRINT_AT: usize = 256;
+/// Live properties keep each marking with its steps: beyond so many, one counts for [`LIVE_WEIGHT`] states.
+const LIVE_STATES: usize = 5_000_000;
+const LIVE_WEIGHT: usize = 20;
 
 /// Runs the command.
 pub(super) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result<Exit, Failure> {
+    if arguments.live.is_given() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
+        return Err(usage("--live and --fairness are about rewriting systems"));
+    }
     if labs::is_labs(&arguments.file) {
         return labs::explore::run(arguments, console);
     }
@@ -77,7 +88,7 @@ pub(super) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result
 /// A call in progress.
 struct Call<'a> {
     arguments: &'a ExploreArguments,
-    session: Session<'a, Explored, ErrorReport>,
+    session: Session<'a, Explored, ExploredResult>,
 }
 
 impl Call<'_> {
@@ -99,8 +110,13 @@ impl Call<'_> {
             }
             candidate = Some(standing);
         }
-        let questions = model::questions(&system, &wanted);
-        self.session.definitions(&questions.found);
+        let (errors, mut lives) = self.session.all_questions(&system, &wanted, &self.arguments.live.lives);
+        // Who asks for a reduction does not want all markings, and live properties need them.
+        if Reduction::from(self.arguments.reduction) != Reduction::default()
+            && !self.arguments.live.is_given()
+        {
+            lives.clear();
+        }
         // Instances are always selected: that was checked at the beginning.
         let selection = match &candidate {
             Some(standing) => Ok(Selection::Tree(standing.tree.clone())),
@@ -110,7 +126,7 @@ impl Call<'_> {
             self.session.diagnostics(&bad.diagnostics, &bad.source);
         }
         let Ok(selection) = selection else { return Ok(Exit::InputError) };
-        if questions.is_bad() {
+        if self.session.has_bad_input() {
             return Ok(Exit::InputError);
         }
         let target = match candidate {
@@ -137,7 +153,7 @@ impl Call<'_> {
             Ok(selection) => selection,
             Err(reason) => return Ok(reason.exit()),
         };
-        self.explore(&source, &system, &questions.errors, &selection, target, &watch)
+        self.explore(&source, &system, (&errors, &lives), &selection, target, &watch)
     }
 
     /// The marking that `--marking` gives, if it is given; `None`, with the reason reported, where it is wrong.
@@ -161,13 +177,16 @@ impl Call<'_> {
         &mut self,
         source: &SourceFile,
         system: &System,
-        errors: &[NamedError],
+        (errors, lives): (&[NamedError], &[NamedLive]),
         selection: &Selection,
         target: Option<(RewritingTree, Net, Marking)>,
         watch: &Watch,
     ) -> Result<Exit, Failure> {
         let reduction = Reduction::from(self.arguments.reduction);
         let mut report = Explored::new(system, errors);
+        let choice = self.arguments.live.fairness.unwrap_or_default();
+        report.lives = lives.iter().map(|live| LiveReport::new(system, live, choice)).collect();
+        let mut cut = None;
         let prints = !self.arguments.quiet && !self.arguments.json;
         if prints {
             self.session.console.print(&format!(
@@ -189,6 +208,10 @@ impl Call<'_> {
                     self.session.diagnostic(&files::plain(&codes::BUG, bug), None);
                     return Ok(Exit::Bug);
                 }
+                match self.search((system, source), lives, &instance, &mut report, watch) {
+                    Ok(end) => cut = cut.or(end),
+                    Err(exit) => return Ok(exit),
+                }
                 let one = InstanceReport::new(system, errors, &instance);
                 if prints && report.instances.len() < self.arguments.limit {
                     self.session.console.print(&one.line())?;
@@ -200,6 +223,9 @@ impl Call<'_> {
             }
         }
         report.finish(sweep.sizes(), sweep.end().unwrap_or(End::Exhausted));
+        if let (Some(cut), Some(End::Exhausted)) = (cut, sweep.end()) {
+            report.end = explored::end_word(cut);
+        }
         if let Some((tree, net, marking)) = target {
             let options = self.options();
             let (reach, trace) =
@@ -215,14 +241,50 @@ impl Call<'_> {
             self.session.console.print(&report.summary(self.arguments.quiet, &style))?;
         }
         let answers = report.errors.iter().map(|error| exit_of(error.verdict));
+        let answers = answers.chain(report.lives.iter().map(|live| exit_of(live.verdict)));
         let of_marking = report.marking.as_ref().map(|marking| exit_of(marking.verdict));
         let mut exit = answers.chain(of_marking).max().unwrap_or(Exit::AllProved);
         if report.end == "interrupted" || watch.interrupt.is_pressed() {
             exit = exit.max(Exit::Interrupted);
         }
-        std::mem::take(&mut report.errors).into_iter().for_each(|error| self.session.document.add(error));
+        report.errors.drain(..).for_each(|error| self.session.document.add(ExploredResult::Error(error)));
+        report.lives.drain(..).for_each(|live| self.session.document.add(ExploredResult::Live(live)));
         self.session.found(report);
         Ok(exit)
+    }
+
+    /// Adds to `report` whether an instance has the live properties. Gives the limit that was reached, if one was.
+    fn search(
+        &mut self,
+        (system, source): (&System, &SourceFile),
+        lives: &[NamedLive],
+        instance: &ExploredInstance,
+        report: &mut Explored,
+        watch: &Watch,
+    ) -> Result<Option<End>, Exit> {
+        if lives.is_empty() {
+            return Ok(None);
+        }
+        let fairness = self.arguments.live.fairness.unwrap_or_default().of(&system.fairness);
+        let most = self.arguments.max_states;
+        let mut asked =
+            LiveInstance::new(system, &instance.net, most.min(LIVE_STATES).max(most / LIVE_WEIGHT));
+        let outcomes: Vec<_> = watch.run(&source.name, |budget| {
+            lives.iter().map(|live| asked.search(live, &fairness, &budget)).collect()
+        });
+        let mut cut = None;
+        for (live, known, outcome) in itertools::izip!(lives, &mut report.lives, outcomes) {
+            let Ok(outcome) = outcome.map_err(|bug| self.session.live_bug(source, live, &bug)) else {
+                return Err(Exit::Bug);
+            };
+            known.add(system, live, instance, &outcome);
+            match outcome {
+                Outcome::StateLimit => cut = Some(End::StateLimit),
+                Outcome::Stopped(stop) => cut = Some(End::Stopped(stop)),
+                Outcome::Holds | Outcome::Violated(_) => {}
+            }
+        }
+        Ok(cut)
     }
 
     fn options(&self) -> SearchOptions {

@@ -1,7 +1,8 @@
 //! `paramcheck replay`: whether a trace is one of a model, printed step by step, and whether a candidate fits it;
-//! [`labs`] and [`rcheck`] have runs of agents.
+//! [`labs`] and [`rcheck`] have runs of agents, [`live`] has lassos.
 
 mod labs;
+mod live;
 mod rcheck;
 
 use std::path::Path;
@@ -13,6 +14,7 @@ use paramcheck::report::text::{self, Style};
 use paramcheck::report::trace::{self, PropertyHead, TraceDocument};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::print::print_formula;
+use paramcheck_model::live::NamedLive;
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::trace::Trace;
@@ -83,6 +85,8 @@ struct Input {
     error: Option<NamedError>,
     /// The property of runs that it is to violate, if any.
     property: Option<Property>,
+    /// The live property that it is to violate, if any.
+    live: Option<NamedLive>,
 }
 
 /// Reads the model and the trace; `None`, with the reason reported, where that can't be.
@@ -106,14 +110,21 @@ fn read(
                 return None;
             }
         };
-        return Some(Input { system, document, error: None, property: Some(property) });
+        return Some(Input { system, document, error: None, property: Some(property), live: None });
+    }
+    // Another `--error` asks whether the lasso ends in that.
+    if let Some(head) = &document.live
+        && arguments.error.as_ref().is_none_or(|name| *name == head.name)
+    {
+        let live = live::property(&system, head).map_err(|found| session.definitions(&[found])).ok()?;
+        return Some(Input { system, document, error: None, property: None, live: Some(live) });
     }
     let wanted = arguments.error.as_ref().or(document.error.as_ref());
     let error = match wanted {
         Some(wanted) => Some(evidence_about(&system, wanted, arguments.error.is_some(), session.console)?),
         None => None,
     };
-    Some(Input { system, document, error, property: None })
+    Some(Input { system, document, error, property: None, live: None })
 }
 
 /// What came of a replay.
@@ -140,7 +151,7 @@ impl Answer {
     }
 }
 
-fn answer(Input { system, document, error, property }: &Input) -> Answer {
+fn answer(Input { system, document, error, property, live }: &Input) -> Answer {
     let shown = Some(document.trace.len());
     let replayed = match replay::replay(system, document) {
         Ok(replayed) => replayed,
@@ -151,6 +162,10 @@ fn answer(Input { system, document, error, property }: &Input) -> Answer {
     let answer = |line: String, refusal, exit| Answer { steps, shown, line, refusal, exit };
     if let (Some(property), Some(head)) = (property, &document.property) {
         let (line, refusal, exit) = of_runs(system, property, head, replayed);
+        return answer(line, refusal, exit);
+    }
+    if let (Some(live), Some(head)) = (live, &document.live) {
+        let (line, refusal, exit) = live::answer(system, live, head, replayed);
         return answer(line, refusal, exit);
     }
     let Some(error) = error else {

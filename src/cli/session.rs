@@ -124,6 +124,11 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         read
     }
 
+    /// Whether something in the call or its input was found wrong.
+    pub(super) fn has_bad_input(&self) -> bool {
+        self.exit == Exit::InputError
+    }
+
     /// Makes the exit code at least this urgent.
     pub(super) fn raise(&mut self, exit: Exit) {
         self.exit = self.exit.max(exit);

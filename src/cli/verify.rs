@@ -41,6 +41,7 @@ use super::{Failure, bug, files, list};
 
 mod instance;
 mod labs;
+mod live;
 mod process;
 mod rcheck;
 
@@ -66,6 +67,15 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
                       --check 'NAME = always …'"
             }
         }));
+    }
+    let is_instance = (arguments.size.is_some() || arguments.tree.is_some()) && !is_labs && !is_rcheck;
+    if arguments.live.is_given() && !is_instance {
+        return Err(usage(
+            "--live and --fairness are about an instance of a rewriting system: give --size N or --tree TERM",
+        ));
+    }
+    if arguments.live.is_given() && !matches!(arguments.backend, Wanted::Native) {
+        return Err(usage("live properties are answered by this program alone: leave --backend out"));
     }
     if arguments.as_rcheck && !is_rcheck {
         return Err(usage("--as-rcheck is about R-CHECK, in files that end in .rcp"));
@@ -224,7 +234,7 @@ impl Call<'_> {
         decision
     }
 
-    /// Reports what was decided. `formulas` are what the checks demand; `show` adds to the result of a check
+    /// The report of what was decided. `formulas` are what the checks demand; `show` adds to the result of a check
     /// what belongs to its kind of model, a violation where there is one.
     fn conclude<V>(
         &mut self,
@@ -234,7 +244,7 @@ impl Call<'_> {
         instance: Option<InstanceHead>,
         formulas: &[String],
         show: impl Fn(&mut CheckResult, usize, Option<&V>),
-    ) -> Result<(), Failure> {
+    ) -> Verification {
         let mut verification = Verification::new(self.arguments.backend.word(), self.schedule, decision);
         verification.instance = instance;
         verification.missing = verifiers.missing;
@@ -265,7 +275,7 @@ impl Call<'_> {
                 }
             }
         }
-        self.show(source, verification)
+        verification
     }
 
     /// The commands that take up the evidence of a violation, where there is some.

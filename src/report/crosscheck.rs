@@ -2,6 +2,8 @@
 //! names are keys of its JSON document (`docs/json.md`); [`text`](crate::report::text::crosscheck) makes
 //! lines of it.
 
+mod live;
+
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -55,8 +57,9 @@ pub struct Size {
 /// A question: its verdict, and how exploration agrees.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Compared {
-    /// The error's name.
-    pub error: String,
+    /// What is in question.
+    #[serde(flatten)]
+    pub asked: Asked,
     /// Its definition, the names of other errors replaced by what they mean.
     pub formula: String,
     /// The verdict; `None` where there is none, since its evidence was refused.
@@ -80,6 +83,16 @@ pub struct Compared {
     pub reproducer: Option<String>,
     /// Wall-clock time in milliseconds that the verdict took.
     pub time_ms: f64,
+}
+
+/// A question by its name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Asked {
+    /// An error.
+    Error(String),
+    /// A live property: what is reached is a violation of it.
+    Live(String),
 }
 
 /// An instance that reaches an error.
@@ -143,7 +156,7 @@ impl Compared {
         outcome: &Outcome,
     ) -> Self {
         let (relation, text) = match outcome {
-            Ok(agreement) => (agreement_word(agreement), agreement_text(agreement)),
+            Ok(agreement) => (agreement_word(agreement), agreement_text(agreement, ["reach", "reaches"])),
             Err(contradiction) => (contradiction_word(contradiction), contradiction.to_string()),
         };
         let instance = match &verdict.status {
@@ -191,17 +204,25 @@ impl Compared {
     fn unanswered(system: &System, error: &NamedError, seen: &Observation, position: usize) -> Self {
         let smallest = seen.smallest.get(position).and_then(Option::as_deref);
         Compared {
-            error: error.name.clone(),
-            formula: print_formula(system, &error.formula),
-            verdict: None,
-            instance: None,
-            engines: Vec::new(),
             smallest: smallest.map(|reached| Reached {
                 size: reached.tree.size(),
                 steps: reached.trace.steps.len(),
                 term: print_term(system, &reached.tree),
             }),
             unreached_up_to: seen.excluded_up_to(position),
+            ..Compared::blank(Asked::Error(error.name.clone()), print_formula(system, &error.formula))
+        }
+    }
+
+    fn blank(asked: Asked, formula: String) -> Self {
+        Compared {
+            asked,
+            formula,
+            verdict: None,
+            instance: None,
+            engines: Vec::new(),
+            smallest: None,
+            unreached_up_to: 0,
             agrees: false,
             relation: "evidence",
             text: String::new(),
@@ -255,12 +276,12 @@ fn contradiction_word(contradiction: &Contradiction) -> &'static str {
     }
 }
 
-/// How a verdict and exploration agree, in words.
-fn agreement_text(agreement: &Agreement) -> String {
+/// How a verdict and exploration agree, in words; with the verb for what a bad instance does.
+fn agreement_text(agreement: &Agreement, [reach, reaches]: [&str; 2]) -> String {
     let components = |size: usize| plural(size, "component");
     let none = |up_to: usize| match up_to {
-        0 => "no size is known not to reach it".to_owned(),
-        up_to => format!("no instance of up to {} reaches it", components(up_to)),
+        0 => format!("no size is known not to {reach} it"),
+        up_to => format!("no instance of up to {} {reaches} it", components(up_to)),
     };
     match *agreement {
         Agreement::ProvedAndUnreached { up_to } => format!("proved, and {}", none(up_to)),
@@ -269,7 +290,7 @@ fn agreement_text(agreement: &Agreement) -> String {
             format!("violated, and exploration says the same: {}, {steps}", components(size))
         }
         Agreement::ViolatedButSmaller { size, smallest } => {
-            format!("violated by {}, and exploration reaches it with {smallest}", components(size))
+            format!("violated by {}, and exploration {reaches} it with {smallest}", components(size))
         }
         Agreement::ViolatedBeyond { size, up_to } => {
             format!("violated by {}, and {}", components(size), none(up_to))
@@ -277,7 +298,7 @@ fn agreement_text(agreement: &Agreement) -> String {
         Agreement::UnknownAndUnreached { up_to } => format!("unknown, and {}", none(up_to)),
         Agreement::UnknownButReached { size, steps } => {
             let steps = plural(steps, "step");
-            format!("unknown, but exploration reaches it: {}, {steps}", components(size))
+            format!("unknown, but exploration {reaches} it: {}, {steps}", components(size))
         }
     }
 }

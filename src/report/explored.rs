@@ -1,5 +1,7 @@
 //! The document of `paramcheck explore`: what was found in each instance, of each size, and about each error.
 
+mod live;
+
 use std::fmt::Write;
 
 use serde::{Serialize, Serializer};
@@ -26,12 +28,27 @@ use paramcheck_text::columns;
 use paramcheck_text::limits::Stop;
 use paramcheck_verdict::process::InstanceRun;
 
+pub use live::LiveReport;
+
+/// A result of exploration.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(untagged)]
+pub enum ExploredResult {
+    /// About an error.
+    Error(ErrorReport),
+    /// About a live property.
+    Live(LiveReport),
+}
+
 /// What an exploration of instances found.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Explored {
     /// One entry per error that was selected, in this order; in the document they are the results.
     #[serde(skip)]
     pub errors: Vec<ErrorReport>,
+    /// Likewise per live property.
+    #[serde(skip)]
+    pub lives: Vec<LiveReport>,
     /// Whether the marking that was looked for is reached; only where one was.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marking: Option<MarkingReport>,
@@ -326,6 +343,7 @@ impl Explored {
         });
         Explored {
             errors: errors.collect(),
+            lives: Vec::new(),
             marking: None,
             sizes: Vec::new(),
             instances: Vec::new(),
@@ -361,11 +379,11 @@ impl Explored {
     pub fn finish(&mut self, sizes: &[sweep::SizeTotal], end: End) {
         self.sizes = sizes.iter().map(SizeTotal::from).collect();
         self.end = end_word(end);
-        for error in &mut self.errors {
-            // What was not explored may reach it.
-            if error.verdict == Reach::Unreached && end != End::Exhausted {
-                error.verdict = Reach::Undecided;
-            }
+        // What was not explored may reach it.
+        if end != End::Exhausted {
+            let errors = self.errors.iter_mut().map(|error| &mut error.verdict);
+            let all = errors.chain(self.lives.iter_mut().map(|live| &mut live.verdict));
+            all.for_each(|verdict| *verdict = Reach::Undecided.max(*verdict));
         }
     }
 
@@ -394,7 +412,9 @@ impl Explored {
         if self.end != "complete" {
             let _ = writeln!(lines, "  {}", end_text(self.end));
         }
-        let width = columns::width(self.errors.iter().map(|error| error.error.as_str()), columns::NAMES);
+        let names = self.errors.iter().map(|error| error.error.as_str());
+        let width =
+            columns::width(names.chain(self.lives.iter().map(|live| live.live.as_str())), columns::NAMES);
         for error in &self.errors {
             let instances = match (error.verdict, error.instances, error.undecided) {
                 (Reach::Reached, count, _) => {
@@ -413,6 +433,7 @@ impl Explored {
                 lines += &text::trace(trace, trace.trace.len(), style);
             }
         }
+        lines.extend(self.lives.iter().map(|live| live.lines(width, is_quiet, style)));
         if let Some(MarkingReport { verdict, trace }) = &self.marking {
             let steps = trace.as_ref().map(|trace| format!("  after {}", plural(trace.trace.len(), "step")));
             let _ = writeln!(lines, "  {}  the marking{}", style.reach(*verdict), steps.unwrap_or_default());

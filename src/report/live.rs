@@ -16,11 +16,13 @@ use super::{Answer, Explored, Instance, ProofSize, Question, Reason, Remark, bui
 use limit::LimitReport;
 use paramcheck_certificate::data::live::{LiveCertificate, RANK};
 use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::live::Strength;
+use paramcheck_model::live::{NamedLive, Strength};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::live::{LiveProved, LiveReason, LiveVerdict, MoreFairness, strongest};
+use paramcheck_verdict::live::{
+    FairnessChoice, LiveProved, LiveReason, LiveVerdict, MoreFairness, strongest,
+};
 
 /// A result of checking.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -84,6 +86,23 @@ pub struct FairnessReport {
     pub needed: Option<Rung>,
 }
 
+impl FairnessReport {
+    /// Which runs `choice` means for `live`, before there is an answer; `None` where fairness plays no part.
+    pub fn new(system: &System, live: &NamedLive, choice: FairnessChoice) -> Option<Self> {
+        let granted = strongest(&choice.of(&system.fairness)).into();
+        (!live.form.is_possibility()).then_some(FairnessReport {
+            asked: choice.word(),
+            granted,
+            needed: None,
+        })
+    }
+
+    /// The rung that the answer is about, as a part of a sentence.
+    pub fn phrase(self) -> &'static str {
+        self.needed.unwrap_or(self.granted).phrase()
+    }
+}
+
 /// A fairness, called by its strongest word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -130,15 +149,12 @@ impl LiveQuestion {
     /// The report of `verdict`, an answer about `system`.
     pub fn new(system: &System, verdict: &LiveVerdict) -> Self {
         let LiveVerdict { live, choice, status, rungs, smallest, elapsed } = verdict;
-        let granted = choice.of(&system.fairness);
-        let fairness =
-            FairnessReport { asked: choice.word(), granted: strongest(&granted).into(), needed: None };
         let mut question = LiveQuestion {
             kind: "live",
             live: live.name.clone(),
             formula: live.text.clone(),
             verdict: Answer::Unknown,
-            fairness: (!live.form.is_possibility()).then_some(fairness),
+            fairness: FairnessReport::new(system, live, *choice),
             rungs: rungs.iter().filter_map(|&(rung, size)| Some((rung.into(), size?))).collect(),
             invariants: Vec::new(),
             smallest_instance: names::instance(system, smallest, &unfold(system, smallest)),

@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use crate::report::advice::Advice;
 use crate::report::backends::{BackendResult, MissingBackend};
+use crate::report::live::FairnessReport;
 use crate::report::trace::TraceDocument;
 use crate::report::{Answer, Reason, Remark};
 use paramcheck_process::model::System;
@@ -62,6 +63,9 @@ pub struct CheckResult {
     pub formula: String,
     /// The answer.
     pub verdict: Answer,
+    /// Which runs count; only of a live property other than `possible`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fairness: Option<FairnessReport>,
     /// A run that violates it; `None` unless a process violates it.
     pub run: Option<RunReport>,
     /// The way to the error; `None` unless an instance reaches it.
@@ -144,6 +148,14 @@ impl Verification {
             results: Vec::new(),
         }
     }
+
+    /// Adds another search of the same states: the counts are those of the one that saw more.
+    pub fn also_explored(&mut self, explored: verdict::Explored) {
+        if self.states < Some(explored.states) {
+            (self.states, self.transitions) = (Some(explored.states), explored.transitions);
+            (self.complete, self.time_ms) = (Some(explored.is_complete), milliseconds(explored.elapsed));
+        }
+    }
 }
 
 fn milliseconds(duration: Duration) -> f64 {
@@ -159,6 +171,7 @@ impl CheckResult {
             check: verdict.check.clone(),
             formula: formula.to_owned(),
             verdict: backend.verdict,
+            fairness: None,
             run: None,
             trace: None,
             reason: backend.reason,

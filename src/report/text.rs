@@ -65,12 +65,17 @@ const FACT_WIDTH: usize = 83;
 impl Style {
     /// Whether an error is reached, in words of one width.
     pub(super) fn reach(&self, reach: Reach) -> String {
+        self.reach_as(reach, reach_word(reach))
+    }
+
+    /// The same with another word.
+    pub(super) fn reach_as(&self, reach: Reach, word: &str) -> String {
         let code = match reach {
             Reach::Reached => RED,
             Reach::Unreached => GREEN,
             Reach::Undecided => YELLOW,
         };
-        self.paint(code, &format!("{:<11}", reach_word(reach).replace('-', " ")))
+        self.paint(code, &format!("{:<11}", word.replace('-', " ")))
     }
 
     fn paint(&self, code: &str, text: &str) -> String {

@@ -29,6 +29,7 @@ mod json;
 mod labs;
 mod labs_large;
 mod labs_ltl;
+mod lassos;
 mod limits;
 mod list;
 mod live;

@@ -5,8 +5,10 @@
 //! proved error is not reached up to size 8 does not make it more proved. But one reached error that is
 //! "proved", or a violation where exploration finds none, is a bug of this program, and that is what this is
 //! for. Exploration is not trusted either: the trace that would convict an engine is replayed first.
+//! [`live`] does the same for live properties.
 
 mod compare;
+pub mod live;
 mod sweep;
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 //! semantics, and is the answer on the last rung only. Nothing is proved here.
 
 mod fairness;
+mod instance;
 mod search;
 
 use std::time::{Duration, Instant};
@@ -26,6 +27,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use super::rewriting::engine_budget;
 use super::{Explored, InternalBug, Options, Status};
 pub use fairness::{FairnessChoice, strongest};
+pub use instance::LiveInstance;
 use search::Search;
 
 /// How many markings are visited before the engine is asked.

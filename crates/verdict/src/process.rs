@@ -201,7 +201,8 @@ pub struct CheckVerdict<V> {
 }
 
 impl<V> CheckVerdict<V> {
-    fn new(check: String, answers: Vec<Answer<V>>, bug: Option<InternalBug>) -> Self {
+    /// These answers; that they contradict each other is a bug too.
+    pub fn new(check: String, answers: Vec<Answer<V>>, bug: Option<InternalBug>) -> Self {
         let find = |wanted: fn(&Status<ProcessProof, V, NoAnswer>) -> bool| {
             answers.iter().find(|answer| wanted(&answer.status)).map(|answer| answer.verifier.clone())
         };

@@ -7,6 +7,7 @@ use clap::{Args, ValueHint};
 use paramcheck_verdict::InvariantChoice;
 
 use super::limits::LimitArguments;
+use super::live::LiveArguments;
 use super::selection::parse_size;
 use super::{EngineArgument, parse_count, parse_invariants};
 
@@ -41,6 +42,10 @@ pub(crate) struct CrosscheckArguments {
     /// Ask about this error only: a name, or a definition as in 'two = #busy >= 2' (repeatable)
     #[arg(long = "error", value_name = "ERROR")]
     pub errors: Vec<String>,
+
+    /// Live properties, and their fairness
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Use exactly these invariants, as in checking
     #[arg(long, value_name = "LIST", value_parser = parse_invariants)]

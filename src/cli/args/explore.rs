@@ -8,6 +8,7 @@ use paramcheck_nets::explore::search::Reduction;
 
 use super::labs::{Parameter, RulesArguments, parse_parameter};
 use super::limits::LimitArguments;
+use super::live::LiveArguments;
 use super::parse_count;
 use super::schedule::Order;
 use super::selection::InstanceSelection;
@@ -60,6 +61,10 @@ pub(crate) struct ExploreArguments {
     /// Ask about this error only: a name, or a definition as in 'two = #busy >= 2' (repeatable)
     #[arg(long = "error", value_name = "ERROR")]
     pub errors: Vec<String>,
+
+    /// Live properties, and their fairness
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Leave out states that don't matter: none (the default), stubborn, symmetry or all
     #[arg(

@@ -34,6 +34,13 @@ pub(super) fn fairness() -> impl TypedValueParser<Value = FairnessChoice> {
     PossibleValuesParser::new(FairnessChoice::ALL.map(FairnessChoice::word)).map(choice)
 }
 
+impl LiveArguments {
+    /// Whether the call has one of the two options.
+    pub(crate) fn is_given(&self) -> bool {
+        !self.lives.is_empty() || self.fairness.is_some()
+    }
+}
+
 fn choice(word: String) -> FairnessChoice {
     FairnessChoice::ALL.into_iter().find(|choice| choice.word() == word).unwrap_or_default()
 }

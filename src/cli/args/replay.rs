@@ -42,8 +42,8 @@ pub(crate) struct ReplayArguments {
     pub candidate: Option<PathBuf>,
 
     /// The error it reaches: chooses one of several traces, or defines what the model does not have. Of
-    /// agents: the property that it violates
-    #[arg(long = "error", value_name = "ERROR", visible_alias = "check")]
+    /// agents, and of a lasso: the property that it violates
+    #[arg(long = "error", value_name = "ERROR", visible_aliases = ["check", "live"])]
     pub error: Option<String>,
 
     /// Print one JSON document

@@ -10,6 +10,7 @@ use paramcheck_text::nearest::nearest;
 
 use super::labs::{Parameter, RulesArguments, parse_parameter};
 use super::limits::LimitArguments;
+use super::live::LiveArguments;
 use super::parse_count;
 use super::schedule::ScheduleArguments;
 use super::selection::{parse_instance, parse_size};
@@ -53,6 +54,10 @@ pub(crate) struct VerifyArguments {
     /// about `deadlock`
     #[arg(long = "error", value_name = "ERROR")]
     pub errors: Vec<String>,
+
+    /// Live properties, and their fairness
+    #[command(flatten)]
+    pub live: LiveArguments,
 
     /// Of an instance, ask whether every run has this property: 'NAME = φ', φ in linear temporal logic (repeatable)
     #[arg(long = "ltl", value_name = "PROPERTY")]

@@ -9,9 +9,9 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
 use paramcheck_verdict::process::InstanceQuestions;
 
-use super::{Call, Verifiers};
+use super::{Call, Verifiers, live};
 use crate::cli::args::SelectedArguments;
-use crate::cli::args::verify::VerifyArguments;
+use crate::cli::args::verify::{VerifyArguments, Wanted};
 use crate::cli::watch::Interrupt;
 use crate::cli::{Failure, files, model, process, selected};
 
@@ -31,13 +31,18 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     }
     let deadline = arguments.limits.deadline(begin);
     let Some((source, system)) = call.session.read(&arguments.file, deadline) else { return Ok(()) };
-    let questions = model::questions(&system, &arguments.errors);
-    call.session.definitions(&questions.found);
-    if questions.is_bad() {
+    let (mut errors, mut lives) =
+        call.session.all_questions(&system, &arguments.errors, &arguments.live.lives);
+    if call.session.has_bad_input() {
         return Ok(());
     }
     let is_of_runs = !arguments.properties.is_empty();
-    let errors = if is_of_runs && arguments.errors.is_empty() { Vec::new() } else { questions.errors };
+    if is_of_runs && arguments.errors.is_empty() {
+        errors.clear();
+    }
+    if !arguments.live.is_given() && (is_of_runs || !matches!(arguments.backend, Wanted::Native)) {
+        lives.clear();
+    }
     let asked = model::properties(&system, &arguments.properties);
     call.session.definitions(&asked.found);
     if asked.is_bad() {
@@ -71,13 +76,18 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     let formulas: Vec<String> =
         formulas.chain(properties.iter().map(|property| format!("ltl {}", property.text))).collect();
     let schedule = call.schedule;
-    call.conclude(&source, verifiers, &decision, Some(head), &formulas, |result, check, run| {
-        result.trace = run.and_then(|run| match errors.get(check) {
-            Some(error) => Some(trace_document(&system, error, tree, net, &run.trace)),
-            None => {
-                let property = properties.get(check - errors.len())?;
-                Some(run_document(&system, property, schedule, (tree, net), run))
-            }
+    let mut verification =
+        call.conclude(&source, verifiers, &decision, Some(head), &formulas, |result, check, run| {
+            result.trace = run.and_then(|run| match errors.get(check) {
+                Some(error) => Some(trace_document(&system, error, tree, net, &run.trace)),
+                None => {
+                    let property = properties.get(check - errors.len())?;
+                    Some(run_document(&system, property, schedule, (tree, net), run))
+                }
+            });
         });
-    })
+    if !lives.is_empty() {
+        live::answer(call, (&system, &source), &selected, &lives, &watch, &mut verification);
+    }
+    call.show(&source, verification)
 }

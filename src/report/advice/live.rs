@@ -1,14 +1,15 @@
 //! What can be done next about a live property: the commands that take up its lasso, or its limit.
 
 use super::{Advice, Call, about_stop, file_for, violated};
-use crate::report::live::LiveQuestion;
+use crate::report::live::{FairnessReport, LiveQuestion};
 use crate::report::reproducer::quoted;
 use paramcheck_model::system::System;
 use paramcheck_verdict::live::FairnessChoice;
 
 /// Adds the commands to the report of a question about `system`.
 pub fn add(question: &mut LiveQuestion, system: &System, call: &Call<'_>) {
-    let (file, asked) = (quoted(call.file), asked(question, system));
+    let (file, asked) =
+        (quoted(call.file), asked(system, &question.live, &question.formula, question.fairness));
     let own = |ending| file_for(call.file, &question.live, ending);
     let mut all = Vec::new();
     if question.lasso.is_some() {
@@ -35,7 +36,7 @@ pub fn add(question: &mut LiveQuestion, system: &System, call: &Call<'_>) {
 }
 
 /// The options that ask this question.
-fn asked(LiveQuestion { live, formula, fairness, .. }: &LiveQuestion, system: &System) -> String {
+pub fn asked(system: &System, live: &str, formula: &str, fairness: Option<FairnessReport>) -> String {
     let is_named = system.live_named(live).is_some_and(|known| known.text == *formula);
     let property = if is_named { quoted(live) } else { quoted(&format!("{live} = {formula}")) };
     match fairness.filter(|fairness| fairness.asked != FairnessChoice::default().word()) {

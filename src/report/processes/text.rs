@@ -35,6 +35,7 @@ impl Verification {
         if self.instance.is_none() {
             facts.push(order.to_owned());
         }
+        facts.extend(result.fairness.map(|fairness| fairness.phrase().to_owned()));
         facts.extend(self.answered_by(result));
         // Errors of an instance do not depend on the order.
         if self.instance.is_some() && self.schedule != "any" && result.formula.starts_with("ltl ") {

@@ -3,11 +3,15 @@
 use super::table::{Align, Table};
 use super::{BOLD, DIM, GREEN, RED, Style, YELLOW, grouped, time};
 use crate::report::Answer;
-use crate::report::crosscheck::{Compared, Crosscheck};
+use crate::report::crosscheck::{Asked, Compared, Crosscheck};
 
 /// The table of sizes, and why it ends where it does.
 pub fn sizes(report: &Crosscheck, style: &Style) -> String {
-    let names: Vec<&str> = report.questions.iter().map(|question| question.error.as_str()).collect();
+    let errors = report.questions.iter().filter_map(|question| match &question.asked {
+        Asked::Error(name) => Some(name.as_str()),
+        Asked::Live(_) => None,
+    });
+    let names: Vec<&str> = errors.collect();
     let mut columns = vec![("size", Align::Right), ("instances", Align::Right), ("states", Align::Right)];
     columns.extend(names.iter().map(|name| (*name, Align::Left)));
     columns.push(("time", Align::Left));
@@ -61,7 +65,8 @@ pub fn compared(question: &Compared, prefix: &str, style: &Style) -> String {
     };
     let width = style.name_width;
     let head = style.paint(code, &format!("{word:<11}"));
-    let name = style.paint(BOLD, &format!("{:<width$}", question.error));
+    let (Asked::Error(name) | Asked::Live(name)) = &question.asked;
+    let name = style.paint(BOLD, &format!("{name:<width$}"));
     let time = style.paint(DIM, &format!("({})", time(question.time_ms)));
     format!("{prefix}{head}  {name}  {}  {time}\n", question.text)
 }

@@ -30,7 +30,7 @@ pub fn summary(question: &LiveQuestion) -> String {
         (_, Some(reason)) => summary_of_reason(reason.code).to_owned(),
         _ => "for every size".to_owned(),
     }];
-    facts.extend(question.fairness.map(|one| one.needed.unwrap_or(one.granted).phrase().to_owned()));
+    facts.extend(question.fairness.map(|one| one.phrase().to_owned()));
     if !question.invariants.is_empty() {
         facts.push(format!("by {}", question.invariants.join(" + ")));
     }

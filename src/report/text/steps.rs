@@ -28,7 +28,7 @@ pub fn trace(document: &TraceDocument, count: usize, style: &Style) -> String {
         lines.marking(&document.instance, &document.marking);
     }
     if let Some(live) = document.live.as_ref().filter(|_| count == document.trace.len()) {
-        lines.fact("violates", &format!("`{}`: {}", live.formula, live.story()));
+        lines.fact("against", &format!("`{}`: {}", live.formula, live.story()));
     }
     text
 }

@@ -8,12 +8,13 @@ use rustc_hash::FxHashSet;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::{self, Graph, Outcome, Refusal};
+use paramcheck_nets::explore::fair::{Graph, Outcome};
 use paramcheck_nets::instance::enumerate::{Trees, trees_within};
 use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::unfold::try_unfold;
 
 use super::LiveViolated;
+use super::instance::recheck;
 use crate::scout::{STATES_PER_INSTANCE, Sizes};
 use crate::{Explored, InternalBug, Options};
 
@@ -69,26 +70,8 @@ impl<'a> Search<'a> {
     pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, InternalBug> {
         let Some(found) = self.found.take() else { return Ok(None) };
         let Options { budget, .. } = self.options;
-        let check = |budget: &_| {
-            fair::check(
-                self.system,
-                &found.net,
-                &self.live.form,
-                &self.fairness,
-                &found.lasso,
-                usize::MAX,
-                budget,
-            )
-        };
-        let checked = match check(budget) {
-            Err(Refusal::Stopped(_)) => check(&budget.for_evidence()),
-            checked => checked,
-        };
-        match checked {
-            Ok(()) => Ok(Some(found)),
-            Err(reason) if reason.is_undecided() => Ok(None),
-            Err(reason) => Err(InternalBug::Lasso { live: self.live.name.clone(), reason }),
-        }
+        let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;
+        Ok(checked.is_ok().then_some(found))
     }
 
     /// Searches one instance, within `states` markings; whether it was seen to have the property.

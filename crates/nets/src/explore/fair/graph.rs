@@ -84,6 +84,11 @@ impl<'a> Graph<'a> {
         self.markings.values.len()
     }
 
+    /// Whether these are all, and the steps of all are known.
+    pub fn is_complete(&self) -> bool {
+        self.edges.len() == self.states()
+    }
+
     /// How many steps were found so far.
     pub fn steps(&self) -> usize {
         self.edges.iter().map(|edges| edges.len()).sum()

@@ -1,0 +1,178 @@
+//! The search for fair cycles: held against the crate `temporal` and NuSMV on random instances, and at its limits;
+//! lassos that are none; false verdicts, which `crosscheck` must see.
+
+mod nusmv;
+mod twin;
+
+use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
+use paramcheck_model::system::System;
+use paramcheck_nets::explore::fair::{Graph, Lasso, Outcome, Refusal, check, search};
+use paramcheck_nets::explore::trace::Trace;
+use paramcheck_nets::instance::enumerate::trees;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::crosscheck::live::{LiveContradiction, compare, sweep};
+use paramcheck_verdict::crosscheck::{Agreement, Plan};
+use paramcheck_verdict::live::{FairnessChoice, LiveVerdict, decide};
+use paramcheck_verdict::{Options, Status};
+
+use super::support::random::{self, Random};
+use super::support::{case, seeds, system};
+
+/// A random instance with questions.
+struct Case {
+    text: String,
+    system: System,
+    net: Net,
+    /// The same with the choices of collectives listed.
+    listed: Net,
+    fairness: Fairness,
+    lives: Vec<NamedLive>,
+}
+
+impl Case {
+    /// Every fifth has collectives.
+    fn new(seed: u64) -> Option<Case> {
+        let (text, system) = if seed.is_multiple_of(5) {
+            random::collective::system(seed)
+        } else {
+            random::live::system(seed)
+        };
+        let net = unfold(&system, &(1..=4).rev().find_map(|size| trees(&system, size).next())?);
+        let listed = net.expanded(60).ok()?.into_owned();
+        let (fairness, lives) = random::live::questions(&system, seed);
+        Some(Case {
+            text: format!("seed {seed}, {fairness:?}\n{text}"),
+            system,
+            net,
+            listed,
+            fairness,
+            lives,
+        })
+    }
+
+    fn check(&self, live: &Live, fairness: &Fairness, lasso: &Lasso) -> Result<(), Refusal> {
+        check(&self.system, &self.net, live, fairness, lasso, usize::MAX, &Budget::unlimited())
+    }
+
+    /// What the search says; a lasso must be accepted.
+    fn search(&self, live: &Live, fairness: &Fairness, max_states: usize) -> Outcome {
+        let outcome = search(&self.net, live, fairness, max_states, &Budget::unlimited());
+        if let Outcome::Violated(lasso) = &outcome {
+            assert_eq!(self.check(live, fairness, lasso), Ok(()), "{live:?}, {}", self.text);
+        }
+        outcome
+    }
+
+    fn holds(&self, live: &Live, fairness: &Fairness) -> bool {
+        self.search(live, fairness, usize::MAX) == Outcome::Holds
+    }
+}
+
+#[test]
+fn search_and_twin_agree() {
+    // By how many of the three rungs a property holds.
+    let mut counts = [0; 4];
+    for case in seeds(300, 2000).filter_map(Case::new) {
+        for NamedLive { form, .. } in &case.lives {
+            let rungs = [Strength::Progress, Strength::Weak, Strength::Strong]
+                .map(|most| case.fairness.at_most(most));
+            let holding = rungs.iter().filter(|fairness| {
+                let holds = twin::holds(&case.listed, form, fairness);
+                assert_eq!(case.holds(form, fairness), holds, "{form:?} under {fairness:?}, {}", case.text);
+                let cut = case.search(form, fairness, 4);
+                assert!(
+                    cut == Outcome::StateLimit || (cut == Outcome::Holds) == holds,
+                    "{form:?}, {}",
+                    case.text
+                );
+                holds
+            });
+            counts[holding.count()] += 1;
+        }
+    }
+    assert!(counts.iter().all(|&count| count >= 3), "{counts:?}");
+}
+
+/// A random walk, with random claims about it; its loop closes.
+fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
+    let (mut steps, mut markings) = (Vec::new(), vec![net.initial()]);
+    for at in 0..random.below(10) {
+        let Some(step) = net.step(&markings[at], random.below(net.step_count(&markings[at]).max(1))) else {
+            break;
+        };
+        markings.push(step.after(&markings[at]));
+        steps.push(step);
+    }
+    let loop_from = (0..steps.len()).find(|&at| markings[at] == markings[steps.len()] && random.chance(70));
+    let component = net.components().indices().nth(random.below(2 * net.components().len()));
+    Lasso {
+        loop_from,
+        component,
+        waits_from: random.below(steps.len() + 2),
+        trace: Trace { steps, markings },
+    }
+}
+
+#[test]
+fn search_and_check_agree_on_random_walks() {
+    let (mut accepted, mut refusals) = (0, std::collections::HashSet::new());
+    let mut random = Random::new(1);
+    for case in seeds(300, 2000).filter_map(Case::new) {
+        let lassos: Vec<Lasso> = (0..40).map(|_| random_lasso(&case.net, &mut random)).collect();
+        for NamedLive { form, .. } in &case.lives {
+            let holds = case.holds(form, &case.fairness);
+            for lasso in &lassos {
+                match case.check(form, &case.fairness, lasso) {
+                    Ok(()) if holds => panic!("{lasso:?} is accepted against {form:?}, {}", case.text),
+                    Ok(()) => accepted += 1,
+                    Err(refusal) => refusals.extend([std::mem::discriminant(&refusal)]),
+                }
+            }
+        }
+    }
+    // All but wrong steps, an open loop and the two limits.
+    assert!(accepted > 100 && refusals.len() == 8, "{accepted}, {refusals:?}");
+}
+
+#[test]
+fn large_instances_are_searched_as_far_as_needed() {
+    let system = system(
+        "component Cell { states off, on; init off; off -> on; on -> off; }
+         Row() <- new x . (Cell(x), Row()) | new x . (Cell(x));
+         live lit = true ~> some on;",
+    );
+    let net = unfold(&system, &trees(&system, 13).next().unwrap());
+    let (lit, fairness, budget) = (&system.lives[0].form, &system.fairness, Budget::unlimited());
+    let mut graph = Graph::new(&net, 1 << 13);
+    let near = graph.search(&Live::Terminates, fairness, &budget);
+    assert!(matches!(near, Outcome::Violated(_)) && !graph.is_complete());
+    assert_eq!(graph.search(lit, fairness, &budget.with_work(3)), Outcome::Stopped(Stop::Work));
+    assert_eq!((graph.search(lit, fairness, &budget), graph.states()), (Outcome::Holds, 1 << 13));
+    assert_eq!(graph.search(&Live::Terminates, fairness, &budget), near);
+    assert_eq!(search(&net, lit, fairness, 100, &budget), Outcome::StateLimit);
+}
+
+#[test]
+fn false_verdicts_are_contradicted() {
+    let system = case("liveness/root-lock.rs");
+    let live = system.live_named("settles").unwrap();
+    let verdict = |choice| decide(&system, &live, choice, &Options::default()).unwrap();
+    let plan = Plan { max_size: 3, max_states: 10_000, threads: 1 };
+    let compared = |verdict: &LiveVerdict| {
+        compare(verdict, &sweep(&system, verdict, &plan, &Budget::unlimited()).unwrap())
+    };
+
+    let mut proved = verdict(FairnessChoice::AsWritten);
+    assert_eq!(compared(&proved), Ok(Agreement::ProvedAndUnreached { up_to: 3 }));
+    if let Status::Proved(proof) = &mut proved.status {
+        proof.fairness = proof.fairness.at_most(Strength::Progress);
+    }
+    assert_eq!(compared(&proved), Err(LiveContradiction::ProvedButViolated(3)));
+
+    let violated = verdict(FairnessChoice::None);
+    assert!(matches!(compared(&violated), Ok(Agreement::ViolatedAndReached { size: 3, .. })));
+    let forged = LiveVerdict { choice: FairnessChoice::Strong, ..violated };
+    assert_eq!(compared(&forged), Err(LiveContradiction::ViolatedButHolds(3)));
+}

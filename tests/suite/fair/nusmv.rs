@@ -1,0 +1,97 @@
+//! The same questions to NuSMV. The variable `t` is the transition that fires next, or -1 once the run has ended; a
+//! weak transition is a `JUSTICE`, a strong one a `COMPASSION`.
+
+use itertools::Itertools;
+
+use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use paramcheck_nets::explore::fair::strength;
+use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_text::index::Idx;
+
+use super::Case;
+use crate::suite::support::seeds;
+use crate::suite::support::tools::{Scratch, output, program};
+
+fn model(net: &Net, fairness: &Fairness) -> String {
+    let mut text = format!(
+        "MODULE main\nVAR t : -1..{0};\nINVAR t < {0}\nTRANS t < 0 -> next(t) < 0\n",
+        net.transitions().len()
+    );
+    for (id, component) in net.components().enumerate() {
+        let cases = net.transitions().iter().enumerate().filter_map(|(t, transition)| {
+            Some(format!(
+                "t = {t} : {}; ",
+                transition.moves.iter().find(|one| one.component == id)?.to.index()
+            ))
+        });
+        let (cases, c, initial) = (cases.collect::<String>(), id.index(), component.initial.index());
+        text += &format!("VAR c{c} : 0..{};\n", component.state_count);
+        text += &format!("ASSIGN init(c{c}) := {initial}; next(c{c}) := case {cases}TRUE : c{c}; esac;\n");
+    }
+    for (t, transition) in net.transitions().iter().enumerate() {
+        let enabled = transition
+            .moves
+            .iter()
+            .map(|one| format!("c{} = {}", one.component.index(), one.from.index()))
+            .join(" & ");
+        text += &format!("INVAR t = {t} -> {enabled}\n");
+        text += &match strength(net, fairness, transition) {
+            Strength::Unfair => String::new(),
+            Strength::Progress => format!("INVAR {enabled} -> t >= 0\n"),
+            Strength::Weak => format!("JUSTICE {enabled} -> t = {t}\n"),
+            Strength::Strong => format!("COMPASSION ({enabled}, t = {t})\n"),
+        };
+    }
+    text
+}
+
+fn formula(net: &Net, live: &Live) -> Option<String> {
+    let is_in = |id: ComponentId, places: &Places| {
+        let own = places.iter().filter(|place| place.0 == net.components()[id].component_type);
+        format!("(FALSE{})", own.map(|place| format!(" | c{} = {}", id.index(), place.1.index())).join(""))
+    };
+    let all = || net.components().indices();
+    let has = |places| all().map(|id| is_in(id, places)).join(" | ");
+    Some(match live {
+        Live::Terminates => "F (t < 0)".to_owned(),
+        Live::Eventually(goal) => format!("F ({})", has(goal)),
+        Live::Recurs(goal) => format!("G F ({})", has(goal)),
+        Live::Response { from, to } => {
+            all().map(|id| format!("(G ({} -> F {}))", is_in(id, from), is_in(id, to))).join(" & ")
+        }
+        Live::PossibleSome(_) | Live::PossibleEach(_) => return None,
+    })
+}
+
+#[test]
+#[cfg_attr(not(long_tests), ignore = "runs NuSMV: PARAMCHECK_LONG=1")]
+fn nusmv_answers_the_same() {
+    let scratch = Scratch::new();
+    let path = scratch.path().join("fair.smv");
+    // By itself NuSMV answers in an order of its own.
+    let script = scratch.path().join("script");
+    let checks = (0..4).map(|number| format!("check_ltlspec -n {number}\n")).join("");
+    std::fs::write(&script, format!("set on_failure_script_quits\ngo\n{checks}quit\n")).unwrap();
+    let mut by_fairness = 0;
+    for case in seeds(80, 80).filter_map(Case::new) {
+        let (mut text, mut own) = (model(&case.listed, &case.fairness), Vec::new());
+        for live in case.lives.iter().map(|live| &live.form) {
+            let Some(formula) = formula(&case.listed, live) else { continue };
+            text += &format!("LTLSPEC {formula}\n");
+            let holds = case.holds(live, &case.fairness);
+            by_fairness +=
+                usize::from(holds && !case.holds(live, &case.fairness.at_most(Strength::Progress)));
+            own.push(holds);
+        }
+        std::fs::write(&path, &text).unwrap();
+        let printed = output(program("NuSMV").args(["-dcx", "-source"]).arg(&script).arg(&path));
+        let answers = printed.lines().filter(|line| line.starts_with("-- specification"));
+        assert_eq!(
+            answers.map(|line| line.ends_with("is true")).collect_vec(),
+            own,
+            "{}{text}{printed}",
+            case.text
+        );
+    }
+    assert!(by_fairness >= 3, "{by_fairness}");
+}
