@@ -45,3 +45,6 @@ component Fire {
 }
 
 error stuck = deadlock & (#Well.full == 1 & #Fire.empty == 1);
+
+// Proved: water only moves towards the fire, and the line holds only so much of it.
+live water = true ~> some Fire.full;

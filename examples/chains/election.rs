@@ -34,3 +34,7 @@ Row1(x) <- (Node[right](x)) | new y . <neighbours(x, y)> (Node(x), Row1(y));
 
 error two = #leader >= 2;
 error nobody = #idle + #left + #right == 0 & !#leader >= 1;
+
+// Both proved: the waves only move towards each other, and a leader stays one.
+live elected = eventually some leader;
+live led = always eventually some leader;

@@ -4,7 +4,7 @@
 // Source: Courtois, Heymans and Parnas, Concurrent control with readers and writers, CACM 1971.
 // Known: safe; writers can starve (the same paper).
 //
-// Answer: all proved. Whoever enters has looked at everybody else.
+// Answer: no error is reached. Whoever enters has looked at everybody else.
 
 component Proc {
     states idle, read, write;
@@ -22,3 +22,7 @@ Room() <- new x . <proc(x)> (Proc(x), Room()) | new x . <proc(x)> (Proc(x));
 
 error writers = #write >= 2;
 error mixed = #write >= 1 & #read >= 1;
+
+// Violated, however fair: two who read by turns never leave the room empty.
+fair strong *;
+live writes = always eventually write;

@@ -50,3 +50,7 @@ Members(a, b) <-
 
 critical Head.has, Member.busy;
 error astray = #away == 0 & #busy != 0;
+
+// Every member gets the token again and again, if no head always makes the same choice.
+fair strong pass, send;
+live turn = always eventually Member.busy;

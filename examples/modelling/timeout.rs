@@ -4,6 +4,7 @@
 //
 // Answer: one client at most is being served, and nothing gets stuck. Without the transition `gone
 // -receive-> idle` the server would wait for ever for a client that gave up: a deadlock.
+// With it, whoever has asked becomes idle again, and then anybody can ask.
 
 component Client {
     states idle, waiting, gone;
@@ -29,3 +30,6 @@ Clients(s) <-
 
 error two = #waiting + #gone >= 2;
 error idleserver = #waiting + #gone >= 1 & #free >= 1;
+
+live answered = waiting, gone ~> idle;
+live welcome = possible waiting;

@@ -37,3 +37,7 @@ Chain(l, r) <-
   | new p, m . <seat(l, p, m)> (Fork(l), Phil(p), Chain(m, r));
 
 error greedy = #think + #eat <= 0;
+
+// Two may be polite for ever. But all can put their forks down, and then anybody can eat.
+live meal = eventually some eat;
+live hope = possible some eat;

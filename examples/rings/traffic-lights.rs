@@ -31,3 +31,6 @@ Streets(x, z) <-
   | new y . <next(x, y)> (Light(x), Streets(y, z));
 
 error crash = #green + #amber >= 2;
+
+// Proved without fairness: the only thing that can happen is that the right moves on.
+live turn = always eventually green;

@@ -20,3 +20,6 @@ error early = some done above some works;
 error top = #works >= 1 & wsks { ex1 x: x in done & all1 y: y = x | y below x };
 error orphan = wsks { ex1 x, y: x in done & y in works & x above y & x meets y };
 error unordered = some done right of some works;
+
+// Proved: a lowest task that works can finish, and none starts again.
+live built = works ~> done;

@@ -33,3 +33,6 @@ Tree(x) <-
 Quiet(x) <- (Node(x)) | new y, z . <talk(x, y) + talk(x, z)> (Node(x), Quiet(y), Quiet(z));
 
 error forgotten = #knows == 0;
+
+// Proved: with every step one fewer is silent.
+live ends = terminates;

@@ -31,3 +31,6 @@ Digits(d) <-
   | new e . <out(d) up(e)> (Digit(d), Lamp(e));
 
 error short = #lit >= 1 & #Digit.zero >= 4;
+
+// Proved, however long it takes: a digit that moved for ever would carry for ever, up to the lamp.
+live stops = terminates;

@@ -13,6 +13,7 @@ use paramcheck_model::lower::lower;
 use paramcheck_model::syntax::parse;
 use paramcheck_model::syntax::print::format;
 use paramcheck_model::system::System;
+use paramcheck_verdict::live::{self, FairnessChoice};
 use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
 
 mod constructs;
@@ -96,7 +97,15 @@ fn answers(system: &System, invariants: InvariantChoice) -> Answers {
         Status::Violated(violated) => (error.name, Expected::Violated(violated.tree.size())),
         Status::Unknown(_) => (error.name, Expected::Unknown),
     };
-    errors.into_iter().map(answer).collect()
+    let lives = system.lives.iter().map(|one| {
+        let answer = match live::decide(system, one, FairnessChoice::default(), &options).unwrap().status {
+            Status::Proved(_) => Expected::Proved,
+            Status::Violated(violated) => Expected::Violated(violated.tree.size()),
+            Status::Unknown(_) => Expected::Unknown,
+        };
+        (one.name.clone(), answer)
+    });
+    errors.into_iter().map(answer).chain(lives).collect()
 }
 
 /// Checks the models of one family.
@@ -141,6 +150,17 @@ fn every_family_is_tested() {
     let families: Vec<_> =
         folders().iter().map(|folder| folder.strip_prefix(examples()).unwrap().to_owned()).collect();
     assert_eq!(families, FAMILIES.map(PathBuf::from));
+}
+
+#[test]
+fn every_family_has_a_live_property() {
+    let texts = texts();
+    for family in FAMILIES {
+        assert!(
+            texts.iter().any(|(name, text)| name.starts_with(family) && text.contains("\nlive ")),
+            "{family}"
+        );
+    }
 }
 
 #[test]

@@ -167,7 +167,9 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
             continue;
         }
         let (wrong, right) = (example(code.explanation, "Wrong:"), example(code.explanation, "Right:"));
-        let found = codes_of(&wrong);
+        let mut found = codes_of(&wrong);
+        // Where nobody waits, the cause has a warning of its own.
+        found.retain(|id| (code.id, *id) != ("W0219", "W0215"));
         // The parser is faster with this one.
         if code.id != "E0230" {
             assert_eq!(found.iter().filter(|id| **id != code.id).count(), 0, "{}: {found:?}", code.id);

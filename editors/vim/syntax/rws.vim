@@ -15,7 +15,10 @@ syntax match rwsCall /\<[A-Za-z_][A-Za-z0-9_']*\ze\s*(/
 syntax match rwsControl /\<\%(all\|some\|within\|\%(left\|right\)\s\+of\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\<\%(left\|right\|next\|first\|last\|above\|below\|meets\)\ze\s\+\%(of\>\)\@![A-Za-z_]/
 syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
-syntax match rwsOperator /<-\|->\|[<>=]=\|!=\|[#<>|&!+*]/
+syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/
+syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_]/
+syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
+syntax match rwsOperator /\~>\|<-\|->\|[<>=]=\|!=\|[#<>|&!+*]/
 syntax match rwsComment /\/\/.*$/ contains=rwsTodo
 syntax region rwsComment start=/\/\*/ end=/\*\// contains=rwsTodo
 syntax keyword rwsTodo TODO FIXME contained

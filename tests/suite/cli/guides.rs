@@ -226,3 +226,8 @@ fn the_page_about_unknown_shows_its_models() {
 fn the_usual_questions_about_structure_are_those_of_the_examples() {
     pretty_assertions::assert_eq!(models_shown("docs/language.md", false), models("structure"));
 }
+
+#[test]
+fn the_page_about_liveness_shows_what_its_models_say() {
+    assert_eq!(models_shown("docs/liveness.md", false).len(), 6);
+}

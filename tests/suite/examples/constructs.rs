@@ -100,6 +100,17 @@ pub(super) const ALL: &[&str] = &[
     "wsks: meets",
     "borrowed parameter",
     "owned parameter",
+    "terminates",
+    "~>",
+    "always eventually",
+    "always eventually some",
+    "true ~> some",
+    "eventually some",
+    "possible",
+    "possible some",
+    "fair weak",
+    "fair strong",
+    "unfair",
 ];
 
 /// The constructs that `text` uses.

@@ -88,7 +88,7 @@ fn bad_cases_give_what_they_are_bad_for() {
         "bad-unknown-port E0203",
         "bad-unknown-state E0204",
         "warn-fair-unused W0221",
-        "warn-never-entered W0219",
+        "warn-never-entered W0215 W0219",
     ];
     assert_eq!(found.collect_vec(), expected);
 }

@@ -3,6 +3,8 @@
 //! All places are empty: only what the printer shows matters here.
 
 use paramcheck_model::collective::{self, Side};
+use paramcheck_model::live::Strength;
+use paramcheck_model::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Transitions};
 use paramcheck_model::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
     Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
@@ -32,6 +34,7 @@ fn name() -> impl Strategy<Value = Ident> {
         1 => prop::sample::select(vec!["wsks", "forbidden", "and", "or", "not", "deadlock_", "νx", "éa"])
             .prop_map(str::to_owned),
         1 => "all|some|in|left|right|of|within|guard",
+        1 => "live|fair|unfair|weak|strong|always|eventually|possible|terminates|some",
     ]
     .prop_filter("reserved", |text| Keyword::find(text).is_none() && text != "deadlock")
     .prop_map(identifier)
@@ -235,10 +238,41 @@ fn item() -> impl Strategy<Value = Item> {
         4 => rule.prop_map(Item::Rule),
         2 => link.prop_map(Item::Link),
         3 => error.prop_map(Item::Error),
+        2 => live().prop_map(Item::Live),
+        1 => fairness().prop_map(Item::Fairness),
         1 => vec(count_term(), 1..6)
             .prop_map(|states| Item::Critical(Critical { states, span: NOWHERE })),
         1 => name().prop_map(|predicate| Item::System(SystemDeclaration { predicate, span: NOWHERE })),
     ]
+}
+
+fn live() -> BoxedStrategy<LiveDefinition> {
+    let side = || {
+        let named =
+            (option::of(name()), name()).prop_map(|(component, state)| States::Named(component, state));
+        vec(prop_oneof![3 => named, 1 => name().prop_map(States::All)], 1..6)
+    };
+    let form = prop_oneof![
+        1 => Just((Vec::new(), Form::Terminates, Vec::new())),
+        3 => (side(), Just(Form::Response), side()),
+        4 => (Just(Vec::new()), prop::sample::select(Form::PREFIXED.to_vec()), side()),
+    ];
+    (name(), form)
+        .prop_map(|(name, (from, form, to))| LiveDefinition { name, form, from, to, span: NOWHERE })
+        .boxed()
+}
+
+fn fairness() -> BoxedStrategy<FairnessDeclaration> {
+    let item = prop_oneof![
+        Just(Transitions::Others(NOWHERE)),
+        (option::of(name()), name()).prop_map(|(component, port)| Transitions::Port(component, port)),
+        name().prop_map(Transitions::AllInternal),
+        (option::of(name()), name(), name()).prop_map(|(of, from, to)| Transitions::Internal(of, from, to)),
+    ];
+    let strength = prop::sample::select(vec![Strength::Unfair, Strength::Weak, Strength::Strong]);
+    (strength, vec(item, 1..6))
+        .prop_map(|(strength, items)| FairnessDeclaration { strength, items, span: NOWHERE })
+        .boxed()
 }
 
 /// A model.

@@ -9,15 +9,18 @@ use crate::words::{Word, WordKind};
 /// What can stand here.
 pub(super) fn complete(mut place: Place<'_>) -> Vec<CompletionItem> {
     let item = item_of(place.text, place.before);
+    let is_rule = item.get(1).is_some_and(|word| word.text(place.text) == "(");
     match item.first().map_or("", |word| word.text(place.text)) {
         "" => {
-            place.keywords(&["component", "link", "error", "critical", "system"]);
+            place.keywords(&["component", "link", "error", "critical", "system", "live", "fair", "unfair"]);
             place.symbols(Kind::Predicate);
         }
         "component" => component(&mut place, item),
         "error" => error(&mut place, item),
         "critical" => term(&mut place),
         "system" => place.symbols(Kind::Predicate),
+        "live" if !is_rule => live(&mut place, item),
+        "fair" | "unfair" if !is_rule => fairness(&mut place, item),
         _ => rule(&mut place, item),
     }
     place.items
@@ -128,6 +131,41 @@ fn error(place: &mut Place<'_>, item: &[Word]) {
         (_, "left" | "right") => place.keywords(&["of"]),
         ("within", _) | (_, "of" | "above" | "below" | "meets") => place.keywords(&["some"]),
         (_, "within") => place.symbols(Kind::Predicate),
+        _ => {}
+    }
+}
+
+fn live(place: &mut Place<'_>, item: &[Word]) {
+    let form: Vec<&str> = item.iter().skip(2).map(|word| word.text(place.text)).collect();
+    match form[..] {
+        ["="] => {
+            place.keywords(&["always eventually", "eventually some", "possible", "terminates"]);
+            term(place);
+        }
+        ["=", "always"] => place.keywords(&["eventually"]),
+        ["=", "eventually"] | ["=", "true", "~>"] => place.keywords(&["some"]),
+        ["=", "possible"] | ["=", "always", "eventually"] => {
+            place.keywords(&["some"]);
+            term(place);
+        }
+        [.., "some" | "~>" | "," | "."] => term(place),
+        _ => {}
+    }
+}
+
+fn fairness(place: &mut Place<'_>, item: &[Word]) {
+    let words: Vec<&str> = item.iter().map(|word| word.text(place.text)).collect();
+    match words[..] {
+        ["fair"] => place.keywords(&["weak", "strong"]),
+        ["fair", _] | ["unfair"] | [.., ","] => {
+            place.symbols(Kind::Port);
+            place.symbols(Kind::ComponentType);
+        }
+        [.., component, "."] => {
+            place.symbols(Kind::Port);
+            states_of(place, component);
+        }
+        [.., component, ".", _, "->"] => states_of(place, component),
         _ => {}
     }
 }

@@ -32,6 +32,7 @@ pub(super) fn describe(
             written(&|item| matches!(item, Item::Component(one) if one.name.text == *name))
         }
         Kind::Link => written(&|item| matches!(item, Item::Link(one) if one.name.text == *name)),
+        Kind::Live => written(&|item| matches!(item, Item::Live(one) if one.name.text == *name)),
         Kind::State => state(symbol, tree),
         Kind::Port => port(name, tree, index, symbol),
         Kind::Predicate => predicate(name, tree, system),

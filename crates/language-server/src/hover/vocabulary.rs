@@ -3,7 +3,7 @@
 use crate::document::Language;
 
 /// Per word of rewriting systems what it begins.
-const REWRITING: [(&str, &str); 25] = [
+const REWRITING: [(&str, &str); 34] = [
     (
         "component",
         "**component** NAME `{ … }`: a component type, a finite automaton. `busy -out-> idle;` is a transition on the port `out`, `a -> b;` one that fires alone.",
@@ -26,6 +26,30 @@ const REWRITING: [(&str, &str); 25] = [
         "critical",
         "**critical** `s, t;` is the error that two or more components are in these states at once.",
     ),
+    (
+        "live",
+        "**live** `name = s ~> t;` says what must happen on every fair run of every instance: who is in `s` comes to `t`.",
+    ),
+    (
+        "fair",
+        "**fair** `weak p;` or `strong p;`: runs that neglect a transition on `p` do not count for live properties. `T ->` are the internal transitions of `T`, `*` all others.",
+    ),
+    ("unfair", "**unfair** `p;`: a transition on `p` need never fire, even if nothing else can."),
+    ("weak", "**weak** fairness: a transition that stays enabled fires."),
+    ("strong", "**strong** fairness: a transition that is enabled again and again fires."),
+    (
+        "always",
+        "**always** `eventually t`: each component whose type has `t` is there again and again. With `some`: somebody is.",
+    ),
+    ("eventually", "**eventually** `some t`: somebody is in `t` once. Behind `always`: again and again."),
+    (
+        "possible",
+        "**possible** `t`: whatever has happened, each component whose type has `t` can still get there. With `some`: somebody can.",
+    ),
+    (
+        "terminates",
+        "**terminates** says that every fair run ends. Whether it ends well is asked by `deadlock`.",
+    ),
     ("system", "**system** `P;` the predicate that is the system; else that of the first rule."),
     ("deadlock", "**deadlock**: nothing can move, and some component is in a state that is not final."),
     (
@@ -38,7 +62,7 @@ const REWRITING: [(&str, &str); 25] = [
     ),
     (
         "some",
-        "**some** `p`: any one other component takes part by this port. In an error, `some a left of some b`: there are such components, all different.",
+        "**some** `p`: any one other component takes part by this port. In an error, `some a left of some b`: there are such components, all different. In a live property: somebody.",
     ),
     ("in", "`all p` **in** `A`: below the atoms of `A` in this rule. In `wsks { … }`: is a member of."),
     (
