@@ -8,6 +8,7 @@ pub mod print;
 use std::collections::BTreeMap;
 
 use crate::component::{StateId, TransitionId, TypeId};
+pub use crate::syntax::ast::live::Strength;
 
 /// States of component types; ascending.
 pub type Places = Vec<(TypeId, StateId)>;
@@ -50,20 +51,6 @@ impl Live {
     pub fn is_possibility(&self) -> bool {
         matches!(self, Live::PossibleSome(_) | Live::PossibleEach(_))
     }
-}
-
-/// How much a run owes a transition; the least first.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Strength {
-    /// Nothing: the run may end while it is enabled.
-    Unfair,
-    /// The run does not end while it is enabled.
-    #[default]
-    Progress,
-    /// It is not enabled for ever, from some point on, without firing.
-    Weak,
-    /// If it is enabled infinitely often, it fires infinitely often.
-    Strong,
 }
 
 /// Which runs count. By default all that make progress.

@@ -4,17 +4,8 @@ use itertools::Itertools;
 
 use super::{Fairness, Strength};
 use crate::component::{TransitionId, TypeId};
+pub use crate::syntax::ast::live::declaration;
 use crate::system::System;
-
-/// The words with which a declaration of this strength begins. `progress` is no word of the language.
-pub fn declaration(strength: Strength) -> &'static str {
-    match strength {
-        Strength::Unfair => "unfair",
-        Strength::Progress => "progress",
-        Strength::Weak => "fair weak",
-        Strength::Strong => "fair strong",
-    }
-}
 
 /// The declarations in one line, the strongest first: `fair strong take; fair weak *;`. Empty if there is nothing
 /// but progress. What was read from a text means the same when this is read again.

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use crate::live::Strength;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -84,6 +83,30 @@ impl States {
             States::Named(component, state) => component.as_ref().unwrap_or(state).span.to(state.span),
             States::All(component) => component.span,
         }
+    }
+}
+
+/// How much a run owes a transition; the least first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Strength {
+    /// Nothing: the run may end while it is enabled.
+    Unfair,
+    /// The run does not end while it is enabled.
+    #[default]
+    Progress,
+    /// It is not enabled for ever, from some point on, without firing.
+    Weak,
+    /// If it is enabled infinitely often, it fires infinitely often.
+    Strong,
+}
+
+/// The words with which a declaration of this strength begins. `progress` is no word of the language.
+pub fn declaration(strength: Strength) -> &'static str {
+    match strength {
+        Strength::Unfair => "unfair",
+        Strength::Progress => "progress",
+        Strength::Weak => "fair weak",
+        Strength::Strong => "fair strong",
     }
 }
 

@@ -7,9 +7,8 @@ use nom::combinator::cut;
 
 use super::input::{Input, ParseResult, name, semicolon};
 use super::item::{equals, qualified};
-use crate::live::Strength;
 use crate::syntax::ast::Item;
-use crate::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Transitions};
+use crate::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Strength, Transitions};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::{Diagnostic, codes};
 use paramcheck_text::reading::shortened;

@@ -4,8 +4,7 @@
 
 use itertools::Itertools;
 
-use crate::live::print::declaration;
-use crate::syntax::ast::live::{FairnessDeclaration, LiveDefinition, States};
+use crate::syntax::ast::live::{FairnessDeclaration, LiveDefinition, States, declaration};
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid,
     Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition,
