@@ -107,7 +107,7 @@ pub enum LiveReason {
     Spurious,
     /// A limit is left, and its instance has more markings than may be visited.
     TooLarge,
-    /// The engine gave up before it had a proof or a limit.
+    /// There are too many limits for the engine, or for the checker.
     Effort,
     /// Time or memory ran out, or the run was interrupted.
     Stopped(Stop),
@@ -187,6 +187,7 @@ impl Question<'_> {
                     let (fairness, is_vacuous) = (fairness.clone(), self.is_vacuous()?);
                     return Ok(Status::Proved(LiveProved { fairness, certificate, is_vacuous }));
                 }
+                Err(Stop::Work) => (LiveReason::Effort, None),
                 Err(stop) => (LiveReason::Stopped(stop), None),
             },
             LiveOutcome::Open { limit, stopped } => {

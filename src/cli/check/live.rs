@@ -73,7 +73,7 @@ impl Call<'_, '_> {
         let trace = self.arguments.trace.as_deref().map(files::name);
         let (file, options) = (self.file_word(source), &self.given_limits());
         let call = advice::Call { file, candidate: None, trace: trace.as_deref(), options };
-        advice::live::add(&mut question, system, &call);
+        advice::live::add(&mut question, system, &call, self.arguments.invariants.is_some());
         self.raise(question.verdict);
         self.session.lines(&text::live::question(&question, &self.prefix(subject), style))?;
         self.session.document.add(Checked::Live(Box::new(question)));

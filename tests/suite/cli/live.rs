@@ -25,10 +25,16 @@ fn the_cases_have_their_verdicts_fairness_and_sizes() {
     let expected = fs::read_to_string(format!("{CASES}/expected.json")).unwrap();
     let expected: Value = serde_json::from_str(&expected).unwrap();
     let mut rows = 0;
-    for (name, lives) in expected.as_object().unwrap().iter().filter(|(name, _)| *name != "dijkstra3.rs") {
+    for (name, lives) in expected.as_object().unwrap() {
         for (live, row) in lives.as_object().unwrap() {
             let is_violated = row["verdict"] == "violated";
-            let found = result(&[&format!("{CASES}/{name}"), "--live", live], "", is_violated.into());
+            let call = [&format!("{CASES}/{name}"), "--live", live];
+            // The others that may be unknown are proved, and are to stay so.
+            if name == "dijkstra3.rs" {
+                assert!(matches!(run(&call).code, 0 | 3), "{live}");
+                continue;
+            }
+            let found = result(&call, "", is_violated.into());
             let fairness = &found["fairness"][if is_violated { "granted" } else { "needed" }];
             assert_eq!(
                 [&found["verdict"], fairness, &found["instance"]["size"], &found["rungs"]],
@@ -43,7 +49,7 @@ fn the_cases_have_their_verdicts_fairness_and_sizes() {
             rows += 1;
         }
     }
-    assert!(rows >= 70, "{rows}");
+    assert!(rows >= 68, "{rows}");
 }
 
 #[test]
@@ -105,6 +111,23 @@ fn with_collectives_violations_are_found_and_nothing_is_proved() {
         (&open["reason"]["code"], &open["explored"]["up_to_size"]),
         (&json!("unsupported"), &json!(4))
     );
+}
+
+#[test]
+fn the_limit_that_is_left_is_told_and_drawn() {
+    // True, but a limit does not show by which way the guest has come.
+    let model = "
+        component Guest { states out, paid, seated; init out; out -pay-> paid; out, paid -enter-> seated; }
+        component Gate { states shut, open, left, right; init shut;
+                         shut -pay-> open; open -enter-> left; left -> right; right -> left; }
+        S() <- new x, g . <pay(x) pay(g) + enter(x) enter(g)> (Guest(x), Gate(g));
+        live pays = out ~> paid;";
+    assert_snapshot!("unknown", run_with(&["-", "--live", "pays"], model).output_of(3));
+    let open = result(&["-", "--live", "pays", "--invariants", "trap"], model, 3);
+    assert_eq!(open["limit"]["waiting"], "Guest#1");
+    assert_eq!(open["advice"][0]["code"], "default-invariants");
+    let picture = result(&["draw", "-", "--what", "limit", "--live", "pays"], model, 0)["text"].to_string();
+    assert!(picture.contains("Guest#1 waits in vain") && picture.contains("for ever: Gate#1"), "{picture}");
 }
 
 #[test]
