@@ -19,7 +19,9 @@ mod suite {
     mod examples;
     mod explanation;
     mod explore;
+    mod fair;
     mod forged;
+    mod forged_live;
     mod formats;
     mod formulas;
     mod history;

@@ -8,6 +8,7 @@ mod answers;
 #[cfg(unix)]
 mod backends;
 mod candidate;
+mod certify_live;
 mod classic;
 mod collective_steps;
 mod commands;
@@ -28,6 +29,7 @@ mod json;
 mod labs;
 mod labs_large;
 mod labs_ltl;
+mod lassos;
 mod limits;
 mod list;
 mod live;
