@@ -1,4 +1,4 @@
-//! Proves safety of distributed systems **of every size at once**.
+//! Proves safety and liveness of distributed systems **of every size at once**.
 //!
 //! A ring, star, tree or chain of any number of components is described once, by rewriting rules (the
 //! language is shown in `docs/language.md`). A question about it, such as "does any instance deadlock", is

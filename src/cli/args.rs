@@ -96,7 +96,7 @@ without MONA (see mona/README.md)
 Licence: MIT or Apache-2.0"
 );
 
-/// Proves safety of distributed systems of every size at once.
+/// Proves safety and liveness of distributed systems of every size at once.
 ///
 /// Reads rewriting systems and answers, for each error asked for, whether some instance of the system
 /// reaches it: `proved` (none does, whatever its size), `violated` (with an instance and the steps that

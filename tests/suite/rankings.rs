@@ -126,7 +126,7 @@ fn wrong_readings_of_the_rule_are_caught() {
         Reading::StrongOnTheProduct,
         Reading::WeakIsStrong,
         Reading::NoRunEnds,
-        Reading::ReadingStepsDropped,
+        Reading::IdleStepsDropped,
         Reading::UnfairMakesProgress,
         Reading::InteractionReadOneByOne,
     ];

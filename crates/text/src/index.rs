@@ -25,10 +25,12 @@ macro_rules! define_index {
         $vis struct $name(u32);
 
         impl $crate::index::Idx for $name {
+            #[inline]
             fn new(position: usize) -> Self {
                 debug_assert!(u32::try_from(position).is_ok());
                 $name(position as u32)
             }
+            #[inline]
             fn index(self) -> usize {
                 self.0 as usize
             }

@@ -23,7 +23,7 @@ pub(super) enum Reading {
     StrongOnTheProduct,
     WeakIsStrong,
     NoRunEnds,
-    ReadingStepsDropped,
+    IdleStepsDropped,
     UnfairMakesProgress,
     InteractionReadOneByOne,
 }
@@ -78,7 +78,7 @@ impl<'n> Twin<'n> {
         let steps = net
             .transitions()
             .iter()
-            .filter(|it| reading != Reading::ReadingStepsDropped || before(it) != after(it));
+            .filter(|it| reading != Reading::IdleStepsDropped || before(it) != after(it));
         let markings = if reading == Reading::Coarse {
             let states = net
                 .components()

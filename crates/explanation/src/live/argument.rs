@@ -175,14 +175,16 @@ impl<'a> Case<'a> {
         let (net, markings) = (self.instance.net, self.markings());
         let enabling = |id| markings.iter().filter(move |marking| net.is_enabled(id, marking));
         if let Some(stops) = self.stop(|_, id| enabling(id).next().is_none()) {
-            return Some(format!("for want of a reachable marking like that, {stops}"));
+            return Some(format!(
+                "few reachable markings are left, and they do not enable everything. So {stops}"
+            ));
         }
         let strong = self.stopped(Strength::Strong);
         let is_unfair = |marking: &Marking| strong.iter().any(|&id| net.is_enabled(id, marking));
         let stops = self.stop(|_, id| {
             enabling(id).all(|it| is_unfair(it) || is_unfair(&net.transitions()[id].after(it)))
         })?;
-        Some(format!("lest a stopped step be enabled again and again, against strong fairness, {stops}"))
+        Some(format!("strong fairness rules out the markings that enable a stopped step. So {stops}"))
     }
 
     /// By where a component ends up; or else by whether a step goes on.

@@ -20,14 +20,14 @@ pub(super) fn explanation(system: &System, form: &Live, certificate: &LiveCertif
         let own = certificate.configurations.iter().filter(|one| one.predicate == predicate.name);
         let own = own.filter(|one| one.waits || !is_about_each).collect_vec();
         let (head, parameters) = head(system, predicate);
-        let which = if is_about_each { " that has who waits" } else { "" };
+        let which = if is_about_each { " where somebody waits" } else { "" };
         let fate = match own.iter().any(|one| one.activity > 0) {
             _ if own.is_empty() => "there is no such run".to_owned(),
             false => "all steps stop".to_owned(),
             true if id == system.root => "steps could go on only in markings that are excluded".to_owned(),
             true => going_on(&own, &parameters),
         };
-        format!("in a {head}{which}, {fate}")
+        format!("in each {head}{which}, {fate}")
     });
     LiveExplanation {
         ending: certificate.ending.as_ref().map(|proof| format!("no run ends {wrongly}: {}", by(proof))),
