@@ -18,12 +18,13 @@ use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, 
 
 /// What helps Spacer with these clauses, and keeps it from rewriting them before it begins: the states in its
 /// refutation are those of the clauses then.
-const SETTINGS: [&str; 5] = [
+const SETTINGS: [&str; 6] = [
     "fp.engine=spacer",
     "fp.spacer.push_pob=true",
     "fp.xform.slice=false",
     "fp.xform.inline_linear=false",
     "fp.xform.inline_eager=false",
+    "fp.xform.subsumption_checker=false",
 ];
 
 /// How often Spacer is run. It depends on luck whether it needs a second for a question or many: of forty
