@@ -124,10 +124,10 @@ fn a_long_rule_costs_the_width_of_its_cut() {
 /// A fixpoint that lacks terms finds no failing marking. That must not pass for a proof.
 #[test]
 fn too_many_terms_end_with_the_reason() {
-    // Each of the 2¹⁵ markings of `P` has a term of its own.
+    // Each of the 2¹⁵ markings of `P` has a term of its own, and `deadlock` keeps them apart.
     let each = |text: &str, between| (0..15).map(|at| text.replace('$', &at.to_string())).join(between);
     let system = support::system(&format!(
-        "{} S() <- new {all} . P({all}); P({all}) <- ({}); error e = wsks {{ {} & (ex1 x: x in P) }};",
+        "{} S() <- new {all} . P({all}); P({all}) <- ({}); error e = deadlock & wsks {{ {} & (ex1 x: x in P) }};",
         each("component N$ { states off, on; init on; }", " "),
         each("N$(x$)", ", "),
         each("(ex1 x: x in N$.on)", " & "),

@@ -184,6 +184,16 @@ impl Prover for Script {
         Ok((self.answer)())
     }
 
+    fn ask_in_rounds(
+        &mut self,
+        _: Vec<InteractionFiring>,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<()>, ()> {
+        self.log.borrow_mut().push(format!("rounds: {}", question(kinds, effort)));
+        Ok((self.answer)())
+    }
+
     fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
 
     fn ask_with_pairs(
