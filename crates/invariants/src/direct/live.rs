@@ -2,7 +2,7 @@
 //!
 //! A fair run that violates a property ends, which is a matter of [`safety`], or it has a *limit*: who stays where
 //! for ever, which transitions fire again and again, and a marking that recurs. A limit is refuted if a component
-//! that moves does not go round in circles, if fairness forbids it, if it has places that are [`never`] together,
+//! that moves does not go round in circles, if fairness forbids it, if it has places that are never together,
 //! if an invariant excludes its marking, or if a ranking falls in it. Limits of all instances are computed as
 //! markings are: by a [`fixpoint`] over the grammar, with what is [learnt](learn) from single instances.
 //!
