@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use paramcheck_invariants::outcome::Scout;
+pub(super) use paramcheck_invariants::outcome::NoScout;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -42,11 +42,6 @@ pub(super) fn barren(system: &str) -> String {
          !terminated; check is_over = always terminated; check goes_on = always !terminated;"
     )
 }
-
-/// A scout that sees nothing.
-pub(super) struct NoScout;
-
-impl Scout for NoScout {}
 
 /// The system of `text`, which has a meaning.
 pub(super) fn system(text: &str) -> System {

@@ -4,7 +4,7 @@ use paramcheck_certificate::check::check;
 use paramcheck_certificate::data::{Certificate, UNOBSERVED};
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{Outcome, Scout};
+use paramcheck_invariants::outcome::{NoScout, Outcome};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
@@ -12,10 +12,6 @@ use paramcheck_text::limits::Budget;
 use super::support::{case, random, scale, system};
 
 const KINDS: [InvariantKind; 2] = [InvariantKind::TRAP, InvariantKind::MUTEX];
-
-struct NoScout;
-
-impl Scout for NoScout {}
 
 fn merges(certificate: &Certificate) -> bool {
     certificate.proof.configurations.iter().flat_map(|one| &one.places).any(|place| place.state == UNOBSERVED)

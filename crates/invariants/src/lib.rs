@@ -7,19 +7,17 @@
 //! [`mod@strategy`] the table of attempts that every engine follows, [`outcome`] and [`record`] what an
 //! engine reports, [`summary`] what a subtree shows of collectives.
 //!
+//! Live properties are proved by [`direct::live`], with these invariants and with rankings.
+//!
 //! Not here: whether an instance really reaches that marking (crate `verdict`), and the check of a
 //! certificate (crate `certificate`, which has a table of kinds of its own).
 //!
 //! ```
 //! use paramcheck_invariants::direct::{Direct, Outcome};
 //! use paramcheck_invariants::kind::InvariantKind;
-//! use paramcheck_invariants::outcome::Scout;
+//! use paramcheck_invariants::outcome::NoScout;
 //! use paramcheck_invariants::strategy::InvariantChoice;
 //! use paramcheck_text::limits::Budget;
-//!
-//! /// Explores no instance.
-//! struct Blind;
-//! impl Scout for Blind {}
 //!
 //! let loaded = paramcheck_model::lower::load(
 //!     "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
@@ -31,7 +29,7 @@
 //! let system = loaded.system.expect("the model has a meaning");
 //! let error = system.error_named("exclusion").expect("defined above");
 //! let choice = InvariantChoice::default();
-//! let outcome = Direct::new(&system).decide(&error, &choice, &mut Blind, &Budget::unlimited());
+//! let outcome = Direct::new(&system).decide(&error, &choice, &mut NoScout, &Budget::unlimited());
 //! let Outcome::Proved { invariants, evidence, .. } = outcome else { panic!("it is safe") };
 //! assert_eq!(invariants, [InvariantKind::MUTEX]);
 //! assert_eq!(evidence.error, "exclusion");
@@ -40,6 +38,7 @@
 pub mod direct;
 pub mod firing;
 pub mod kind;
+mod meter;
 pub mod outcome;
 pub mod pairs;
 pub mod record;

@@ -162,3 +162,8 @@ pub trait Scout {
         Alive::default()
     }
 }
+
+/// A scout that sees nothing.
+pub struct NoScout;
+
+impl Scout for NoScout {}

@@ -17,6 +17,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::firing::InteractionFiring;
+use crate::meter::Meter;
 use crate::outcome::Halt;
 use view::View;
 
@@ -68,7 +69,7 @@ pub fn exclusive_without(
     effort: u64,
     budget: &Budget,
 ) -> Result<Option<Vec<View>>, Stop> {
-    let mut meter = Meter { left: effort, unchecked: 0, budget };
+    let mut meter = Meter::new(effort, EFFORT_PER_CHECK, budget);
     let sites = constellation::sites(system);
     let found = constellation::all(system, &sites, precision, &mut meter)
         .and_then(|all| table::exclusive(system, gone, &sites, &all, precision.width(), &mut meter));
@@ -81,22 +82,3 @@ pub fn exclusive_without(
 
 /// How much effort is spent between two looks at the budget: about a millisecond.
 const EFFORT_PER_CHECK: u64 = 50_000;
-
-/// Counts effort down.
-struct Meter<'a> {
-    left: u64,
-    unchecked: u64,
-    budget: &'a Budget,
-}
-
-impl Meter<'_> {
-    fn spend(&mut self, effort: usize) -> Result<(), Halt> {
-        self.left = self.left.checked_sub(effort as u64).ok_or(Halt::Effort)?;
-        self.unchecked += effort as u64;
-        if self.unchecked >= EFFORT_PER_CHECK {
-            self.unchecked = 0;
-            self.budget.check()?;
-        }
-        Ok(())
-    }
-}

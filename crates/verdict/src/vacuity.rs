@@ -18,7 +18,7 @@ use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::firing::firings;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{Outcome, Scout};
+use paramcheck_invariants::outcome::{NoScout, Outcome};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
@@ -294,8 +294,3 @@ impl Prover<'_> {
 fn simple_kinds() -> Vec<InvariantKind> {
     vec![InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::SIPHON, InvariantKind::AtMost(1)]
 }
-
-/// Sees nothing: small instances have been explored.
-struct NoScout;
-
-impl Scout for NoScout {}

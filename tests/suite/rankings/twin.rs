@@ -7,6 +7,7 @@ use itertools::Itertools;
 use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
+use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net, NetTransition};
 use paramcheck_text::limits::Budget;
 
@@ -86,7 +87,9 @@ impl<'n> Twin<'n> {
                 .map(|it| system.types[it.component_type].states.indices().collect_vec());
             states.multi_cartesian_product().map(Marking::from_iter).collect()
         } else {
-            net.nearest_markings(usize::MAX, &Budget::unlimited()).unwrap()
+            let mut all = Vec::new();
+            assert!(reachable(net, usize::MAX, &Budget::unlimited(), |marking| all.push(marking.clone())));
+            all
         };
         Twin { system, net, reading, steps: steps.map(|step| (step, strength(step))).collect(), markings }
     }

@@ -8,7 +8,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::strength;
+use paramcheck_nets::explore::{fair::strength, search};
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
@@ -72,15 +72,11 @@ impl<'a> Instance<'a> {
         fairness: &Fairness,
         budget: &Budget,
     ) -> Result<Option<Self>, Stop> {
-        let reachable = net.nearest_markings(MAX_MARKINGS, budget)?;
+        let mut reachable = Vec::new();
+        let has_all = search::reachable(net, MAX_MARKINGS, budget, |marking| reachable.push(marking.clone()));
+        budget.check()?;
         let strengths = net.transitions().iter().map(|transition| strength(net, fairness, transition));
-        Ok((reachable.len() < MAX_MARKINGS).then(|| Instance {
-            system,
-            tree,
-            net,
-            strengths: strengths.collect(),
-            reachable,
-        }))
+        Ok(has_all.then(|| Instance { system, tree, net, strengths: strengths.collect(), reachable }))
     }
 
     /// The ways in which an infinite run could violate the property, each with its words.

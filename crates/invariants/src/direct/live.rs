@@ -49,9 +49,6 @@ const MAX_STEPS: usize = 4_096;
 /// The size of the largest instance that is learnt from.
 const MAX_INSTANCE: usize = 100_000;
 
-/// How many joins are done between two looks at the budget.
-const JOINS_PER_CHECK: u64 = 1_024;
-
 /// What the engine found about a live property.
 #[derive(Clone, Debug)]
 pub enum LiveOutcome {
@@ -197,23 +194,4 @@ struct Setting {
     precision: Precision,
     never: Vec<Together>,
     preferred: Vec<Together>,
-}
-
-/// Counts joins down.
-struct Effort<'a> {
-    left: u64,
-    unchecked: u64,
-    budget: &'a Budget,
-}
-
-impl Effort<'_> {
-    fn spend(&mut self, joins: usize) -> Result<(), Halt> {
-        self.left = self.left.checked_sub(joins as u64).ok_or(Halt::Effort)?;
-        self.unchecked += joins as u64;
-        if self.unchecked >= JOINS_PER_CHECK {
-            self.unchecked = 0;
-            self.budget.check()?;
-        }
-        Ok(())
-    }
 }

@@ -6,7 +6,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use crate::instance::net::Net;
 use crate::instance::structure::{StructureCheck, ground};
@@ -16,27 +16,6 @@ use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::TreeMarking;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Stop};
-
-impl Net {
-    /// The reachable markings, those nearest to the start first, and no more than `most`. Nothing is packed or
-    /// reduced: this is for a look at a small instance.
-    ///
-    /// # Errors
-    /// `budget` ended.
-    pub fn nearest_markings(&self, most: usize, budget: &Budget) -> Result<Vec<Marking>, Stop> {
-        let (mut found, mut known) = (vec![self.initial()], FxHashSet::from_iter([self.initial()]));
-        let (mut next, mut pace) = (0, budget.pace());
-        while let Some(marking) = found.get(next).filter(|_| found.len() < most).cloned() {
-            pace()?;
-            let successors = self.steps(&marking).map(|step| step.after(&marking));
-            let room = most - found.len();
-            found.extend(successors.filter(|one| known.insert(one.clone())).take(room));
-            next += 1;
-        }
-        Ok(found)
-    }
-}
 
 #[cfg(test)]
 mod tests;

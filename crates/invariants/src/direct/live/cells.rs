@@ -3,7 +3,6 @@
 //! None of this depends on what has been learnt. So the fixpoints of one attempt share it, as those about an error
 //! share a [frame](crate::direct::frame).
 
-use std::hash::Hash;
 use std::ops::Range;
 
 use itertools::Itertools;
@@ -11,43 +10,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_certificate::data::live::Precision;
 use paramcheck_model::component::TypeId;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{IndexVec, Numbered};
 
 use super::graph::{States, members};
 use super::junction::{Fired, Junction};
 use super::outline::{Motion, Outline, Slot};
-use super::{Effort, Question, Setting};
+use super::{Question, Setting};
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
+use crate::meter::Meter;
 use crate::outcome::Halt;
-
-/// Values, numbered in the order of their first appearance.
-pub(super) struct Numbered<T> {
-    pub(super) list: Vec<T>,
-    numbers: FxHashMap<T, u32>,
-}
-
-impl<T> Default for Numbered<T> {
-    fn default() -> Self {
-        Numbered { list: Vec::new(), numbers: FxHashMap::default() }
-    }
-}
-
-impl<T: Clone + Eq + Hash> Numbered<T> {
-    pub(super) fn number(&mut self, value: T) -> u32 {
-        *self.numbers.entry(value).or_insert_with_key(|value| {
-            self.list.push(value.clone());
-            self.list.len() as u32 - 1
-        })
-    }
-
-    pub(super) fn find(&self, value: &T) -> Option<u32> {
-        self.numbers.get(value).copied()
-    }
-
-    pub(super) fn get(&self, number: u32) -> &T {
-        &self.list[number as usize]
-    }
-}
 
 /// What a junction may make.
 #[derive(Clone, Copy)]
@@ -89,7 +60,7 @@ impl<'q> Cells<'q> {
     pub(super) fn new(
         question: &'q Question<'q>,
         setting: &Setting,
-        effort: &mut Effort<'_>,
+        effort: &mut Meter<'_>,
     ) -> Result<Self, Halt> {
         let (system, grammar) = (question.engine.system, &question.engine.grammar);
         let productions = grammar.productions.iter().map(|production| {
@@ -154,7 +125,7 @@ impl<'q> Cells<'q> {
         id: ProductionId,
         left: u32,
         right: Option<u32>,
-        effort: &mut Effort<'_>,
+        effort: &mut Meter<'_>,
     ) -> Result<Range<usize>, Halt> {
         let key = (id, left, right.unwrap_or(0));
         if let Some(known) = self.joined.get(&key) {
@@ -202,7 +173,7 @@ fn made(
     junction: &Junction,
     question: &Question<'_>,
     outline: Outline,
-    effort: &mut Effort<'_>,
+    effort: &mut Meter<'_>,
 ) -> Result<Vec<(Outline, Fired, Fired)>, Halt> {
     let choices = junction.choices(question, outline, effort)?.into_iter();
     Ok(choices.map(|(outline, fired)| (outline, junction.effects(&fired), fired)).collect_vec())

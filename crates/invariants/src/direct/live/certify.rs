@@ -152,8 +152,8 @@ fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at
         initial: state.initial.into(),
     });
     let shown = match at {
-        Symbol::Leaf { .. } => ranks.at_leaves[id].list.iter().map(std::slice::from_ref).collect_vec(),
-        _ => ranks.shown[id].list.iter().map(Vec::as_slice).collect(),
+        Symbol::Leaf { .. } => ranks.at_leaves[id].values().iter().map(std::slice::from_ref).collect_vec(),
+        _ => ranks.shown[id].values().iter().map(Vec::as_slice).collect(),
     };
     let rankings = shown[1..].iter().map(|parts| data::Set {
         at: at.clone(),

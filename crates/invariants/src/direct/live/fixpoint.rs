@@ -10,15 +10,15 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use paramcheck_model::component::TypeId;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{IndexVec, Numbered};
 
-use super::Effort;
-use super::cells::{Cells, Choice, Numbered};
+use super::cells::{Cells, Choice};
 use super::outline::Motion;
 use super::ranks::{Combination, Ranks, Trend};
 use crate::direct::fixpoint::Origin;
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
 use crate::direct::sets::Sets;
+use crate::meter::Meter;
 use crate::outcome::Halt;
 
 /// How many failing configurations are collected before learning from them.
@@ -85,7 +85,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
     }
 
     /// Runs to the end, or until some configurations of the root fail. Returns these, small ones first.
-    pub(super) fn run(&mut self, effort: &mut Effort<'_>) -> Result<Vec<u32>, Halt> {
+    pub(super) fn run(&mut self, effort: &mut Meter<'_>) -> Result<Vec<u32>, Halt> {
         let grammar = self.sets.grammar();
         for production in grammar.productions.indices() {
             self.combinations.push(self.ranks.of_production(self.cells, production, effort)?);
@@ -111,7 +111,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         &self.configurations[id as usize]
     }
 
-    fn leaf(&mut self, position: usize, effort: &mut Effort<'_>) -> Result<(), Halt> {
+    fn leaf(&mut self, position: usize, effort: &mut Meter<'_>) -> Result<(), Halt> {
         let (engine, leaf) = (self.cells.question.engine, &self.cells.leaves[position]);
         let (symbol, slot, choices) = (leaf.symbol, leaf.slot, leaf.choices.clone());
         let atom = match engine.grammar.symbols[symbol].kind {
@@ -144,7 +144,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
     }
 
     /// Joins a configuration, as the left (0) or right (1) part, with all that were met on the other side.
-    fn meet(&mut self, id: ProductionId, side: usize, own: u32, effort: &mut Effort<'_>) -> Result<(), Halt> {
+    fn meet(&mut self, id: ProductionId, side: usize, own: u32, effort: &mut Meter<'_>) -> Result<(), Halt> {
         let production = &self.sets.grammar().productions[id];
         if self.get(own).is_dropped {
             return Ok(());
@@ -170,7 +170,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         id: ProductionId,
         left: u32,
         right: Option<u32>,
-        effort: &mut Effort<'_>,
+        effort: &mut Meter<'_>,
     ) -> Result<(), Halt> {
         effort.spend(1)?;
         let (x, y) = (*self.get(left), right.map(|right| *self.get(right)));
@@ -213,7 +213,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
     }
 
     /// Adds a configuration unless another one covers it, and drops those that it covers.
-    fn insert(&mut self, new: Configuration, effort: &mut Effort<'_>) -> Result<(), Halt> {
+    fn insert(&mut self, new: Configuration, effort: &mut Meter<'_>) -> Result<(), Halt> {
         if self.failing.len() < BATCH && self.fails(&new) {
             // Collected before others cover it: each may teach something else.
             self.failing.push(self.configurations.len() as u32);

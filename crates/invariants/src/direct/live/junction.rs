@@ -13,9 +13,10 @@ use paramcheck_model::rule::{RuleId, VariableId};
 
 use super::graph::{Edges, bit, members};
 use super::outline::Outline;
-use super::{Effort, Question, Setting};
+use super::{Question, Setting};
 use crate::direct::grammar::{Production, SymbolId};
 use crate::firing::firings;
+use crate::meter::Meter;
 use crate::outcome::Halt;
 
 /// So many steps after the marking of a limit are looked at, for what stays possible.
@@ -168,7 +169,7 @@ impl Junction {
         &self,
         question: &Question<'_>,
         mut outline: Outline,
-        effort: &mut Effort<'_>,
+        effort: &mut Meter<'_>,
     ) -> Result<Vec<(Outline, Fired)>, Halt> {
         let Some(forced) =
             self.keep_apart(&mut outline).and_then(|()| self.look_ahead(question, &mut outline))

@@ -10,14 +10,18 @@ use paramcheck_text::limits::Stop;
 use super::cells::Cells;
 use super::fixpoint::Fixpoint;
 use super::ranks::Ranks;
-use super::{Effort, Limit, Question, Setting, certify};
+use super::{Limit, Question, Setting, certify};
 use crate::direct::Direct;
 use crate::direct::dead::DeadInteractions;
 use crate::direct::derivation::{Derivation, Owner};
 use crate::direct::fixpoint::Origin;
 use crate::direct::refute::{self, rank::ranking};
 use crate::direct::sets::{Interned, Part, Sets};
+use crate::meter::Meter;
 use crate::outcome::Halt;
+
+/// How many joins are done between two looks at the budget.
+const JOINS_PER_CHECK: u64 = 1_024;
 
 /// A limit that a fixpoint has left.
 struct Failure {
@@ -33,7 +37,7 @@ pub(super) fn settle(
     joins: u64,
 ) -> Result<Result<LiveCertificate, Limit>, Halt> {
     let engine = question.engine;
-    let effort = &mut Effort { left: joins.min(engine.max_effort), unchecked: 0, budget: question.budget };
+    let effort = &mut Meter::new(joins.min(engine.max_effort), JOINS_PER_CHECK, question.budget);
     let mut cells = Cells::new(question, setting, effort)?;
     let mut sets =
         Sets::new(engine.system, &engine.grammar, DeadInteractions::default(), Interned::default());

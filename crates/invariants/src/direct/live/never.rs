@@ -15,7 +15,9 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking;
+use paramcheck_nets::explore::search::reachable;
+use paramcheck_nets::instance::marking::{self, Marking};
+use paramcheck_nets::instance::net::Net;
 use paramcheck_text::index::Idx;
 
 use super::safety::{Safety, with_patterns};
@@ -88,11 +90,7 @@ impl Question<'_> {
                     Safety::Candidate(tree, marking) => (tree, marking),
                 };
             let net = self.unfold(&probe, &tree)?;
-            let reached = if explored.insert(tree) {
-                net.nearest_markings(MAX_MARKINGS, self.budget)?
-            } else {
-                Vec::new()
-            };
+            let reached = if explored.insert(tree) { self.some_markings(&net)? } else { Vec::new() };
             let markings = reached.into_iter().chain(marking::from_tree(&net, &candidate)).collect_vec();
             for occurrence in net.patterns() {
                 self.budget.check()?;
@@ -106,6 +104,14 @@ impl Question<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// The reachable markings nearest to the start.
+    fn some_markings(&self, net: &Net) -> Result<Vec<Marking>, Halt> {
+        let mut markings = Vec::new();
+        reachable(net, MAX_MARKINGS, self.budget, |marking| markings.push(marking.clone()));
+        self.budget.check()?;
+        Ok(markings)
     }
 
     fn suspects(&self) -> Result<BTreeSet<Together>, Halt> {
@@ -138,11 +144,8 @@ impl Question<'_> {
         let net = self.unfold(system, &limit.tree)?;
         let visited = limit.visited(&net);
         // A look ahead refutes reachable markings too.
-        let mut markings = if self.live.form.is_possibility() {
-            Vec::new()
-        } else {
-            net.nearest_markings(MAX_MARKINGS, self.budget)?
-        };
+        let mut markings =
+            if self.live.form.is_possibility() { Vec::new() } else { self.some_markings(&net)? };
         markings
             .retain(|marking| marking.iter().zip(&visited).all(|(state, visited)| visited.contains(state)));
         markings.push(limit.marking.clone());

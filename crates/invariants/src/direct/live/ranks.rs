@@ -6,13 +6,14 @@
 
 use itertools::Itertools;
 
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::{Idx, IndexVec, Numbered};
 
-use super::cells::{Cells, Numbered};
+use super::Question;
+use super::cells::Cells;
 use super::junction::{Fired, Junction};
-use super::{Effort, Question};
 use crate::direct::grammar::{ProductionId, SymbolId};
 use crate::direct::sets::Part;
+use crate::meter::Meter;
 use crate::outcome::Halt;
 
 /// Per slot the number of its weights, if it shows any. They count only if the component has their type.
@@ -61,7 +62,8 @@ impl Ranks {
 
     /// Learns that a ranking has these weights at the slots of a symbol. `false` if that was known.
     pub(super) fn learn(&mut self, question: &Question<'_>, symbol: SymbolId, parts: Vec<Part>) -> bool {
-        let count = |ranks: &Ranks| ranks.shown[symbol].list.len() + ranks.at_leaves[symbol].list.len();
+        let count =
+            |ranks: &Ranks| ranks.shown[symbol].values().len() + ranks.at_leaves[symbol].values().len();
         let before = count(self);
         let number =
             |part: Part| part.weights.iter().any(|&weight| weight != 0).then(|| self.parts.number(part));
@@ -94,11 +96,11 @@ impl Ranks {
         &self,
         cells: &Cells<'_>,
         id: ProductionId,
-        effort: &mut Effort<'_>,
+        effort: &mut Meter<'_>,
     ) -> Result<Vec<Combination>, Halt> {
-        let (production, nothing) = (&cells.question.engine.grammar.productions[id], vec![Vec::new()]);
-        let rights = production.right.map_or(&nothing, |symbol| &self.shown[symbol].list);
-        let lefts = &self.shown[production.left].list;
+        let (production, nothing) = (&cells.question.engine.grammar.productions[id], [Vec::new()]);
+        let rights = production.right.map_or(&nothing[..], |symbol| self.shown[symbol].values());
+        let lefts = self.shown[production.left].values();
         effort.spend(lefts.len() * rights.len())?;
         let all = lefts.iter().enumerate().cartesian_product(rights.iter().enumerate());
         let fitting = all.filter(|((_, x), (_, y))| production.shared.iter().all(|&(l, r)| x[l] == y[r]));
@@ -120,7 +122,7 @@ impl Ranks {
             let trends = self.trends(&cells.at_leaves[&leaf], &[part]);
             Some(Combination { parts: [0, 0], result: result as usize, trends })
         };
-        self.at_leaves[leaf].list.iter().filter_map(combine).collect()
+        self.at_leaves[leaf].values().iter().filter_map(combine).collect()
     }
 
     fn trends(&self, junction: &Junction, parts: &[Option<u32>]) -> Vec<Trend> {
@@ -147,7 +149,7 @@ impl Ranks {
         parts: &[&[Trend]],
         fired: &Fired,
     ) -> Option<Vec<Trend>> {
-        let mut trends = vec![Trend::Lost; self.shown[symbol].list.len()];
+        let mut trends = vec![Trend::Lost; self.shown[symbol].values().len()];
         for one in combinations {
             let below = parts.iter().zip(one.parts).map(|(trends, at)| trends[at]);
             let mut all = below.chain(fired.iter().map(|&step| one.trends[step as usize]));

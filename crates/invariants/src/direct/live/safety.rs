@@ -18,7 +18,7 @@ use super::never::Together;
 use super::{Limit, Question};
 use crate::direct::{Direct, Outcome};
 use crate::firing::firings;
-use crate::outcome::{Halt, Scout, Unfinished};
+use crate::outcome::{Halt, NoScout, Unfinished};
 use crate::strategy::InvariantChoice;
 
 /// The states that the component of an instance atom may be in, late in a run that violates the property.
@@ -33,10 +33,6 @@ pub(super) enum Safety {
     Proved(Box<Certificate>),
     Candidate(RewritingTree, TreeMarking),
 }
-
-struct Blind;
-
-impl Scout for Blind {}
 
 /// `system` with these groups of patterns in place of its own, and without errors.
 pub(super) fn with_patterns(
@@ -134,7 +130,7 @@ impl Question<'_> {
         match engine.decide(
             &NamedError { name: name.to_owned(), formula },
             invariants,
-            &mut Blind,
+            &mut NoScout,
             self.budget,
         ) {
             Outcome::Proved { evidence, .. } => Ok(Safety::Proved(evidence)),

@@ -3,15 +3,13 @@
 //! A *node* is the number of a marking, breadth first; 0 is the initial one. Unlike the explorer's engine this
 //! keeps every step: fairness speaks of those that are not taken.
 
-use rustc_hash::FxHashMap;
-
 use crate::explore::pack::Layout;
 use crate::explore::runs::MAX_STEPS;
 use crate::explore::system::Wide;
 use crate::explore::trace::Trace;
 use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
 use paramcheck_model::live::Places;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, Numbered};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Nodes and choices are numbered in 32 bits, with room for those that one more marking leads to.
@@ -36,26 +34,6 @@ impl Edge {
     }
 }
 
-/// Values, numbered as they come.
-#[derive(Debug)]
-struct Numbered<T> {
-    values: Vec<T>,
-    numbers: FxHashMap<T, u32>,
-}
-
-impl<T: Clone + Eq + std::hash::Hash> Numbered<T> {
-    fn new() -> Self {
-        Numbered { values: Vec::new(), numbers: FxHashMap::default() }
-    }
-
-    fn number(&mut self, value: T) -> u32 {
-        *self.numbers.entry(value).or_insert_with_key(|value| {
-            self.values.push(value.clone());
-            self.values.len() as u32 - 1
-        })
-    }
-}
-
 /// The reachable markings of a net with their steps, as far as questions have needed them.
 #[derive(Debug)]
 pub struct Graph<'a> {
@@ -73,15 +51,15 @@ impl<'a> Graph<'a> {
     /// The initial marking of `net`. The graph grows no further once it has more than `max_states` markings.
     pub fn new(net: &'a Net, max_states: usize) -> Self {
         let layout = Layout::new(net);
-        let mut markings = Numbered::new();
+        let mut markings = Numbered::default();
         markings.number(layout.pack(&net.initial()));
         let max_states = max_states.min(MAX_NUMBERED);
-        Graph { net, max_states, layout, markings, choices: Numbered::new(), edges: Vec::new() }
+        Graph { net, max_states, layout, markings, choices: Numbered::default(), edges: Vec::new() }
     }
 
     /// How many markings were found so far.
     pub fn states(&self) -> usize {
-        self.markings.values.len()
+        self.markings.values().len()
     }
 
     /// Whether these are all, and the steps of all are known.
@@ -98,10 +76,10 @@ impl<'a> Graph<'a> {
     pub(super) fn expand(&mut self, wanted: usize, budget: &Budget) -> Result<usize, Stop> {
         let (net, mut pace) = (self.net, budget.pace());
         while self.edges.len() < wanted.min(self.states()) && self.states() <= self.max_states {
-            let packed = self.markings.values[self.edges.len()].clone();
+            let packed = self.markings.values()[self.edges.len()].clone();
             let marking = self.layout.unpack(&packed);
             let count = net.step_count(&marking);
-            if count > MAX_STEPS || self.choices.values.len() > MAX_NUMBERED {
+            if count > MAX_STEPS || self.choices.values().len() > MAX_NUMBERED {
                 break;
             }
             let mut listed = net.enabled(&marking);
@@ -123,7 +101,7 @@ impl<'a> Graph<'a> {
 
     /// The transitions of the net, then the choices that were met.
     pub(super) fn transitions(&self) -> impl Iterator<Item = &NetTransition> {
-        self.net.transitions().iter().chain(&self.choices.values)
+        self.net.transitions().iter().chain(self.choices.values())
     }
 
     /// The steps of a node that is expanded.
@@ -133,7 +111,7 @@ impl<'a> Graph<'a> {
 
     /// Whether `component` is in one of `places` there.
     pub(super) fn is_in(&self, node: usize, component: ComponentId, places: &Places) -> bool {
-        let state = self.layout.get(&self.markings.values[node], component).into();
+        let state = self.layout.get(&self.markings.values()[node], component).into();
         places.contains(&(self.net.components()[component].component_type, state))
     }
 
@@ -143,10 +121,10 @@ impl<'a> Graph<'a> {
         let mut trace = Trace { steps: Vec::new(), markings: vec![self.net.initial()] };
         for edge in way {
             trace.steps.push(match edge.transition().checked_sub(listed.len()) {
-                Some(choice) => self.choices.values[choice].clone(),
+                Some(choice) => self.choices.values()[choice].clone(),
                 None => listed[NetTransitionId::new(edge.transition())].clone(),
             });
-            trace.markings.push(self.layout.unpack(&self.markings.values[edge.target()]));
+            trace.markings.push(self.layout.unpack(&self.markings.values()[edge.target()]));
         }
         trace
     }

@@ -1,0 +1,30 @@
+//! Effort, counted down: a bound on work that does not depend on the machine.
+
+use paramcheck_text::limits::Budget;
+
+use crate::outcome::Halt;
+
+/// Counts effort down, and looks at the budget now and then.
+pub(crate) struct Meter<'a> {
+    left: u64,
+    unchecked: u64,
+    per_check: u64,
+    budget: &'a Budget,
+}
+
+impl<'a> Meter<'a> {
+    /// `per_check` of the effort is spent between two looks at the budget.
+    pub(crate) fn new(effort: u64, per_check: u64, budget: &'a Budget) -> Self {
+        Meter { left: effort, unchecked: 0, per_check, budget }
+    }
+
+    pub(crate) fn spend(&mut self, effort: usize) -> Result<(), Halt> {
+        self.left = self.left.checked_sub(effort as u64).ok_or(Halt::Effort)?;
+        self.unchecked += effort as u64;
+        if self.unchecked >= self.per_check {
+            self.unchecked = 0;
+            self.budget.check()?;
+        }
+        Ok(())
+    }
+}
