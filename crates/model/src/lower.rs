@@ -76,6 +76,7 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
     let system = finish::finish(&findings, errors, lives, fairness, &mut report);
+    let system = system.filter(|system| root::begins_small(&draft, system, &mut report));
     if let Some(system) = &system {
         structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);

@@ -1,5 +1,7 @@
 //! Rewriting trees (paper, Def. 3) and markings of their instances.
 
+pub mod smallest;
+
 use crate::component::StateId;
 use crate::rule::RuleId;
 

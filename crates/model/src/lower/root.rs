@@ -4,10 +4,26 @@ use super::draft::Draft;
 use super::names::{Report, with_help};
 use crate::rule::PredicateId;
 use crate::syntax::ast;
+use crate::system::System;
+use crate::tree::smallest::{MAX_SMALLEST_TREE, cheapest};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
+
+/// Whether the smallest instance can be written out; if not, that is reported.
+pub(super) fn begins_small(draft: &Draft, system: &System, report: &mut Report) -> bool {
+    let is_too_large = cheapest(system)[system.root].is_some_and(|tree| tree.is_too_large());
+    if is_too_large {
+        let message = format!(
+            "even the smallest instance has more than {MAX_SMALLEST_TREE} components or uses of rules"
+        );
+        let span = draft.predicates[system.root].head.span;
+        let help = "let a recursive rule stand for all sizes: a proof then covers this one too";
+        report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "this is the system").help(help));
+    }
+    !is_too_large
+}
 
 /// Finds the system's predicate: that of `system P;`, else that of the first rule.
 pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Report) {

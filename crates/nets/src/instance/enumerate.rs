@@ -13,8 +13,6 @@
 //! Rejected: trees up to isomorphism of their instances. It needs a canonical form of nets and saves
 //! little where initial states are fixed.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 use std::convert::Infallible;
 use std::rc::Rc;
 
@@ -25,8 +23,9 @@ use paramcheck_model::collective::Region;
 use paramcheck_model::component::StateId;
 use paramcheck_model::rule::{PredicateId, Rule, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_model::tree::smallest::cheapest;
 use paramcheck_model::tree::{RewritingTree, TreeNode};
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 mod even;
@@ -36,9 +35,6 @@ mod tests;
 
 pub use even::{NotEven, most_even};
 use sizes::{SizeSet, Sizes};
-
-/// [`smallest_tree`] gives no tree of more nodes or components than this.
-pub(crate) const MAX_SMALLEST_TREE: u64 = 1_000_000;
 
 /// The rewriting trees of `system` with exactly `size` components, in a fixed order (rules in the
 /// order of the text, initial states ascending), without idle rounds (see the module's text). Made one
@@ -411,12 +407,12 @@ pub fn smallest_size(system: &System) -> u64 {
     cheapest(system)[system.root].map_or(u64::MAX, |best| best.components)
 }
 
-/// A tree with the fewest components, among those one with the fewest nodes; `None` where it is larger
-/// than [`MAX_SMALLEST_TREE`]. Every component starts in the first state allowed.
+/// A tree with the fewest components, among those one with the fewest nodes; `None` where it is so large
+/// that lowering refuses the system. Every component starts in the first state allowed.
 pub fn smallest_tree(system: &System) -> Option<RewritingTree> {
     let cheapest = cheapest(system);
     let best = cheapest[system.root]?;
-    if best.components.max(best.nodes) > MAX_SMALLEST_TREE {
+    if best.is_too_large() {
         return None;
     }
     let mut nodes: Vec<TreeNode> = Vec::new();
@@ -435,83 +431,4 @@ pub fn smallest_tree(system: &System) -> Option<RewritingTree> {
         open.extend(calls.into_iter().rev());
     }
     Some(RewritingTree { nodes })
-}
-
-/// A smallest subtree of a predicate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Cheapest {
-    components: u64,
-    nodes: u64,
-    rule: RuleId,
-}
-
-impl Cheapest {
-    /// What is compared.
-    fn cost(self) -> (u64, u64) {
-        (self.components, self.nodes)
-    }
-}
-
-/// Per predicate its smallest subtree. A subtree costs more than each of its children, so the rules
-/// found don't run in a circle.
-///
-/// Predicates are settled in the order of their costs (Knuth's generalisation of Dijkstra's algorithm). Among
-/// rules that cost the same, one counts that is known first when all rules are gone through in their order,
-/// again and again.
-fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
-    let mut best: IndexVec<PredicateId, Option<Cheapest>> = system.predicates.iter().map(|_| None).collect();
-    // Per predicate the rules that need it, once for each atom; per rule how many of its atoms wait.
-    let mut users: IndexVec<PredicateId, Vec<RuleId>> =
-        system.predicates.iter().map(|_| Vec::new()).collect();
-    let mut missing: IndexVec<RuleId, usize> = IndexVec::new();
-    let mut queue = BinaryHeap::new();
-    for (id, rule) in system.rules.enumerate() {
-        rule.predicate_atoms().for_each(|call| users[call.predicate].push(id));
-        let calls = rule.predicate_atoms().count();
-        missing.push(calls);
-        if calls == 0 {
-            queue.extend(cost(system, &best, id).map(|cost| Reverse((cost.cost(), id))));
-        }
-    }
-    // Per predicate when its subtree is known: in which round, and by which rule.
-    let mut known: IndexVec<PredicateId, (u64, RuleId)> =
-        system.predicates.iter().map(|_| (0, RuleId::new(0))).collect();
-    while let Some(Reverse((_, first))) = queue.pop() {
-        let predicate = system.rules[first].head;
-        if best[predicate].is_some() {
-            continue;
-        }
-        let costs = system.predicates[predicate].rules.iter().filter_map(|&id| cost(system, &best, id));
-        let costs: Vec<Cheapest> = costs.collect();
-        let Some(least) = costs.iter().map(|cost| cost.cost()).min() else { continue };
-        let when = |rule: RuleId| {
-            let calls = system.rules[rule].predicate_atoms();
-            let rounds =
-                calls.map(|call| known[call.predicate].0 + u64::from(known[call.predicate].1 >= rule));
-            (rounds.max().unwrap_or(0), rule)
-        };
-        let chosen = costs.into_iter().filter(|cost| cost.cost() == least).min_by_key(|cost| when(cost.rule));
-        known[predicate] = chosen.map_or((0, first), |chosen| when(chosen.rule));
-        best[predicate] = chosen;
-        for &user in &users[predicate] {
-            missing[user] -= 1;
-            if missing[user] == 0 {
-                queue.extend(cost(system, &best, user).map(|cost| Reverse((cost.cost(), user))));
-            }
-        }
-    }
-    best
-}
-
-/// What a subtree costs that begins with `rule`, if its children's are known.
-fn cost(system: &System, best: &IndexVec<PredicateId, Option<Cheapest>>, rule: RuleId) -> Option<Cheapest> {
-    let definition = &system.rules[rule];
-    let components = definition.instance_atoms().count() as u64;
-    let mut cost = Cheapest { components, nodes: 1, rule };
-    for call in definition.predicate_atoms() {
-        let child = best[call.predicate]?;
-        cost.components = cost.components.saturating_add(child.components);
-        cost.nodes = cost.nodes.saturating_add(child.nodes);
-    }
-    Some(cost)
 }

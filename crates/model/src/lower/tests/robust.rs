@@ -241,3 +241,16 @@ fn labels_count_rules_that_are_left_out() {
     let labels: Vec<&str> = system.rules.iter().map(|rule| rule.label.as_str()).collect();
     assert_eq!(labels, ["S.1", "T.1", "T.3"]);
 }
+
+/// Rules that double: too many nodes, too many components, more than can be counted.
+#[test]
+fn the_smallest_instance_is_bounded() {
+    let is_refused = |depth: usize, leaf: &str| {
+        let rules: String = (1..=depth).map(|at| format!("P{}() <- (P{at}(), P{at}());", at - 1)).collect();
+        codes(&format!("component N {{ states a; init a; a -> a; }} {rules} P{depth}() <- {leaf};"))
+            .contains(&"E0229")
+    };
+    let (one, four) = ("new x . N(x)", "new w, x, y, z . (N(w), N(x), N(y), N(z))");
+    assert!(!is_refused(18, one) && !is_refused(17, four));
+    assert!(is_refused(19, one) && is_refused(18, four) && is_refused(70, one));
+}

@@ -6,6 +6,8 @@ use super::*;
 use crate::instance::tests::{RuleParts, component, system, token_ring};
 use crate::instance::unfold::{check_tree, unfold};
 use paramcheck_model::rule::Ownership;
+use paramcheck_model::tree::smallest::{Cheapest, cost};
+use paramcheck_text::index::IndexVec;
 
 fn count(system: &System, size: usize) -> usize {
     let mut seen = HashSet::new();
