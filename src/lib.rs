@@ -11,7 +11,7 @@
 //! This crate is the façade: the names below are what a program that uses paramcheck needs. The work is done
 //! by the crates in `crates/` (`docs/architecture.md`); what is here beside the names turns verdicts into
 //! text and JSON ([`report`]), traces back into runs ([`replay`]), instances into a simulator ([`simulate`])
-//! and all of them into pictures ([`picture`]).
+//! and all of them into pictures ([`picture`]) and into what a browser shows ([`page`]).
 //!
 //! The library has no side effects: no file is opened, nothing printed, nothing exits. With the feature
 //! `mona` there is one: MONA runs in child processes.
@@ -45,6 +45,7 @@
 //! # Ok::<(), paramcheck::InternalBug>(())
 //! ```
 
+pub mod page;
 pub mod picture;
 pub mod replay;
 pub mod report;

@@ -17,6 +17,7 @@ use paramcheck_verdict::labs::verifiers::VerifierAnswer;
 use paramcheck_verdict::labs::{self as verdict, Decision, Explored, FaultyRun, NoAnswer, Proof, Violation};
 
 pub mod document;
+pub mod input;
 mod run;
 mod sliver;
 pub(crate) mod text;

@@ -36,6 +36,11 @@ pub fn read<'a, T: Deserialize<'a>>(
     })
 }
 
+/// A diagnostic that points at no place.
+pub fn plain(code: Code, message: String) -> Diagnostic {
+    Diagnostic { code, message, labels: Vec::new(), help: None }
+}
+
 /// A message of kind `code` about a document as a whole.
 pub(crate) fn refusal(code: Code, text: &SourceFile, what: &str, help: &str) -> Diagnostic {
     let message = format!("`{}` {what}", text.name);

@@ -1,10 +1,9 @@
 //! What commands about agents of LAbS have in common: values of parameters, and the rules of a run.
 
-use std::num::IntErrorKind;
-
 use clap::{Args, ValueEnum};
 
 use super::schedule::Fairness as Fair;
+pub(crate) use paramcheck::report::labs::input::parse_parameter;
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 
@@ -83,25 +82,4 @@ impl RulesArguments {
 
 fn parse_width(text: &str) -> Result<Width, String> {
     text.parse().ok().and_then(Width::new).ok_or_else(|| "give 8, 16 or 32".to_owned())
-}
-
-/// The name and value in a text such as `n=3`; `_n=3` is the same.
-pub(crate) fn parse_parameter(text: &str) -> Result<Parameter, String> {
-    let Some((name, value)) = text.split_once('=') else {
-        return Err("behind the file come values of parameters, as in n=3".to_owned());
-    };
-    let name = name.trim();
-    let name = name.strip_prefix('_').unwrap_or(name);
-    let is_name = name.starts_with(|first: char| first.is_ascii_lowercase())
-        && name.chars().all(|one| one.is_ascii_alphanumeric() || one == '_');
-    if !is_name {
-        return Err("the name of a parameter begins with a small letter, as in n=3".to_owned());
-    }
-    match value.trim().parse::<i64>() {
-        Ok(value) => Ok((name.to_owned(), value)),
-        Err(error) if matches!(error.kind(), IntErrorKind::PosOverflow | IntErrorKind::NegOverflow) => {
-            Err("the value has too many digits".to_owned())
-        }
-        Err(_) => Err("the value of a parameter is a whole number, as in n=3".to_owned()),
-    }
 }
