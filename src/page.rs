@@ -5,9 +5,14 @@
 //! here they are put together. HTTP and the page itself are not here.
 
 mod common;
+mod grow;
 mod instance;
+mod rules;
+pub mod run;
 mod subject;
 
 pub use common::{Document, Language, Model, Picture, PictureKind, Refusal, Schedule, Selection};
+pub use grow::{GrowAnswer, GrowRequest, GrownNode, Growth, OfferedRule, grow};
 pub use instance::Instance;
+pub use run::{Cell, Change, Frame, RandomSteps, Run, Step, StepAnswer, StepRequest, Value, step};
 pub use subject::Subject;

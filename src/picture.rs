@@ -5,7 +5,7 @@
 //! document; [`dot`] writes the same things for Graphviz to lay out. Where boxes go is decided by [`layout`],
 //! where small texts go by [`labels`]; [`svg`] writes. A [`View`] says what is pointed out ([`involved`]: the
 //! components that make an error true), and whether long runs of what is alike ([`runs`]) are drawn whole.
-//! Nothing here is random and no font is read, so a
+//! What a script may point at has a [`key`]. Nothing here is random and no font is read, so a
 //! picture is the same on every run. What would not be legible is refused ([`TooLarge`]).
 
 pub mod agents;
@@ -15,10 +15,11 @@ pub mod dot;
 mod font;
 mod geometry;
 mod involved;
+pub(crate) mod key;
 mod labels;
 mod layout;
 mod limit;
-mod palette;
+pub(crate) mod palette;
 pub mod process;
 mod proof;
 pub mod rcheck;

@@ -4,13 +4,16 @@
 //! that led on. It takes a line ([`command`] lists them), and gives back the lines to show. It reads and
 //! writes nothing itself: what it wants written is an [`Effect`] for its caller. [`markings`] is the world of
 //! an instance, [`agents`] that of a system of agents; [`rcheck`] builds the interpreter of R-CHECK on a walk.
+//! The page walks through the same worlds without lines, and through that of a [`process`].
 //!
 //! Invariant: where it stands is where the first [`Walk::now`] steps lead to from where it began.
 
 pub mod agents;
 pub mod command;
 pub mod markings;
+pub(crate) mod process;
 pub mod rcheck;
+mod retrace;
 
 use std::fmt::Debug;
 use std::time::Instant;
@@ -35,10 +38,34 @@ const MAX_LISTED_IN_FULL: usize = 100_000;
 pub trait World {
     /// A step.
     type Step: Clone + PartialEq;
-    /// A step as it is reported.
-    type Shown: Serialize;
     /// The steps up to somewhere, to be kept.
     type Document: Clone + Debug + PartialEq + Serialize;
+    /// How many steps are enabled.
+    fn enabled(&self) -> usize;
+    /// The enabled step of this number, from 0.
+    fn step(&self, number: usize) -> Option<Self::Step>;
+    /// The first enabled steps, at most so many.
+    fn steps(&self, most: usize) -> Vec<Self::Step> {
+        (0..most).map_while(|number| self.step(number)).collect()
+    }
+    /// A step in a line.
+    fn line(&self, step: &Self::Step) -> String;
+    /// Takes a step, which is enabled.
+    fn take(&mut self, step: &Self::Step);
+    /// The names of what holds here and should not, as far as that can be decided.
+    fn holding(&self) -> Vec<String>;
+    /// The way here, by these steps.
+    fn document(&self, steps: &[Self::Step]) -> Self::Document;
+    /// Why the way here can't be kept.
+    fn unsaved(&self) -> Option<&'static str> {
+        None
+    }
+}
+
+/// A world that a [`Walk`] can tell of in lines, and go back in.
+pub trait Narrated: World {
+    /// A step as it is reported.
+    type Shown: Serialize;
 
     /// What there is to see at the beginning.
     fn greeting(&self) -> String;
@@ -48,30 +75,14 @@ pub trait World {
     fn wrong(&self) -> &'static str;
     /// The line that says that a walk ended because something holds that should not.
     fn ends_walk(&self) -> &'static str;
-    /// How many steps are enabled.
-    fn enabled(&self) -> usize;
-    /// The enabled step of this number, from 0.
-    fn step(&self, number: usize) -> Option<Self::Step>;
-    /// The first enabled steps, at most so many.
-    fn steps(&self, most: usize) -> Vec<Self::Step>;
     /// A step as it is reported.
     fn shown(&self, step: &Self::Step) -> Self::Shown;
-    /// A step in a line.
-    fn line(&self, step: &Self::Step) -> String;
-    /// Takes a step, which is enabled.
-    fn take(&mut self, step: &Self::Step);
     /// Takes back the step taken last.
     fn take_back(&mut self, step: &Self::Step);
-    /// The names of what holds here and should not, as far as that can be decided.
-    fn holding(&self) -> Vec<String>;
     /// The answers to all questions about where it stands, a line each.
     fn answers(&self) -> String;
     /// Where it stands, in lines.
     fn standing(&self) -> String;
-    /// The way here, by these steps.
-    fn document(&self, steps: &[Self::Step]) -> Self::Document;
-    /// Why the way here can't be kept.
-    fn unsaved(&self) -> Option<&'static str>;
     /// A line behind the list of all enabled steps; may be empty.
     fn remark(&self) -> &'static str {
         ""
@@ -143,7 +154,7 @@ pub struct Walk<W: World> {
     deadline: Option<Instant>,
 }
 
-impl<W: World> Walk<W> {
+impl<W: Narrated> Walk<W> {
     /// A walk that begins where `world` stands. `steps` is a way to go along, `seed` makes the random walk.
     pub fn through(world: W, steps: Vec<W::Step>, seed: u64) -> Self {
         Walk {

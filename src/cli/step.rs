@@ -14,7 +14,7 @@ use std::time::Instant;
 use clap::error::ErrorKind;
 
 use paramcheck::report::simulated::CommandReport;
-use paramcheck::simulate::{Effect, Reaction, Simulator, Walk, World};
+use paramcheck::simulate::{Effect, Narrated, Reaction, Simulator, Walk};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::limits::Budget;
 use serde::Serialize;
@@ -103,7 +103,7 @@ trait Driven {
     fn report(&self, input: String, text: String) -> Self::Report;
 }
 
-impl<W: World> Driven for Walk<W> {
+impl<W: Narrated> Driven for Walk<W> {
     type Document = W::Document;
     type Report = CommandReport<W::Shown>;
 

@@ -15,7 +15,10 @@ use paramcheck_emulation::labs::triples::{
 use paramcheck_labs::model::KindId;
 use paramcheck_text::index::{Idx, IndexVec};
 
+mod atlas;
 pub mod run;
+
+pub(crate) use atlas::{Atlas, Counter};
 
 /// No picture of more automata is drawn.
 const MAX_AUTOMATA: usize = 60;
@@ -42,14 +45,36 @@ pub fn dot(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, name: &str) -> S
 }
 
 fn automata(texts: Texts<'_>, all: &IndexVec<KindId, Structure>) -> Vec<Automaton> {
-    let mut automata = Vec::new();
+    with_atlases(texts, all).0
+}
+
+/// The automata, and an atlas for each kind.
+fn with_atlases<'a>(
+    texts: Texts<'_>,
+    all: &'a IndexVec<KindId, Structure>,
+) -> (Vec<Automaton>, IndexVec<KindId, Atlas<'a>>) {
+    let (mut automata, mut atlases) = (Vec::new(), IndexVec::new());
     for (kind, structure) in all.enumerate() {
         let names = counters(texts.system, kind, structure);
+        let mut atlas = Atlas { structure, first: automata.len(), states: IndexVec::new() };
         for component in structure.components.indices() {
-            automata.push(Part { texts, kind, structure, names: &names, component }.drawn());
+            let (automaton, locations) = Part { texts, kind, structure, names: &names, component }.drawn();
+            atlas.states.push(
+                locations.into_iter().zip(automaton.states.iter().map(|state| state.name.clone())).collect(),
+            );
+            automata.push(automaton);
         }
+        atlases.push(atlas);
     }
-    automata
+    (automata, atlases)
+}
+
+/// For each kind, where its locations are in the picture of [`agents`].
+pub(crate) fn atlases<'a>(
+    texts: Texts<'_>,
+    all: &'a IndexVec<KindId, Structure>,
+) -> IndexVec<KindId, Atlas<'a>> {
+    with_atlases(texts, all).1
 }
 
 /// A component of a kind.
@@ -91,7 +116,8 @@ impl Part<'_> {
         known.offers.iter().map(|id| (*id, &self.structure.triples[*id]))
     }
 
-    fn drawn(&self) -> Automaton {
+    /// Its automaton, and the location of each state.
+    fn drawn(&self) -> (Automaton, Vec<LocationId>) {
         let locations = &self.structure.components[self.component].locations;
         let initial = self.initial();
         let mut reached = initial.clone();
@@ -128,7 +154,7 @@ impl Part<'_> {
         shown.sort_unstable();
         shown.dedup();
         let states = reached.iter().enumerate().map(|(number, location)| self.state(number, *location));
-        Automaton {
+        let automaton = Automaton {
             name: match self.component.index() {
                 0 => self.texts.heading(self.kind),
                 number => self.names[number].clone(),
@@ -137,7 +163,8 @@ impl Part<'_> {
             initial: (0..initial.len()).collect(),
             transitions: arrows.iter().map(|(from, to, triple)| (*from, *to, label(triple))).collect(),
             legend: shown.iter().map(|id| ((id.index() + 1).to_string(), words(id))).collect(),
-        }
+        };
+        (automaton, reached)
     }
 
     /// A triple in words: `guard → action`; of an operand that it starts, with the name of that.

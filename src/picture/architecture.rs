@@ -14,13 +14,13 @@ mod items;
 mod links;
 mod place;
 
-use super::font;
 use super::geometry::{Area, Curve, Point, centroid, point};
 use super::labels::Labels;
 use super::palette;
 use super::svg::{Anchor, Canvas, FAINT, INK, Lettering};
 use super::view::View;
 use super::{MAX_COMPONENTS, MAX_LINES, TooLarge};
+use super::{font, key};
 use crate::report::text::plural;
 use collectives::Table;
 use items::Items;
@@ -52,7 +52,7 @@ pub fn architecture(
     let items = Items::new(tree, net, marking, &links(system, net, marking), view);
     TooLarge::check("components", items.items.len(), MAX_COMPONENTS)?;
     TooLarge::check("ends of lines", items.wires.iter().map(|wire| wire.ends.len()).sum(), MAX_LINES)?;
-    let mut table = Table::new(system, net, marking, &items, view.all)?;
+    let mut table = Table::new(system, net, marking, &items, view)?;
     let scene = Scene::new(system, tree, net, marking, &items, view, table.as_mut());
     let mut canvas = Canvas::default();
     scene.draw(&mut canvas);
@@ -178,8 +178,10 @@ impl<'a> Scene<'a> {
             (curve.at(0.5) - middle).unit() * 0.4 - others
         };
         for (number, wire) in self.items.wires.iter().enumerate() {
-            canvas.begin("interaction", &wire.title);
-            let width = if wire.is_enabled { 2.4 } else { 1.1 };
+            let participants = wire.ends.iter().map(|&end| self.items.items[end].component);
+            let key = if wire.is_cut { String::new() } else { key::interaction(participants) };
+            canvas.begin_keyed("interaction", &key, &wire.title);
+            let width = if wire.is_enabled && !self.view.is_played { 2.4 } else { 1.1 };
             for (_, from, to, curve) in lines.iter().filter(|line| line.0 == number) {
                 if wire.is_cut {
                     canvas.dashed(*curve, width, FAINT);

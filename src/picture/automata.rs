@@ -4,13 +4,13 @@
 //! A small arrow from nowhere shows where components start, a double border where they may rest. Transitions
 //! from one state to another share their arrow; an internal one is a τ.
 
-use super::font;
 use super::geometry::{Area, Curve, Point, centroid, point};
 use super::labels::{self, Labels};
 use super::layout::{self, Graph, Line};
 use super::palette;
 use super::svg::{Anchor, Canvas, INK, Lettering};
 use super::{MAX_STATES, TooLarge};
+use super::{font, key};
 use paramcheck_model::component::ComponentType;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -61,6 +61,7 @@ pub(super) struct State {
 
 /// Transitions from one state to another.
 struct Arrow {
+    key: String,
     from: usize,
     to: usize,
     ports: Vec<String>,
@@ -101,7 +102,7 @@ fn of_type(system: &System, component_type: &ComponentType) -> Automaton {
 pub(super) fn draw_all(title: &str, automata: &[Automaton]) -> String {
     let mut canvas = Canvas::default();
     let (mut x, mut y, mut tallest) = (0.0, 0.0, 0.0_f64);
-    for picture in automata.iter().map(automaton) {
+    for picture in automata.iter().enumerate().map(automaton) {
         let half = picture.covered().half;
         if x > 0.0 && x + half.x * 2.0 > ROW {
             (x, y, tallest) = (0.0, y + tallest + APART, 0.0);
@@ -113,12 +114,17 @@ pub(super) fn draw_all(title: &str, automata: &[Automaton]) -> String {
     canvas.finish(title)
 }
 
-fn arrows(automaton: &Automaton) -> Vec<Arrow> {
+fn arrows(position: usize, automaton: &Automaton) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = Vec::new();
     for (from, to, port) in &automaton.transitions {
         match arrows.iter_mut().find(|arrow| (arrow.from, arrow.to) == (*from, *to)) {
             Some(arrow) => arrow.ports.push(port.clone()),
-            None => arrows.push(Arrow { from: *from, to: *to, ports: vec![port.clone()] }),
+            None => arrows.push(Arrow {
+                key: key::edge(position, *from, *to),
+                from: *from,
+                to: *to,
+                ports: vec![port.clone()],
+            }),
         }
     }
     arrows
@@ -133,8 +139,8 @@ fn lines_of(ports: &[String]) -> Vec<String> {
     ports.chunks(PORTS_PER_LINE).map(shortened).collect()
 }
 
-fn automaton(one: &Automaton) -> Canvas {
-    let arrows = arrows(one);
+fn automaton((position, one): (usize, &Automaton)) -> Canvas {
+    let arrows = arrows(position, one);
     let sizes = one.states.iter().map(|state| {
         let extra = if state.is_final { 8.0 } else { 0.0 };
         let width = font::width(&font::shortened(&state.name), NAME.size) + 18.0;
@@ -169,7 +175,7 @@ fn automaton(one: &Automaton) -> Canvas {
     draw_arrows(&mut canvas, &mut labels, &arrows, &areas, &one.initial);
     for (number, state) in one.states.iter().enumerate() {
         let area = areas[number];
-        canvas.begin("state", &state.whole);
+        canvas.begin_keyed("state", &key::state(position, number), &state.whole);
         let fill = palette::of_state(number);
         if state.is_final {
             canvas.rectangle(area, 14.0, "#ffffff", 1.3);
@@ -273,7 +279,7 @@ fn draw_arrows(
     }
     let mut straight = curves.iter();
     for arrow in arrows {
-        canvas.begin("transition", &arrow.ports.join(", "));
+        canvas.begin_keyed("transition", &arrow.key, &arrow.ports.join(", "));
         let text = lines_of(&arrow.ports);
         if arrow.from == arrow.to {
             let area = areas[arrow.from];

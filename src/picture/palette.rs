@@ -10,7 +10,7 @@ const TINTS: [&str; 24] = [
 ];
 
 /// The colour of the state with this number in its type. After the last they begin again.
-pub(super) fn of_state(number: usize) -> &'static str {
+pub(crate) fn of_state(number: usize) -> &'static str {
     TINTS.get(number % TINTS.len()).copied().unwrap_or("#ffffff")
 }
 

@@ -5,6 +5,7 @@
 //! of a trace.
 
 mod agents;
+mod atlas;
 
 use rustc_hash::FxHashMap;
 use thiserror::Error;
@@ -23,6 +24,8 @@ use paramcheck_text::limits::{Budget, Stop};
 
 pub(super) use agents::JOIN;
 pub use agents::agents;
+pub(crate) use agents::with_atlases;
+pub(crate) use atlas::Atlas;
 
 /// Why there is no picture of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -61,12 +64,22 @@ impl From<Stop> for NotDrawn {
 /// # Errors
 /// It is no run of the system, there is too much to draw, or the budget ended.
 pub fn run(system: &System, document: &RunDocument, all: bool, budget: &Budget) -> Result<String, NotDrawn> {
-    let run = &document.run;
-    let left_out = left_out(run.steps.len(), all)?;
     let names = with_interpreter(system, budget, |interpreter| {
-        replay(system, interpreter, &run.steps)?;
+        replay(system, interpreter, &document.run.steps)?;
         Ok::<_, NotDrawn>(interpreter.agent_names())
     })??;
+    chart(system, &names, document, &View::plain(all))
+}
+
+/// The chart of a run that is known to be one of the agents with these names.
+pub(crate) fn chart(
+    system: &System,
+    names: &[String],
+    document: &RunDocument,
+    view: &View,
+) -> Result<String, NotDrawn> {
+    let run = &document.run;
+    let left_out = left_out(run.steps.len(), view.all)?;
     TooLarge::check("agents", names.len(), MAX_LIFELINES)?;
     if run.initial.len() != names.len() {
         let reason = format!("the run is of {}, not of {}", run.initial.len(), plural(names.len(), "agent"));
@@ -78,7 +91,7 @@ pub fn run(system: &System, document: &RunDocument, all: bool, budget: &Budget) 
     let mut now = run.initial.clone();
     let mut steps = Vec::new();
     for step in &run.steps {
-        let words = step.via.as_ref().map_or(step.label.clone(), |via| format!("{} ({via})", step.label));
+        let words = step.what();
         let mut moves = Vec::new();
         for participant in &step.participants {
             let Some(life) = names.iter().position(|name| *name == participant.agent) else { continue };
@@ -107,9 +120,10 @@ pub fn run(system: &System, document: &RunDocument, all: bool, budget: &Budget) 
         (None, _) => Vec::new(),
     };
     let title = format!("{}: a run of {}", show::term(system, system.root, 60), plural(steps.len(), "step"));
-    let caption = vec![format!("violates {} ({})", document.check, document.formula)];
+    let RunDocument { check, formula, .. } = document;
+    let caption = Vec::from_iter((!check.is_empty()).then(|| format!("violates {check} ({formula})")));
     let chart = Chart { title, lives: lives.collect(), steps, left_out, notes };
-    Ok(chart.draw(&View { caption, ..View::default() }))
+    Ok(chart.draw(&View { caption, ..view.clone() }))
 }
 
 /// Follows the steps of a document through the states of the system.

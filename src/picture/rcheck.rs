@@ -65,7 +65,7 @@ fn automaton(agent: &Agent, text: &str) -> Automaton {
 }
 
 /// The chart of the run of `document`, which was replayed as `run` and `shows` this. The middle of a long one is left
-/// out, unless `all` is wanted.
+/// out, unless `view` wants all.
 ///
 /// # Errors
 /// There is too much to draw.
@@ -74,7 +74,7 @@ pub fn chart(
     document: &RcheckTrace,
     run: &Run,
     shows: &str,
-    all: bool,
+    view: &View,
 ) -> Result<String, TooLarge> {
     TooLarge::check("instances", system.instances.len(), MAX_LIFELINES)?;
     let lives = system.instances.iter().map(|instance| Life {
@@ -89,7 +89,7 @@ pub fn chart(
     match run.end {
         End::Loop(begin) => {
             steps.iter_mut().skip(begin).take(1).for_each(|first| first.label.insert_str(0, "for ever: "));
-            notes.push(format!("then again from step {}, for ever", begin + 1));
+            notes.push(format!("then again from step {}, for ever", view.chosen + begin + 1));
         }
         End::Stops => notes.push("then no step is possible".to_owned()),
         End::Open => {}
@@ -100,9 +100,10 @@ pub fn chart(
         value_lines(&initial, 0).lines().map(|line| font::cut(&format!("at first {line}"), MAX_LINE)),
     );
     let title = format!("a run of {}", plural(steps.len(), "step"));
-    let chart = Chart { title, lives: lives.collect(), left_out: left_out(steps.len(), all)?, steps, notes };
+    let chart =
+        Chart { title, lives: lives.collect(), left_out: left_out(steps.len(), view.all)?, steps, notes };
     let caption = document.check.iter().map(|_| font::cut(shows, MAX_LINE)).collect();
-    Ok(chart.draw(&View { caption, ..View::default() }))
+    Ok(chart.draw(&View { caption, ..view.clone() }))
 }
 
 fn step(system: &System, message: &Message, shown: &RcheckStep) -> Step {

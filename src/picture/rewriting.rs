@@ -7,7 +7,7 @@ use super::layout::tree;
 use super::palette;
 use super::runs::left_out;
 use super::svg::{Anchor, Canvas, FAINT, INK, Lettering};
-use super::{MAX_NODES, TooLarge, architecture};
+use super::{MAX_NODES, TooLarge, architecture, key};
 use crate::report::text::plural;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -34,6 +34,8 @@ struct Text {
 
 /// A node of the tree, or several left out.
 struct NodeBox<'a> {
+    /// The keys of its first node, and of the components shown.
+    keys: Vec<String>,
     /// The label of its rule.
     label: &'a str,
     /// The components that it creates, and what stands for each.
@@ -60,7 +62,7 @@ impl NodeBox<'_> {
 
     fn draw(&self, area: Area, canvas: &mut Canvas) {
         if self.left_out > 0 {
-            canvas.begin("left-out", self.label);
+            canvas.begin_keyed("left-out", &self.keys.join(" "), self.label);
             canvas.framed(area, 12.0, "#ffffff", 1.0, FAINT);
             let words = words_left_out(self.left_out);
             canvas.text(&words, area.centre + point(0.0, -3.0), Anchor::Middle, RULE);
@@ -69,7 +71,7 @@ impl NodeBox<'_> {
             canvas.end();
             return;
         }
-        canvas.begin("node", self.label);
+        canvas.begin_keyed("node", &self.keys.join(" "), self.label);
         canvas.rectangle(area, 5.0, "#ffffff", 1.3);
         let top = area.centre.y - area.half.y;
         canvas.name(self.label, point(area.centre.x, top + 16.5), Anchor::Middle, RULE);
@@ -131,7 +133,13 @@ fn boxes<'a>(system: &'a System, tree: &RewritingTree, net: &'a Net, all: bool) 
         if known.is_none() {
             let left_out = group_of[position].map_or(0, |group| cut[group].len());
             let label = &system.rules[node.rule].label;
-            boxes.push(NodeBox { label, components: Vec::new(), left_out, children: Vec::new() });
+            boxes.push(NodeBox {
+                keys: vec![key::node(position)],
+                label,
+                components: Vec::new(),
+                left_out,
+                children: Vec::new(),
+            });
         }
         if let Some(group) = group_of[position] {
             box_of_group[group] = Some(of[position]);
@@ -141,7 +149,7 @@ fn boxes<'a>(system: &'a System, tree: &RewritingTree, net: &'a Net, all: bool) 
         let below = node.children.iter().map(|&child| of[child]).filter(|&child| child != of[position]);
         boxes[of[position]].children.extend(below);
     }
-    for component in net.components() {
+    for (id, component) in net.components().enumerate() {
         let (Some(node), Some(own)) = (tree.nodes.get(component.node), boxes.get_mut(of[component.node]))
         else {
             continue;
@@ -157,6 +165,7 @@ fn boxes<'a>(system: &'a System, tree: &RewritingTree, net: &'a Net, all: bool) 
         let text = |[name, variable, state]: [&str; 3]| format!("{name}({variable}): {state}");
         let short = names.map(font::shortened);
         let text = Text { shown: text(short.each_ref().map(String::as_str)), whole: text(names) };
+        own.keys.push(key::component(id));
         own.components.push((component, text));
     }
     boxes

@@ -59,7 +59,9 @@ pub fn sequence(
         Some(cut) => [&steps[..cut.start], &steps[cut.end..]].concat(),
         None => steps.to_vec(),
     };
-    let order = order(net, &shown, &view.marked);
+    let has_all = view.is_played && net.components().len() <= MAX_MARKED;
+    let wanted = if has_all { &net.components().indices().collect() } else { &view.marked };
+    let order = order(net, &shown, wanted);
     TooLarge::check("components that take part", order.len(), MAX_LIFELINES)?;
     let mut of: IndexVec<ComponentId, Option<usize>> = net.components().iter().map(|_| None).collect();
     for (position, &component) in order.iter().enumerate() {

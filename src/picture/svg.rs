@@ -80,7 +80,13 @@ impl Canvas {
 
     /// Begins a group with a name for a class, and a title that readers show beside the mouse.
     pub(super) fn begin(&mut self, class: &str, title: &str) {
-        self.element(&format!("<g class=\"{}\">", escaped(class)));
+        self.begin_keyed(class, "", title);
+    }
+
+    /// Begins a group that a script can find by one of these keys, which have spaces between them.
+    pub(super) fn begin_keyed(&mut self, class: &str, keys: &str, title: &str) {
+        let keys = if keys.is_empty() { String::new() } else { format!(" data-key=\"{keys}\"") };
+        self.element(&format!("<g class=\"{}\"{keys}>", escaped(class)));
         self.depth += 1;
         if !title.is_empty() {
             self.element(&format!("<title>{}</title>", escaped(title)));
@@ -202,6 +208,15 @@ impl Canvas {
 
     /// Writes a line of text; `at` is on its base line.
     pub(super) fn text(&mut self, text: &str, at: Point, anchor: Anchor, lettering: Lettering) {
+        self.text_with("", text, at, anchor, lettering);
+    }
+
+    /// Writes the state of a component, centred, where a script can replace it.
+    pub(super) fn state(&mut self, text: &str, at: Point, lettering: Lettering) {
+        self.text_with("class=\"state\" ", text, at, Anchor::Middle, lettering);
+    }
+
+    fn text_with(&mut self, attributes: &str, text: &str, at: Point, anchor: Anchor, lettering: Lettering) {
         let Lettering { size, bold, colour, rim } = lettering;
         let width = font::width(text, size) * if bold { 1.06 } else { 1.0 };
         let (word, middle) = match anchor {
@@ -221,7 +236,7 @@ impl Canvas {
                  stroke-linejoin=\"round\" aria-hidden=\"true\">{text}</text>"
             ));
         }
-        self.element(&format!("<text {place} fill=\"{colour}\">{text}</text>"));
+        self.element(&format!("<text {attributes}{place} fill=\"{colour}\">{text}</text>"));
     }
 
     /// What has been drawn on so far.

@@ -35,9 +35,19 @@ pub struct View {
     pub caption: Vec<String>,
     /// Whether everything is drawn. Else the middle of a long run of components that are alike is left out.
     pub all: bool,
+    /// Whether a script plays a run in it. Then nothing in an architecture depends on the marking but the colour and
+    /// the state of each box, and a chart also has the components that have not moved yet.
+    pub is_played: bool,
+    /// In a chart, how many steps have chosen initial values. They are counted, and have one row together.
+    pub chosen: usize,
 }
 
 impl View {
+    /// A view that points out nothing, of `all` or not.
+    pub fn plain(all: bool) -> Self {
+        View { all, ..View::default() }
+    }
+
     /// Whether this component is pointed out, or one of its places.
     pub(super) fn speaks_of(&self, component: ComponentId) -> bool {
         self.marked.contains(&component) || self.places.iter().any(|place| place.0 == component)

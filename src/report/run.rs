@@ -3,7 +3,7 @@
 //! From the text of `verify --json` to a [`RunDocument`]: what the agents are at first, and who does what
 //! step by step. Nothing is checked here: whether it is a run of a model is found out where it is drawn.
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use crate::report::kind::{Kind, VERIFY_DOCUMENT};
 use crate::report::reading::{self, refusal};
@@ -12,9 +12,9 @@ use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
 use paramcheck_text::source::SourceFile;
 
 /// A run that violates a check.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct RunDocument {
-    /// The check.
+    /// The check; empty for a walk that was not made to violate one.
     pub check: String,
     /// What it demands.
     pub formula: String,
@@ -23,7 +23,7 @@ pub struct RunDocument {
 }
 
 /// A run, everything by name.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunOfDocument {
     /// What each agent is at first.
     pub initial: Vec<String>,
@@ -36,7 +36,7 @@ pub struct RunOfDocument {
 }
 
 /// A step of a run.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunStep {
     /// What is done, as the system shows it.
     pub label: String,
@@ -46,8 +46,15 @@ pub struct RunStep {
     pub participants: Vec<RunParticipant>,
 }
 
+impl RunStep {
+    /// What is done: `a`, or `tau (a)`.
+    pub(crate) fn what(&self) -> String {
+        self.via.as_ref().map_or(self.label.clone(), |via| format!("{} ({via})", self.label))
+    }
+}
+
 /// An agent in a step.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunParticipant {
     /// Its name.
     pub agent: String,

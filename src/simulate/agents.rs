@@ -4,11 +4,15 @@
 //! Each value of a choice is a step of its own, as is each outcome of `[a..b]` and `pick`. Who walks remembers
 //! steps, this world the states that they lead to.
 
+mod loaded;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use self::loaded::retraced;
 use super::command::HELP_OF_AGENTS;
-use super::{Walk, World};
+use super::{Narrated, Walk, World};
+use crate::replay::labs::{NotReplayed, ReplayedRun};
 use crate::report::labs::document::{FORMAT, LabsTrace, RulesOfRun, VERSION};
 use crate::report::labs::text::owners;
 use crate::report::labs::{
@@ -18,6 +22,7 @@ use paramcheck_labs::model::{Initial, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::evaluate::Value;
 use paramcheck_labs::semantics::explore::holds_in;
+use paramcheck_labs::semantics::run;
 use paramcheck_labs::semantics::step::{Label, Outcome, Rules, State, Stepper};
 use paramcheck_text::columns;
 use paramcheck_text::source::SourceFile;
@@ -87,7 +92,7 @@ pub struct Agents<'a> {
     source: &'a SourceFile,
     properties: &'a [Property],
     rules: Rules,
-    stepper: RefCell<Stepper<'a>>,
+    pub(crate) stepper: RefCell<Stepper<'a>>,
     /// Where it stood before each step.
     before: Vec<Place>,
     place: Place,
@@ -119,20 +124,19 @@ impl<'a> Agents<'a> {
         self.is_completed(&mut cells, 0, &mut left)
     }
 
-    /// The steps of a run by what happens in each and the states that it comes through.
-    pub fn steps_of(&self, labels: &[Label], states: &[State]) -> Vec<AgentStep> {
-        let states: Vec<Rc<State>> = states.iter().cloned().map(Rc::new).collect();
-        let initial = states.first().map_or(&[][..], |state| &state.store.cells);
-        let choices = self.system.initial.iter().zip(initial).enumerate();
-        let choices = choices.filter(|(_, (initial, _))| initial.count() > 1);
-        let mut steps: Vec<AgentStep> =
-            choices.map(|(cell, (_, value))| AgentStep::Choose(cell, *value)).collect();
-        for (label, pair) in labels.iter().zip(states.windows(2)) {
-            let [before, after] = pair else { continue };
-            let outcome = Rc::new(Ok(State::clone(after)));
-            steps.push(AgentStep::Do { before: Rc::clone(before), label: label.clone(), outcome });
-        }
-        steps
+    /// The steps of a run, with the one that leaves the language if it ends so.
+    ///
+    /// # Errors
+    /// A step has too many outcomes to be found again.
+    pub fn steps_of(&self, run: &ReplayedRun<'_>) -> Result<Vec<AgentStep>, NotReplayed> {
+        // Each stepper numbers terms as it meets them. So the states are made again with the terms of this world, by
+        // a stepper that looks at as many outcomes as a replay does.
+        let mut own = self.stepper.borrow_mut();
+        let mut wide = Stepper::limited(self.system, self.rules, run::MAX_OUTCOMES);
+        std::mem::swap(own.control(), wide.control());
+        let steps = retraced(&mut wide, run);
+        std::mem::swap(own.control(), wide.control());
+        steps.ok_or(NotReplayed::TooMuch)
     }
 
     /// A walk through it, along `steps`.
@@ -233,8 +237,16 @@ impl<'a> Agents<'a> {
         self.system.agents.indices().map(|agent| self.system.agent_name(agent)).collect()
     }
 
+    /// The values of the first cells: those before the one that is to be chosen next, or all.
+    pub(crate) fn cells(&self) -> &[Value] {
+        match &self.place {
+            Place::Choosing(cells, open) => cells.get(..*open).unwrap_or_default(),
+            Place::At(state) | Place::Left(state, ..) => &state.store.cells,
+        }
+    }
+
     /// The state where it stands, or from which it left the language.
-    fn state(&self) -> Option<&State> {
+    pub(crate) fn state(&self) -> Option<&State> {
         match &self.place {
             Place::Choosing(..) => None,
             Place::At(state) | Place::Left(state, ..) => Some(state),
@@ -280,26 +292,7 @@ impl<'a> Agents<'a> {
 
 impl World for Agents<'_> {
     type Step = AgentStep;
-    type Shown = StepReport;
     type Document = LabsTrace;
-
-    fn greeting(&self) -> String {
-        let kinds = self.system.kinds.iter().map(|kind| format!("{} {}", kind.agents.len(), kind.name));
-        let rules = RulesOfRun::new(self.rules, &self.system.parameters).words();
-        format!("{}: {rules}\n", itertools::join(kinds, ", "))
-    }
-
-    fn help(&self) -> &'static str {
-        HELP_OF_AGENTS
-    }
-
-    fn wrong(&self) -> &'static str {
-        "violated"
-    }
-
-    fn ends_walk(&self) -> &'static str {
-        "the walk ends here: a property is violated\n"
-    }
 
     fn enabled(&self) -> usize {
         match &self.enabled {
@@ -316,14 +309,6 @@ impl World for Agents<'_> {
             }
             Enabled::Some(steps) => steps.get(number).cloned(),
         }
-    }
-
-    fn steps(&self, most: usize) -> Vec<AgentStep> {
-        (0..self.enabled().min(most)).filter_map(|number| self.step(number)).collect()
-    }
-
-    fn shown(&self, step: &AgentStep) -> StepReport {
-        self.report(step).0
     }
 
     fn line(&self, step: &AgentStep) -> String {
@@ -354,12 +339,6 @@ impl World for Agents<'_> {
         self.stand(next);
     }
 
-    fn take_back(&mut self, _: &AgentStep) {
-        if let Some(before) = self.before.pop() {
-            self.stand(before);
-        }
-    }
-
     fn holding(&self) -> Vec<String> {
         if matches!(self.place, Place::Left(..)) {
             return vec![FAULT.to_owned()];
@@ -369,42 +348,6 @@ impl World for Agents<'_> {
             property.modality == Modality::Always && self.holds(property, state) == Some(false)
         });
         violated.map(|property| property.name.clone()).collect()
-    }
-
-    fn answers(&self) -> String {
-        let Some(state) = self.state() else { return "  initial values are to be chosen first\n".to_owned() };
-        let width = columns::width(self.properties.iter().map(|one| one.name.as_str()), columns::NAMES);
-        let line = |property: &Property| {
-            let answer = match self.holds(property, state) {
-                Some(true) => "true here",
-                Some(false) => "not true here",
-                None => "has no value here",
-            };
-            format!("  {:<width$}  {answer:<17}  {}\n", property.name, property.text(&self.source.text))
-        };
-        let lines: String = self.properties.iter().map(line).collect();
-        if lines.is_empty() { "  the file has no property\n".to_owned() } else { lines }
-    }
-
-    fn standing(&self) -> String {
-        let cells: &[Value] = match &self.place {
-            Place::Choosing(cells, open) => cells.get(..*open).unwrap_or_default(),
-            Place::At(state) | Place::Left(state, ..) => &state.store.cells,
-        };
-        let cells: Vec<_> =
-            cells.iter().enumerate().map(|(at, value)| cell(self.system, at, *value)).collect();
-        let mut text: String =
-            owners(&self.agents(), &cells).lines().map(|line| format!("  {line}\n")).collect();
-        match &self.place {
-            Place::Choosing(..) => text += "  other values are to be chosen\n",
-            Place::At(state) | Place::Left(state, ..) => {
-                for one in pending(self.system, &state.store) {
-                    text += &format!("  to send: {} {}s {}\n", one.agent, one.action, one.tuple.join(", "));
-                }
-                text += &write_ages(self.system, &state.store);
-            }
-        }
-        text
     }
 
     fn document(&self, steps: &[AgentStep]) -> LabsTrace {
@@ -459,6 +402,70 @@ impl World for Agents<'_> {
             Place::At(state) if self.is_excluded(state) => Some("no run begins with these values"),
             _ => None,
         }
+    }
+}
+
+impl Narrated for Agents<'_> {
+    type Shown = StepReport;
+
+    fn greeting(&self) -> String {
+        let kinds = self.system.kinds.iter().map(|kind| format!("{} {}", kind.agents.len(), kind.name));
+        let rules = RulesOfRun::new(self.rules, &self.system.parameters).words();
+        format!("{}: {rules}\n", itertools::join(kinds, ", "))
+    }
+
+    fn help(&self) -> &'static str {
+        HELP_OF_AGENTS
+    }
+
+    fn wrong(&self) -> &'static str {
+        "violated"
+    }
+
+    fn ends_walk(&self) -> &'static str {
+        "the walk ends here: a property is violated\n"
+    }
+
+    fn shown(&self, step: &AgentStep) -> StepReport {
+        self.report(step).0
+    }
+
+    fn take_back(&mut self, _: &AgentStep) {
+        if let Some(before) = self.before.pop() {
+            self.stand(before);
+        }
+    }
+
+    fn answers(&self) -> String {
+        let Some(state) = self.state() else { return "  initial values are to be chosen first\n".to_owned() };
+        let width = columns::width(self.properties.iter().map(|one| one.name.as_str()), columns::NAMES);
+        let line = |property: &Property| {
+            let answer = match self.holds(property, state) {
+                Some(true) => "true here",
+                Some(false) => "not true here",
+                None => "has no value here",
+            };
+            format!("  {:<width$}  {answer:<17}  {}\n", property.name, property.text(&self.source.text))
+        };
+        let lines: String = self.properties.iter().map(line).collect();
+        if lines.is_empty() { "  the file has no property\n".to_owned() } else { lines }
+    }
+
+    fn standing(&self) -> String {
+        let cells: Vec<_> =
+            self.cells().iter().enumerate().map(|(at, value)| cell(self.system, at, *value)).collect();
+        let mut text: String =
+            owners(&self.agents(), &cells).lines().map(|line| format!("  {line}\n")).collect();
+        match &self.place {
+            Place::Choosing(..) => text += "  other values are to be chosen\n",
+            Place::At(state) | Place::Left(state, ..) => {
+                for one in pending(self.system, &state.store) {
+                    text += &format!("  to send: {} {}s {}\n", one.agent, one.action, one.tuple.join(", "));
+                }
+                text += &write_ages(self.system, &state.store);
+            }
+        }
+        text
     }
 
     fn remark(&self) -> &'static str {

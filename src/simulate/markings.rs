@@ -5,7 +5,7 @@
 use std::borrow::Cow;
 
 use super::command::HELP;
-use super::{Simulator, Walk, World};
+use super::{Narrated, Simulator, Walk, World};
 use crate::report::trace::{FORMAT, TraceDocument, VERSION};
 use crate::report::{Instance, Step, build, names, text};
 use paramcheck_model::error::NamedError;
@@ -36,20 +36,7 @@ impl<'a> Simulator<'a> {
         steps: Vec<NetTransition>,
         seed: u64,
     ) -> Self {
-        let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
-        let errors = errors.map(|error| {
-            let check = ErrorCheck::new(system, net, &error.formula);
-            (error, check)
-        });
-        let world = Markings {
-            system,
-            net,
-            instance: names::instance(system, tree, net),
-            errors: errors.collect(),
-            marking: net.initial(),
-            start: net.initial(),
-        };
-        Walk::through(world, steps, seed)
+        Walk::through(Markings::new(system, tree, net), steps, seed)
     }
 
     /// The same, but it begins at `start`, which may not be reachable, and not along any trace.
@@ -60,7 +47,29 @@ impl<'a> Simulator<'a> {
     }
 }
 
-impl Markings<'_> {
+impl<'a> Markings<'a> {
+    /// The initial marking of `net`, the instance of `tree`.
+    pub(crate) fn new(system: &'a System, tree: &RewritingTree, net: &'a Net) -> Self {
+        let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
+        let errors = errors.map(|error| {
+            let check = ErrorCheck::new(system, net, &error.formula);
+            (error, check)
+        });
+        Markings {
+            system,
+            net,
+            instance: names::instance(system, tree, net),
+            errors: errors.collect(),
+            marking: net.initial(),
+            start: net.initial(),
+        }
+    }
+
+    /// Where it stands.
+    pub(crate) fn marking(&self) -> &Marking {
+        &self.marking
+    }
+
     /// Whether it began where the instance starts.
     fn is_from_initial(&self) -> bool {
         self.start == self.net.initial()
@@ -79,8 +88,58 @@ impl Markings<'_> {
 
 impl World for Markings<'_> {
     type Step = NetTransition;
-    type Shown = Step;
     type Document = TraceDocument;
+
+    fn enabled(&self) -> usize {
+        self.net.step_count(&self.marking)
+    }
+
+    fn step(&self, number: usize) -> Option<NetTransition> {
+        self.net.step(&self.marking, number)
+    }
+
+    fn steps(&self, most: usize) -> Vec<NetTransition> {
+        self.net.steps(&self.marking).take(most).map(Cow::into_owned).collect()
+    }
+
+    fn line(&self, step: &NetTransition) -> String {
+        text::step(&self.reported(step))
+    }
+
+    fn take(&mut self, step: &NetTransition) {
+        step.apply(&mut self.marking);
+    }
+
+    fn holding(&self) -> Vec<String> {
+        self.errors_here().map(|error| error.name.clone()).collect()
+    }
+
+    /// The trace up to here; to the first error that holds here, if one does.
+    fn document(&self, steps: &[NetTransition]) -> TraceDocument {
+        let error = self.errors_here().next();
+        TraceDocument {
+            format: FORMAT.to_owned(),
+            version: VERSION,
+            system: self.system.name().to_owned(),
+            error: error.map(|error| error.name.clone()),
+            formula: error
+                .map(|error| paramcheck_model::error::print::print_formula(self.system, &error.formula)),
+            instance: self.instance.clone(),
+            trace: steps.iter().map(|step| self.reported(step)).collect(),
+            marking: build::marking(self.system, self.net, &self.marking),
+            property: None,
+            live: None,
+        }
+    }
+
+    fn unsaved(&self) -> Option<&'static str> {
+        let reason = "a trace begins where the instance starts, and these steps do not";
+        (!self.is_from_initial()).then_some(reason)
+    }
+}
+
+impl Narrated for Markings<'_> {
+    type Shown = Step;
 
     fn is_terminated(&self) -> bool {
         self.net.components().enumerate().all(|(id, component)| {
@@ -109,18 +168,6 @@ impl World for Markings<'_> {
         "the walk ends here: an error holds\n"
     }
 
-    fn enabled(&self) -> usize {
-        self.net.step_count(&self.marking)
-    }
-
-    fn step(&self, number: usize) -> Option<NetTransition> {
-        self.net.step(&self.marking, number)
-    }
-
-    fn steps(&self, most: usize) -> Vec<NetTransition> {
-        self.net.steps(&self.marking).take(most).map(Cow::into_owned).collect()
-    }
-
     fn most_listed(&self) -> usize {
         // A step of a collective may move every component.
         let width = if self.net.collectives().is_empty() { 1 } else { self.net.components().len() };
@@ -131,22 +178,10 @@ impl World for Markings<'_> {
         self.reported(step)
     }
 
-    fn line(&self, step: &NetTransition) -> String {
-        text::step(&self.reported(step))
-    }
-
-    fn take(&mut self, step: &NetTransition) {
-        step.apply(&mut self.marking);
-    }
-
     fn take_back(&mut self, step: &NetTransition) {
         for one in &step.moves {
             self.marking[one.component] = one.from;
         }
-    }
-
-    fn holding(&self) -> Vec<String> {
-        self.errors_here().map(|error| error.name.clone()).collect()
     }
 
     fn answers(&self) -> String {
@@ -165,28 +200,5 @@ impl World for Markings<'_> {
     fn standing(&self) -> String {
         let marking = build::marking(self.system, self.net, &self.marking);
         text::marking(&self.instance, &marking)
-    }
-
-    /// The trace up to here; to the first error that holds here, if one does.
-    fn document(&self, steps: &[NetTransition]) -> TraceDocument {
-        let error = self.errors_here().next();
-        TraceDocument {
-            format: FORMAT.to_owned(),
-            version: VERSION,
-            system: self.system.name().to_owned(),
-            error: error.map(|error| error.name.clone()),
-            formula: error
-                .map(|error| paramcheck_model::error::print::print_formula(self.system, &error.formula)),
-            instance: self.instance.clone(),
-            trace: steps.iter().map(|step| self.reported(step)).collect(),
-            marking: build::marking(self.system, self.net, &self.marking),
-            property: None,
-            live: None,
-        }
-    }
-
-    fn unsaved(&self) -> Option<&'static str> {
-        let reason = "a trace begins where the instance starts, and these steps do not";
-        (!self.is_from_initial()).then_some(reason)
     }
 }

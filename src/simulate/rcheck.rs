@@ -4,12 +4,13 @@
 //! way. In: lines. Out: text, and [`Interpreter::situation`], which has everything about where it stands as data.
 //! Who keeps no interpreter between calls loads the run so far and goes to its end.
 
+pub(crate) mod start;
 mod world;
 
 use std::time::Instant;
 
 use super::command::{self, Command};
-use super::{Effect, MAX_LISTED_IN_FULL, Reaction, Walk, World};
+use super::{Effect, MAX_LISTED_IN_FULL, Narrated, Reaction, Walk, World};
 use crate::replay::rcheck::{NotReplayed, replay, shows};
 use crate::report::rcheck::document::RcheckTrace;
 use crate::report::rcheck::offers::OfferReport;

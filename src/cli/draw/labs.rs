@@ -1,6 +1,6 @@
 //! Pictures of agents of LAbS: what they do, and a run.
 
-use paramcheck::picture::agents;
+use paramcheck::picture::{View, agents};
 use paramcheck::replay::labs::replay;
 use paramcheck::report::labs::document;
 use paramcheck::report::written::Drawn;
@@ -56,7 +56,7 @@ pub(super) fn picture(
         }
     };
     let steps = (replayed.labels.as_slice(), replayed.replayed.states.as_slice());
-    let picture = agents::run::run(&loaded.system, &run, steps, arguments.all);
+    let picture = agents::run::run(&loaded.system, &run, steps, &View::plain(arguments.all));
     let help = if arguments.all {
         "leave --all out: then the first and the last steps are drawn".to_owned()
     } else {

@@ -1,5 +1,6 @@
 //! Pictures of systems in R-CHECK: structure automata, and a run.
 
+use paramcheck::picture::View;
 use paramcheck::picture::rcheck::{automata, chart, dot};
 use paramcheck::replay::rcheck::{replay, shows};
 use paramcheck::report::written::Drawn;
@@ -34,7 +35,7 @@ fn of(arguments: &DrawArguments, input: &Input) -> Result<String, Diagnostic> {
             let run = replay(system, &document.run).map_err(|why| refused(source, &why))?;
             let shown = shows(system, document, &run).map_err(|why| refused(source, &why))?;
             (
-                chart(system, document, &run, &shown, arguments.all),
+                chart(system, document, &run, &shown, &View::plain(arguments.all)),
                 "`paramcheck replay` prints the run as text",
             )
         }

@@ -49,27 +49,25 @@ pub(super) fn run(
     let Ok(run) = loaded(arguments, &mut session) else { return session.finish() };
     let mut values = run.as_ref().map(|run| run.rules.parameters.clone()).unwrap_or_default();
     values.extend(given);
-    let mut rules = arguments.rules.rules(arguments.schedule == Some(Order::RoundRobin), None);
+    let rules = arguments.rules.rules(arguments.schedule == Some(Order::RoundRobin), None);
     let width = run.as_ref().map_or(rules.width, |run| run.rules.width());
     let loaded = load(&arguments.file, &values, deadline, &mut session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(width, &mut session));
     let Some(loaded) = loaded else { return session.finish() };
-    let mut replayed = None;
-    if let Some(run) = &run {
-        match replay(&loaded.system, run) {
-            Ok(run) => {
-                rules = run.rules;
-                replayed = Some(run);
-            }
-            Err(reason) => {
-                let message = format!("the run is none of `{}`: {reason}", loaded.source.name);
-                let help = "`paramcheck replay` says how far it goes";
-                session.diagnostic(&files::plain(&BAD_TRACE, message).help(help), None);
-                return session.finish();
-            }
+    let replayed = run.as_ref().map(|run| replay(&loaded.system, run)).transpose();
+    let begun = replayed.and_then(|run| {
+        let agents = Agents::new(&loaded.system, &loaded.source, run.as_ref().map_or(rules, |run| run.rules));
+        Ok((run.map(|run| agents.steps_of(&run)).transpose()?.unwrap_or_default(), agents))
+    });
+    let (steps, agents) = match begun {
+        Ok(begun) => begun,
+        Err(reason) => {
+            let message = format!("the run is none of `{}`: {reason}", loaded.source.name);
+            let help = "`paramcheck replay` says how far it goes";
+            session.diagnostic(&files::plain(&BAD_TRACE, message).help(help), None);
+            return session.finish();
         }
-    }
-    let agents = Agents::new(&loaded.system, &loaded.source, rules);
+    };
     if !agents.has_start() {
         session.diagnostic(
             &no_start(&loaded.source, &loaded.system, NoStart::NoInitialState),
@@ -77,7 +75,6 @@ pub(super) fn run(
         );
         return session.finish();
     }
-    let steps = replayed.map(|run| agents.steps_of(&run.labels, &run.replayed.states)).unwrap_or_default();
     let mut walk = agents.walk(steps, arguments.seed).until(deadline);
     session.lines(&walk.greeting())?;
     obey(arguments, &mut walk, &mut session)?;

@@ -26,7 +26,7 @@ const ENVIRONMENT: &str = "environment";
 type Owner = Option<AgentId>;
 
 /// The picture of a run of `system`, which has these steps and states. The middle of a long one is left out, unless
-/// `all` is wanted.
+/// `view` wants all.
 ///
 /// # Errors
 /// There is too much to draw.
@@ -34,9 +34,9 @@ pub fn run(
     system: &System,
     document: &LabsTrace,
     (labels, states): (&[Label], &[State]),
-    all: bool,
+    view: &View,
 ) -> Result<String, TooLarge> {
-    let left_out = left_out(labels.len(), all)?;
+    let left_out = left_out(labels.len(), view.all)?;
     let is_shown = |number: usize| left_out.as_ref().is_none_or(|cut| !cut.contains(&number));
     let taken: Vec<Vec<Owner>> = labels
         .iter()
@@ -90,15 +90,24 @@ pub fn run(
         steps.push(Step { label: String::new(), words: step.text(before), moves, form });
         before = &step.pending;
     }
+    if view.is_played && document.run.end == Some(End::Fault) {
+        let words = document.fault.iter().map(|fault| fault.text.as_str()).collect();
+        steps.push(Step {
+            label: "leaves the language".to_owned(),
+            words,
+            moves: Vec::new(),
+            form: Form::Alone,
+        });
+    }
     let idle = system.agents.len() - owners.iter().flatten().count();
     let chart = Chart {
         title: format!("{}: a run of {}", document.system, plural(steps.len(), "step")),
         lives,
-        notes: notes(system, document, states, idle),
+        notes: notes(system, document, states, idle, view.chosen),
         steps,
         left_out,
     };
-    Ok(chart.draw(&View { caption: caption(document), ..View::default() }))
+    Ok(chart.draw(&View { caption: caption(document), ..view.clone() }))
 }
 
 /// Who takes part in a step, who acts first: all whose values change, and of a message who takes it.
@@ -156,10 +165,10 @@ fn caption(document: &LabsTrace) -> Vec<String> {
     }
 }
 
-fn notes(system: &System, document: &LabsTrace, states: &[State], idle: usize) -> Vec<String> {
+fn notes(system: &System, document: &LabsTrace, states: &[State], idle: usize, chosen: usize) -> Vec<String> {
     let mut notes = Vec::new();
     match (document.run.loop_start, document.run.end, &document.fault) {
-        (Some(start), ..) => notes.push(format!("then again from step {}, for ever", start + 1)),
+        (Some(start), ..) => notes.push(format!("then again from step {}, for ever", chosen + start + 1)),
         (None, Some(End::Fault), Some(fault)) => {
             let who = fault.agent.as_deref().unwrap_or("a step");
             let line = fault.line.map_or_else(String::new, |line| format!(", line {line}"));

@@ -2,11 +2,11 @@
 
 use super::items::Item;
 use super::{HEIGHT, Scene, radius};
-use crate::picture::font;
 use crate::picture::geometry::{Area, Point, point};
 use crate::picture::palette;
 use crate::picture::svg::{Anchor, Canvas, FAINT, INK, Lettering};
 use crate::picture::view::{MARK, of_set};
+use crate::picture::{font, key};
 use paramcheck_model::component::StateId;
 use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_text::index::Idx;
@@ -30,7 +30,7 @@ impl Scene<'_> {
         let component = &self.net.components()[item.component];
         let states = self.system.types[component.component_type].states.iter();
         // As wide as for any state, so that the marking does not change the layout.
-        let states = states.map(|state| font::width(&font::shortened(&state.name), STATE.size));
+        let states = states.map(|state| font::width(&self.written(&state.name), STATE.size));
         let width = states.fold(font::width(&font::shortened(&component.name), NAME.size) * 1.06, f64::max);
         let gathered = item.gathered.iter().map(|one| font::width(&words_gathered(one), SMALL.size));
         let width = gathered.fold(width, f64::max);
@@ -38,6 +38,11 @@ impl Scene<'_> {
         let height =
             HEIGHT + SMALL_LINE * item.gathered.len() as f64 + if chips > 0.0 { PLACES } else { 0.0 };
         point((width.max(chips) + 18.0).max(56.0), height)
+    }
+
+    /// The name of a state in a box. A script writes whole names.
+    fn written(&self, state: &str) -> String {
+        if self.view.is_played { state.to_owned() } else { font::shortened(state) }
     }
 
     /// What is written into a box that stands for components left out.
@@ -67,7 +72,9 @@ impl Scene<'_> {
         let states = &self.system.types[known.component_type].states;
         let state = self.marking[item.component];
         let state_name = &states[state].name;
-        canvas.begin("component", &format!("{}: {state_name}", known.name));
+        let title =
+            if self.view.is_played { known.name.clone() } else { format!("{}: {state_name}", known.name) };
+        canvas.begin_keyed("component", &key::component(item.component), &title);
         let radius = radius(known.component_type.index(), area);
         canvas.rectangle(area, radius, palette::of_state(state.index()), 1.3);
         if self.view.marked.contains(&item.component) {
@@ -79,7 +86,7 @@ impl Scene<'_> {
         let middle = area.centre.x;
         canvas.name(&known.name, point(middle, y), Anchor::Middle, NAME);
         y += 15.0;
-        canvas.name(state_name, point(middle, y), Anchor::Middle, STATE);
+        canvas.state(&self.written(state_name), point(middle, y), STATE);
         for gathered in &item.gathered {
             y += SMALL_LINE;
             canvas.text(&words_gathered(gathered), point(middle, y), Anchor::Middle, SMALL);

@@ -12,7 +12,7 @@ use super::items::Items;
 use super::note_left_out;
 use crate::picture::geometry::{Area, Curve, Point, point};
 use crate::picture::svg::{Anchor, Canvas, FAINT, INK, Lettering};
-use crate::picture::{MAX_LINES, TooLarge, font};
+use crate::picture::{MAX_LINES, TooLarge, View, font, key};
 use crate::report::names;
 use crate::report::text::plural;
 use paramcheck_model::collective::Quantifier;
@@ -43,6 +43,7 @@ pub(super) struct Table {
 }
 
 struct Row {
+    key: String,
     label: String,
     title: String,
     is_enabled: bool,
@@ -67,7 +68,7 @@ impl Table {
         net: &Net,
         marking: &Marking,
         items: &Items,
-        all: bool,
+        &View { all, is_played, .. }: &View,
     ) -> Result<Option<Table>, TooLarge> {
         if net.roles().is_empty() {
             return Ok(None);
@@ -86,9 +87,10 @@ impl Table {
             let rule = &system.rules[roles.rule];
             let text = names::interaction(system, rule, &rule.interactions[roles.interaction]);
             collective.named.iter().all(|menu| items.items[item(menu)].left_out.is_empty()).then(|| Row {
+                key: key::collective(roles.node, roles.interaction),
                 label: rule.label.clone(),
                 title: format!("{}: {text}", rule.label),
-                is_enabled: roles.enabled(marking).count() > 0,
+                is_enabled: !is_played && roles.enabled(marking).count() > 0,
                 lines: lines(system, collective, |menu| columns[item(menu)]),
             })
         };
@@ -129,7 +131,7 @@ impl Table {
             canvas.text(heading, at, Anchor::Middle, Lettering { bold: true, ..PLAIN });
         }
         for row in &self.rows {
-            canvas.begin("collective", &row.title);
+            canvas.begin_keyed("collective", &row.key, &row.title);
             canvas.curve(Curve::new(corner, corner + point(whole, 0.0), 0.0), 0.4, FAINT, false);
             corner.y += GAP / 2.0;
             let lettering =

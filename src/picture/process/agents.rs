@@ -9,7 +9,7 @@
 
 use std::collections::VecDeque;
 
-use super::NotDrawn;
+use super::{Atlas, NotDrawn};
 use crate::picture::automata::{Automaton, INTERNAL, State, draw_all};
 use crate::picture::{MAX_STATES, TooLarge};
 use paramcheck_emulation::process::counter_name;
@@ -36,23 +36,30 @@ pub(in crate::picture) const JOIN: &str = "λ join";
 /// # Errors
 /// There is too much to draw, or the budget ended.
 pub fn agents(system: &System, budget: &Budget) -> Result<String, NotDrawn> {
-    let automata = with_interpreter(system, budget, |interpreter| {
-        let names = interpreter.agent_names();
-        let mut kinds: Vec<(BehaviourId, Vec<String>)> = Vec::new();
-        for (behaviour, name) in interpreter.initial().into_iter().zip(names) {
-            match kinds.iter_mut().find(|kind| kind.0 == behaviour) {
-                Some(kind) => kind.1.push(name),
-                None => kinds.push((behaviour, vec![name])),
-            }
+    Ok(with_interpreter(system, budget, |interpreter| with_atlases(system, interpreter))??.0)
+}
+
+/// The picture of the agents, and an atlas for all that are the same.
+pub(crate) fn with_atlases(
+    system: &System,
+    interpreter: &mut Interpreter<'_>,
+) -> Result<(String, Vec<Atlas>), NotDrawn> {
+    let names = interpreter.agent_names();
+    let mut kinds: Vec<(BehaviourId, Vec<String>)> = Vec::new();
+    for (behaviour, name) in interpreter.initial().into_iter().zip(names) {
+        match kinds.iter_mut().find(|kind| kind.0 == behaviour) {
+            Some(kind) => kind.1.push(name),
+            None => kinds.push((behaviour, vec![name])),
         }
-        TooLarge::check("different agents", kinds.len(), MAX_AGENTS)?;
-        let mut automata = Vec::new();
-        for (behaviour, names) in kinds {
-            automata.extend(of_agent(system, interpreter, behaviour, &names)?);
-        }
-        Ok::<_, NotDrawn>(automata)
-    })??;
-    Ok(draw_all(&format!("{}: agents", show::term(system, system.root, 60)), &automata))
+    }
+    TooLarge::check("different agents", kinds.len(), MAX_AGENTS)?;
+    let (mut automata, mut atlases) = (Vec::new(), Vec::new());
+    for (behaviour, names) in kinds {
+        let mut parts = of_agent(system, interpreter, behaviour, &names)?;
+        add_automata(interpreter, &mut parts, &mut automata);
+        atlases.push(Atlas(parts));
+    }
+    Ok((draw_all(&format!("{}: agents", show::term(system, system.root, 60)), &automata), atlases))
 }
 
 /// The automata of an agent, or of several that are the same.
@@ -61,7 +68,7 @@ fn of_agent(
     interpreter: &mut Interpreter<'_>,
     first: BehaviourId,
     names: &[String],
-) -> Result<Vec<Automaton>, NotDrawn> {
+) -> Result<Vec<Part>, NotDrawn> {
     let whole = |interpreter: &mut Interpreter<'_>| -> Result<_, NotDrawn> {
         let mut part = Part::new(names.to_vec(), first);
         let mut from = 0;
@@ -69,7 +76,7 @@ fn of_agent(
             part.step(system, interpreter, from)?;
             from += 1;
         }
-        Ok(vec![part.drawn(interpreter, &[])])
+        Ok(vec![part])
     };
     let mut is_restricted = false;
     match parts(system, interpreter, (first, names), &mut is_restricted) {
@@ -78,10 +85,7 @@ fn of_agent(
         Err(error) => Err(error),
         Ok(Split::Parts(parts)) => {
             let small = if is_restricted { whole(interpreter).ok() } else { None };
-            Ok(small.unwrap_or_else(|| {
-                let all: Vec<Automaton> = parts.iter().map(|part| part.drawn(interpreter, &parts)).collect();
-                merged(all, &parts)
-            }))
+            Ok(small.unwrap_or(parts))
         }
         Ok(Split::Alternative) => whole(interpreter).map_err(|error| match error {
             NotDrawn::Incomplete(reason) => NotDrawn::Incomplete(format!(
@@ -102,13 +106,15 @@ enum Split {
 }
 
 /// An automaton in the making.
-struct Part {
+pub(super) struct Part {
+    /// Its position in the picture, once it is drawn.
+    pub automaton: usize,
     names: Vec<String>,
     first: BehaviourId,
-    states: Vec<BehaviourId>,
-    transitions: Vec<(usize, usize, String)>,
+    pub states: Vec<BehaviourId>,
+    pub transitions: Vec<(usize, usize, String)>,
     /// States in which other parts run, with these.
-    running: Vec<(usize, Vec<usize>)>,
+    pub running: Vec<(usize, Vec<usize>)>,
 }
 
 /// The parts of an agent with these names: first its own, then the operands in the order in which they are
@@ -159,7 +165,7 @@ fn names_of(part: &Part) -> String {
 
 impl Part {
     fn new(names: Vec<String>, first: BehaviourId) -> Part {
-        Part { names, first, states: vec![first], transitions: Vec::new(), running: Vec::new() }
+        Part { automaton: 0, names, first, states: vec![first], transitions: Vec::new(), running: Vec::new() }
     }
 
     /// Adds an arrow from a state, and where it leads if that is new.
@@ -233,15 +239,20 @@ impl Part {
     }
 }
 
-/// The automata of parts; parts that are the same, and in which no others run, are one.
-fn merged(automata: Vec<Automaton>, parts: &[Part]) -> Vec<Automaton> {
-    let mut kept: Vec<(Option<BehaviourId>, Automaton)> = Vec::new();
-    for (automaton, part) in automata.into_iter().zip(parts) {
-        let kind = part.running.is_empty().then_some(part.first);
-        match kept.iter_mut().find(|(known, _)| kind.is_some() && *known == kind) {
-            Some((_, first)) => first.name = format!("{}, {}", first.name, automaton.name),
-            None => kept.push((kind, automaton)),
-        }
+/// Adds the automata of parts; parts that are the same, and in which no others run, are one.
+fn add_automata(interpreter: &Interpreter<'_>, parts: &mut [Part], automata: &mut Vec<Automaton>) {
+    for number in 0..parts.len() {
+        let part = &parts[number];
+        let is_same = |other: &&Part| other.running.is_empty() && other.first == part.first;
+        parts[number].automaton = match parts[..number].iter().find(is_same) {
+            Some(same) => {
+                automata[same.automaton].name += &format!(", {}", names_of(part));
+                same.automaton
+            }
+            None => {
+                automata.push(part.drawn(interpreter, parts));
+                automata.len() - 1
+            }
+        };
     }
-    kept.into_iter().map(|(_, automaton)| automaton).collect()
 }

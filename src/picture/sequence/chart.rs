@@ -3,11 +3,11 @@
 use std::ops::Range;
 
 use crate::picture::architecture::radius;
-use crate::picture::font;
 use crate::picture::geometry::{Area, Curve, Point, point};
 use crate::picture::palette;
 use crate::picture::svg::{Anchor, Canvas, FAINT, INK, Lettering};
 use crate::picture::view::{MARK, View};
+use crate::picture::{font, key};
 use crate::report::text::plural;
 
 /// From step to step.
@@ -136,12 +136,22 @@ impl Chart {
         }
         let first = places.first().map_or(0.0, |place| place.x - place.half);
         let left = first - 14.0;
-        for (number, step) in self.shown() {
-            self.draw_step(&mut canvas, &places, (number, step), left);
+        if view.chosen > 0 {
+            canvas.begin_keyed("step", &key::steps(0..view.chosen), "initial values are chosen");
+            canvas.text("initial values", point(left, 10.0), Anchor::End, RULE);
+            canvas.end();
         }
-        self.draw_band(&mut canvas, &places);
+        for (number, step) in self.shown() {
+            Chart::draw_step(
+                &mut canvas,
+                &places,
+                (view.chosen + number, step),
+                point(left, self.height_of(number)),
+            );
+        }
+        self.draw_band(&mut canvas, &places, view);
         if let Some(from) = view.loop_from {
-            self.draw_loop(&mut canvas, from);
+            self.draw_loop(&mut canvas, from, view.chosen);
         }
         let below = if self.lives.iter().any(|life| life.is_marked) { 40.0 } else { 24.0 };
         for (number, note) in self.notes.iter().enumerate() {
@@ -203,10 +213,14 @@ impl Chart {
         places
     }
 
-    fn draw_step(&self, canvas: &mut Canvas, places: &[Place], (number, step): (usize, &Step), left: f64) {
-        let y = self.height_of(number);
+    fn draw_step(canvas: &mut Canvas, places: &[Place], (number, step): (usize, &Step), at: Point) {
+        let Point { x: left, y } = at;
         let words = if step.label.is_empty() { String::new() } else { format!("{}: ", step.label) };
-        canvas.begin("step", &format!("{}. {words}{}", number + 1, step.words));
+        canvas.begin_keyed(
+            "step",
+            &key::steps(number..number + 1),
+            &format!("{}. {words}{}", number + 1, step.words),
+        );
         canvas.text(&(number + 1).to_string(), point(left, y + 4.0), Anchor::End, NUMBER);
         let width = font::width("000", NUMBER.size);
         if !step.label.is_empty() {
@@ -240,13 +254,16 @@ impl Chart {
     }
 
     /// Right of all that is drawn, an arrow from behind the last step back to before the step `from`.
-    fn draw_loop(&self, canvas: &mut Canvas, from: usize) {
+    fn draw_loop(&self, canvas: &mut Canvas, from: usize, chosen: usize) {
         let [top, bottom] = [from, self.steps.len()].map(|step| self.height_of(step) - STEP / 2.0);
         let Area { centre, half } = canvas.covered();
         let (left, near) = (centre.x - half.x, centre.x + half.x + 4.0);
         let far = near + 22.0;
         let line = |from, to| Curve::new(from, to, 0.0);
-        canvas.begin("loop", &format!("steps {} to {} repeat for ever", from + 1, self.steps.len()));
+        canvas.begin(
+            "loop",
+            &format!("steps {} to {} repeat for ever", chosen + from + 1, chosen + self.steps.len()),
+        );
         canvas.dashed(line(point(left, top), point(near, top)), 1.0, MARK);
         canvas.curve(line(point(near, bottom), point(far, bottom)), 1.8, MARK, false);
         canvas.curve(line(point(far, bottom), point(far, top)), 1.8, MARK, false);
@@ -256,11 +273,13 @@ impl Chart {
     }
 
     /// The band that stands for steps left out, and below it what they have changed.
-    fn draw_band(&self, canvas: &mut Canvas, places: &[Place]) {
+    fn draw_band(&self, canvas: &mut Canvas, places: &[Place], view: &View) {
         let Some(left_out) = &self.left_out else { return };
         let y = self.height_of(left_out.start);
         let words = format!("… {} …", plural(left_out.len(), "more step"));
-        canvas.begin("left-out", &format!("steps {} to {}", left_out.start + 1, left_out.end));
+        let (start, end) = (view.chosen + left_out.start, view.chosen + left_out.end);
+        let keys = if view.is_played { key::steps(start..end) } else { String::new() };
+        canvas.begin_keyed("left-out", &keys, &format!("steps {} to {end}", start + 1));
         let from = places.first().map_or(0.0, |place| place.x - place.half);
         let to = places.last().map_or(0.0, |place| place.x + place.half);
         let width = (to - from).max(font::width(&words, LEFT_OUT.size) * 1.06 + 18.0);

@@ -5,7 +5,7 @@ use crate::report::rcheck::document::RcheckTrace;
 use crate::report::rcheck::{RcheckFault, RcheckRun, RcheckStep, state_values, value_lines};
 use crate::report::simulated::SpecStatus;
 use crate::report::text::plural;
-use crate::simulate::World;
+use crate::simulate::{Narrated, World};
 use paramcheck_rcheck::model::Spec;
 use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_rcheck::semantics::step::{Halt, State, Step, steps};
@@ -76,8 +76,39 @@ impl<'a> Instances<'a> {
 
 impl World for Instances<'_> {
     type Step = Move;
-    type Shown = RcheckStep;
     type Document = RcheckTrace;
+
+    fn enabled(&self) -> usize {
+        self.possible.as_ref().map_or(0, Vec::len)
+    }
+
+    fn step(&self, number: usize) -> Option<Move> {
+        let Step { message, target } = self.possible.as_ref().ok()?.get(number)?.clone();
+        Some((RunStep { state: self.run.last.clone(), message }, target))
+    }
+
+    fn line(&self, step: &Move) -> String {
+        self.shown(step).line()
+    }
+
+    fn take(&mut self, (step, target): &Move) {
+        self.run.steps.push(step.clone());
+        self.run.last.clone_from(target);
+        self.arrive();
+    }
+
+    fn holding(&self) -> Vec<String> {
+        self.specs().into_iter().filter(|spec| spec.status == "violated").map(|spec| spec.check).collect()
+    }
+
+    fn document(&self, _: &[Move]) -> RcheckTrace {
+        let run = RcheckRun::new(self.model.system, &self.run);
+        RcheckTrace { fault: self.fault(), ..RcheckTrace::new(run, self.model.options.as_rcheck) }
+    }
+}
+
+impl Narrated for Instances<'_> {
+    type Shown = RcheckStep;
 
     fn greeting(&self) -> String {
         self.standing()
@@ -95,41 +126,14 @@ impl World for Instances<'_> {
         "the walk ends here: the condition holds\n"
     }
 
-    fn enabled(&self) -> usize {
-        self.possible.as_ref().map_or(0, Vec::len)
-    }
-
-    fn step(&self, number: usize) -> Option<Move> {
-        let Step { message, target } = self.possible.as_ref().ok()?.get(number)?.clone();
-        Some((RunStep { state: self.run.last.clone(), message }, target))
-    }
-
-    fn steps(&self, most: usize) -> Vec<Move> {
-        (0..most).map_while(|number| self.step(number)).collect()
-    }
-
     fn shown(&self, (step, target): &Move) -> RcheckStep {
         RcheckStep::new(self.model.system, &step.state, &step.message, target)
-    }
-
-    fn line(&self, step: &Move) -> String {
-        self.shown(step).line()
-    }
-
-    fn take(&mut self, (step, target): &Move) {
-        self.run.steps.push(step.clone());
-        self.run.last.clone_from(target);
-        self.arrive();
     }
 
     fn take_back(&mut self, (step, _): &Move) {
         self.run.steps.pop();
         self.run.last.clone_from(&step.state);
         self.arrive();
-    }
-
-    fn holding(&self) -> Vec<String> {
-        self.specs().into_iter().filter(|spec| spec.status == "violated").map(|spec| spec.check).collect()
     }
 
     fn answers(&self) -> String {
@@ -145,15 +149,6 @@ impl World for Instances<'_> {
 
     fn standing(&self) -> String {
         value_lines(&state_values(self.model.system, &self.run.last), 2)
-    }
-
-    fn document(&self, _: &[Move]) -> RcheckTrace {
-        let run = RcheckRun::new(self.model.system, &self.run);
-        RcheckTrace { fault: self.fault(), ..RcheckTrace::new(run, self.model.options.as_rcheck) }
-    }
-
-    fn unsaved(&self) -> Option<&'static str> {
-        None
     }
 
     fn most_steps(&self) -> usize {

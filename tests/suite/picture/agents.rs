@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use paramcheck::picture::View;
 use paramcheck::picture::agents;
 use paramcheck::report::labs::document::{FORMAT, LabsTrace, RulesOfRun, VERSION};
 use paramcheck::report::labs::{End, RunReport};
@@ -132,7 +133,7 @@ fn runs_show_each_step_and_who_takes_a_message() {
             each_run(folder_of, |name, system, _| {
                 let rules = Rules { is_sync, ..Rules::default() };
                 let Some((document, labels, states)) = walk(system, rules, 40) else { return };
-                let drawn = agents::run::run(system, &document, (&labels, &states), false);
+                let drawn = agents::run::run(system, &document, (&labels, &states), &View::plain(false));
                 let picture = drawn.unwrap_or_else(|error| panic!("{name}: {error}"));
                 let parsed = Document::parse(&picture).unwrap_or_else(|error| panic!("{name}: {error}"));
                 check_frame(name, &parsed);
@@ -184,12 +185,12 @@ fn long_runs_are_cut_and_large_ones_refused() {
         if labels.len() < 90 {
             return;
         }
-        let picture = agents::run::run(system, &document, (&labels, &states), false).unwrap();
+        let picture = agents::run::run(system, &document, (&labels, &states), &View::plain(false)).unwrap();
         let parsed = Document::parse(&picture).unwrap();
         check_texts(name, &parsed);
         assert_eq!(groups(&parsed, "step").len(), 40, "{name}");
         assert!(words(&parsed).contains(&"… 50 more steps …"), "{name}");
-        let whole = agents::run::run(system, &document, (&labels, &states), true).unwrap();
+        let whole = agents::run::run(system, &document, (&labels, &states), &View::plain(true)).unwrap();
         assert_eq!(groups(&Document::parse(&whole).unwrap(), "step").len(), 90, "{name}");
         cut += 1;
     });
