@@ -12,6 +12,7 @@
 use serde::{Deserialize, Serialize};
 
 pub mod advice;
+pub mod alone;
 pub mod backends;
 pub mod build;
 pub mod candidate;

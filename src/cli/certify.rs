@@ -2,15 +2,13 @@
 
 use serde::de::DeserializeOwned;
 
-use paramcheck::report::evidence::{Certified, Claimed};
+use paramcheck::report::evidence::{Certified, Claimed, judge_error, judge_live};
 use paramcheck::report::kind::Kind;
 use paramcheck::report::reading;
-use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::live::{Heading, LiveCertificate};
 use paramcheck_model::error::NamedError;
-use paramcheck_model::error::print::print_formula;
-use paramcheck_model::live::print;
 use paramcheck_model::lower;
 use paramcheck_model::statistics::Statistics;
 use paramcheck_model::system::System;
@@ -126,10 +124,8 @@ fn of_error(
     let claimed = own.is_some().then_some("error");
     let wanted = arguments.error.as_deref().unwrap_or(&certificate.error);
     let error = own.or_else(|| replay::evidence_about(system, wanted, arguments.error.is_some(), console))?;
-    let formula = print_formula(system, &error.formula);
-    let outcome = check::check(system, &error, certificate, &Budget::unlimited())
-        .map(|()| format!("no instance of {} reaches `{}` ({formula})", system.name(), error.name));
-    Some(Checked { about: Claimed::Error { error: error.name, formula }, outcome, claimed })
+    let (about, outcome) = judge_error(system, error, certificate, &Budget::unlimited());
+    Some(Checked { about, outcome, claimed })
 }
 
 fn of_live(
@@ -160,10 +156,7 @@ fn of_live(
         }
     };
     let granted = arguments.fairness.unwrap_or_default().of(&system.fairness);
-    let outcome = check::live::check(system, &property, &granted, certificate, &Budget::unlimited())
-        .map(|()| check::live::statement(system, &property, &granted));
-    let fairness = (!property.form.is_possibility()).then(|| print::fairness(system, &granted));
-    let about = Claimed::Live { live: property.name, formula: property.text, fairness };
+    let (about, outcome) = judge_live(system, property, &granted, certificate, &Budget::unlimited());
     Some(Checked { about, outcome, claimed: is_claimed.then_some("property") })
 }
 

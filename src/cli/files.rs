@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 
+pub(super) use paramcheck::report::reading::plain;
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::diagnostic::{Diagnostic, Label};
 use paramcheck_text::nearest::nearest;
@@ -169,11 +170,6 @@ pub(super) fn refuse_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) 
         return Ok(());
     }
     Err(Failure::misuse(ErrorKind::ValueValidation, "standard input (`-`) can be read only once"))
-}
-
-/// A diagnostic that is about no text.
-pub(super) fn plain(code: paramcheck_text::diagnostic::Code, message: String) -> Diagnostic {
-    Diagnostic { code, message, labels: Vec::new(), help: None }
 }
 
 fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {

@@ -8,9 +8,10 @@ mod rcheck;
 
 use std::io::{self, BufReader};
 
+use paramcheck::report::alone::{self, NoVerdict, STYLE, Words};
 use paramcheck::report::live::LiveQuestion;
-use paramcheck::report::processes::{CheckResult, RunReport, StepReport, Verification};
-use paramcheck::report::text::{self, Detail, Style, plural};
+use paramcheck::report::processes::StepReport;
+use paramcheck::report::text::{self, plural};
 use paramcheck::report::{Answer as Word, Question, Step as StepOfTrace, build};
 use paramcheck_language_server::{Answer, Decider, Place, Settings, Step, Subject, serve};
 use paramcheck_model::error::NamedError;
@@ -18,12 +19,10 @@ use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
 use paramcheck_process::model::System as ProcessSystem;
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::show;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::Options;
 use paramcheck_verdict::live::FairnessChoice;
-use paramcheck_verdict::process::{self as process_verdict, ProcessChecks};
-use paramcheck_verdict::{Options, Status};
 
 use super::args::LspArguments;
 use super::console::Console;
@@ -64,9 +63,6 @@ impl Decider for Direct {
         }
     }
 }
-
-/// How the whole answer is printed.
-const STYLE: Style = Style { color: false, detail: Detail::Normal, full: false, name_width: 0 };
 
 fn rewriting(system: &System, error: &NamedError, budget: &Budget) -> Option<Answer> {
     // One thread: the others are the editor's.
@@ -139,16 +135,8 @@ fn place(step: &StepOfTrace) -> Place {
 
 fn process(name: &str, system: &ProcessSystem, question: usize, budget: &Budget) -> Option<Answer> {
     let check = system.checks.get(question)?;
-    let options = process_verdict::Options { budget: budget.clone(), ..process_verdict::Options::default() };
-    let subject = ProcessChecks { name, system, checks: std::slice::from_ref(check) };
-    let decision = process_verdict::decide(&subject, true, &[], &options);
-    let verification = Verification::new("native", Schedule::Any, &decision);
-    let verdict = decision.verdicts.first()?;
-    let mut result = CheckResult::new(&show::goal(system, &check.goal), verdict)?;
-    if let Some(Status::Violated(run)) = verdict.answer().map(|answer| &answer.status) {
-        result.run = Some(RunReport::new(system, &decision.agents, run));
-    }
-    let run = result.run.as_ref();
+    let found = alone::process(name, system, check, Schedule::Any, budget).ok()?;
+    let run = found.result.run.as_ref();
     let steps = run.iter().flat_map(|run| &run.steps).map(|step| Step {
         text: words(step),
         place: Place::Action {
@@ -156,18 +144,22 @@ fn process(name: &str, system: &ProcessSystem, question: usize, budget: &Budget)
             agents: step.participants.iter().map(|one| one.agent.clone()).collect(),
         },
     });
-    let what = match result.verdict {
-        Word::Proved => format!(" in any order, {}", plural(verification.states.unwrap_or(0), "state")),
-        Word::Violated => run.map_or(String::new(), |run| length(run.steps.len(), run.loop_start)),
-        Word::Unknown => format!(": {}", result.reason.as_ref().map_or("", |reason| reason.text.as_str())),
-    };
-    let time = text::time(verification.time_ms + result.time_ms);
-    Some(Answer {
-        verdict: result.verdict.word(),
-        title: format!("{}{what} ({time})", result.verdict.word()),
-        steps: steps.collect(),
-        text: verification.result(&result, &STYLE).trim_start().to_owned(),
-    })
+    Some(worded(found.words(), run.and_then(|run| run.loop_start), steps.collect()))
+}
+
+/// The answer about a system of one size; `loop_start` is that of its run.
+fn worded(words: Words, loop_start: Option<usize>, steps: Vec<Step>) -> Answer {
+    let verdict = words.verdict.word();
+    let colon = if words.verdict == Word::Unknown || loop_start.is_some() { ":" } else { "" };
+    let title = format!("{verdict}{colon} {} ({})", words.summary, text::time(words.time_ms));
+    Answer { verdict, title, steps, text: words.text }
+}
+
+/// What is said where there is no verdict: of a bug, nothing.
+fn unanswered(reason: NoVerdict) -> Option<Answer> {
+    let NoVerdict::NoStart(diagnostic) = reason else { return None };
+    let title = format!("unknown: {}", diagnostic.message);
+    Some(Answer { verdict: Word::Unknown.word(), text: format!("{title}\n"), title, steps: Vec::new() })
 }
 
 /// A step of a run in a line: `tau (vote)  COORD, WORKER`.
@@ -175,19 +167,6 @@ fn words(step: &StepReport) -> String {
     let via = step.via.as_ref().map_or(String::new(), |via| format!(" ({via})"));
     let who = itertools::join(step.participants.iter().map(|one| &one.agent), ", ");
     format!("{}{via}  {who}", step.label)
-}
-
-/// How long a run is: ` after 5 steps`, `: 4 steps for ever`.
-fn length(count: usize, loop_start: Option<usize>) -> String {
-    let steps = plural(count, "step");
-    match loop_start {
-        None if count == 0 => " at the start".to_owned(),
-        None => format!(" after {steps}"),
-        Some(0) => format!(": {steps} for ever"),
-        Some(start) => {
-            format!(": {}, then {} for ever", plural(start, "step"), count - start)
-        }
-    }
 }
 
 /// The action, without its place.

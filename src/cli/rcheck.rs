@@ -5,14 +5,14 @@ use std::time::Instant;
 
 use serde::Serialize;
 
+pub(super) use paramcheck::report::rcheck::no_start;
 use paramcheck_rcheck::lower::Lowered;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
-use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::rcheck::{Fairness, NoStart, Unfit};
+use paramcheck_verdict::rcheck::Fairness;
 
 use super::args::schedule::Fairness as Wanted;
 use super::session::Session;
@@ -57,17 +57,6 @@ pub(super) fn read<D: Serialize, R: Serialize>(
     let names = system.instances.iter().map(|one| one.name.as_str());
     session.describe(itertools::join(names, " || "), None);
     Some((source, system))
-}
-
-/// The diagnostic that a system does not begin.
-pub(super) fn no_start(reason: NoStart) -> Diagnostic {
-    let message = match reason {
-        NoStart::NoInitialState => "there is no initial state: no values satisfy all conditions",
-        NoStart::Unfit(Unfit::TooManyInitial) => "there are too many initial states",
-        NoStart::Unfit(Unfit::NoValue(..)) => "there is no initial state: a condition has no value",
-    };
-    let help = "look at `init` of the agents, and at the conditions of the instances";
-    files::plain(&NO_START, message.to_owned()).help(help)
 }
 
 /// The name of a question, for which the number of a property may be given.

@@ -19,7 +19,7 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use signal_hook::{SigId, flag, low_level};
 
 use paramcheck::report::text;
-use paramcheck_text::limits::{Budget, Phase, Stop};
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::Failure;
 use super::args::LimitArguments;
@@ -344,20 +344,7 @@ impl Drop for SetOnDrop<'_> {
 
 /// The progress line: `ring.rs: exclusion: exploring, 12,345 states, 3.2 s`.
 fn line(title: &str, budget: &Budget, elapsed: Duration) -> String {
-    let (phase, count) = budget.progress.get();
-    let (what, noun) = match phase {
-        Phase::Starting => ("starting", ""),
-        Phase::Proving => ("proving", "configuration"),
-        Phase::Certifying => ("checking the proof", ""),
-        Phase::Exploring => ("exploring", "state"),
-        Phase::Listing => ("listing", "instance"),
-        Phase::Asking => ("asking", "answer"),
-    };
-    let count = match usize::try_from(count) {
-        Ok(count) if count > 0 && !noun.is_empty() => format!(", {}", text::plural(count, noun)),
-        _ => String::new(),
-    };
-    let line = format!("{title}: {what}{count}, {:.1} s", elapsed.as_secs_f64());
+    let line = format!("{title}: {}, {:.1} s", text::progress(&budget.progress), elapsed.as_secs_f64());
     // A line that wraps could not be rewritten; 79 columns fit everywhere.
     line.chars().take(79).collect()
 }

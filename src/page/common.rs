@@ -18,6 +18,15 @@ pub(super) fn document(report: &impl Serialize) -> Result<Document, Refusal> {
     serde_json::to_value(report).map_err(Refusal::bug)
 }
 
+/// A phrase of a report as a sentence, with a capital and a full stop.
+pub(super) fn sentence(phrase: &str) -> String {
+    let mut text = phrase.trim_end().to_owned();
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    if text.ends_with(['.', ':', '?']) { text } else { text + "." }
+}
+
 /// The language of a model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]

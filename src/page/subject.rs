@@ -7,11 +7,12 @@ use paramcheck_labs::semantics::step::{Rules, Schedule as LabsSchedule};
 use paramcheck_process::Language as ProcessLanguage;
 use paramcheck_process::semantics::check::Schedule as ProcessSchedule;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::labs::meaning::MISSING_PARAMETER;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::labs::NoStart;
 
 use super::{Language, Model, Refusal, Schedule};
-use crate::report::labs::input::{foreign, no_start, parse_parameter};
+use crate::report::labs::input::{foreign, no_start, parse_parameter, spawned};
 
 /// A model that was read.
 #[derive(Debug)]
@@ -82,6 +83,18 @@ impl Subject {
         })
     }
 
+    /// The name of the system; where it has none, what it consists of.
+    pub fn name(&self) -> String {
+        match self {
+            Subject::Rewriting { system, .. } => system.name().to_owned(),
+            Subject::Process { system, .. } => paramcheck_process::show::term(system, system.root, 80),
+            Subject::Labs { system, .. } => spawned(system),
+            Subject::Rcheck { system, .. } => {
+                itertools::join(system.instances.iter().map(|one| &one.name), " || ")
+            }
+        }
+    }
+
     /// Its text.
     pub fn source(&self) -> &SourceFile {
         match self {
@@ -102,6 +115,9 @@ fn process(source: SourceFile, language: ProcessLanguage, takes_turns: bool) -> 
 fn labs(source: SourceFile, parameters: &Parameters, takes_turns: bool) -> Loaded {
     let lowered = paramcheck_labs::load(&source.text, parameters);
     let mut diagnostics = lowered.diagnostics;
+    for missing in diagnostics.iter_mut().filter(|one| one.code.id == MISSING_PARAMETER.id) {
+        missing.help = Some("give it a whole number among the parameters of the model".to_owned());
+    }
     let Some(system) = lowered.system else { return (None, diagnostics) };
     let schedule = if takes_turns { LabsSchedule::RoundRobin } else { LabsSchedule::Free };
     let rules = Rules { schedule, ..Rules::default() };

@@ -80,6 +80,23 @@ impl<F: Serialize, R: Serialize> Document<F, R> {
         }
     }
 
+    /// The document of a call about one file, which has no diagnostics.
+    pub fn of_file(
+        command: &'static str,
+        file: &str,
+        system: String,
+        found: F,
+        results: impl IntoIterator<Item = R>,
+    ) -> Self {
+        let mut document = Document::new(command);
+        document.begin(file);
+        if let Some(report) = document.file() {
+            (report.system, report.found) = (Some(system), Some(found));
+        }
+        results.into_iter().for_each(|result| document.add(result));
+        document
+    }
+
     /// Begins with another file: what is added from now on is about it.
     pub fn begin(&mut self, file: impl Into<String>) {
         self.files.push(FileReport {

@@ -7,6 +7,14 @@ use crate::report::candidate::CandidateDocument;
 use crate::report::labs::document::LabsTrace;
 use crate::report::rcheck::document::RcheckTrace;
 use crate::report::trace::TraceDocument;
+use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::LiveCertificate;
+use paramcheck_model::error::NamedError;
+use paramcheck_model::error::print::print_formula;
+use paramcheck_model::live::{Fairness, NamedLive, print};
+use paramcheck_model::system::System;
+use paramcheck_text::limits::Budget;
 
 /// Whether a certificate proves what it claims.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -42,6 +50,32 @@ pub enum Claimed {
         /// The declarations of fairness that are granted; `None` for what stays possible.
         fairness: Option<String>,
     },
+}
+
+/// What a certificate is to prove, and what the checker says: what is proved, in a sentence, or why nothing is.
+pub type Judged = (Claimed, Result<String, Rejection>);
+
+/// Has a certificate checked as a proof that `error` is not reached.
+pub fn judge_error(system: &System, error: NamedError, certificate: &Certificate, budget: &Budget) -> Judged {
+    let formula = print_formula(system, &error.formula);
+    let outcome = check::check(system, &error, certificate, budget)
+        .map(|()| format!("no instance of {} reaches `{}` ({formula})", system.name(), error.name));
+    (Claimed::Error { error: error.name, formula }, outcome)
+}
+
+/// Has a certificate checked as a proof of `property` under the fairness that is `granted`.
+pub fn judge_live(
+    system: &System,
+    property: NamedLive,
+    granted: &Fairness,
+    certificate: &LiveCertificate,
+    budget: &Budget,
+) -> Judged {
+    let outcome = check::live::check(system, &property, granted, certificate, budget)
+        .map(|()| check::live::statement(system, &property, granted));
+    let fairness = (!property.form.is_possibility()).then(|| print::fairness(system, granted));
+    let about = Claimed::Live { live: property.name, formula: property.text, fairness };
+    (about, outcome)
 }
 
 /// Whether a trace is one of the model, or a candidate fits it.

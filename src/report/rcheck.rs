@@ -10,10 +10,14 @@ use crate::report::backends::{BackendResult, MissingBackend};
 use crate::report::{Answer, Reason, Remark};
 use paramcheck_rcheck::model::{InstanceId, System, Type};
 use paramcheck_rcheck::semantics::step::{Executed, Fault, Message, State};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{self as verdict, Counted, Decision, End, Fairness, Proof, Run, Violation};
+use paramcheck_verdict::rcheck::{
+    self as verdict, Counted, Decision, End, Fairness, NoStart, Proof, Run, Unfit, Violation,
+};
 
 mod backends;
 pub mod document;
@@ -161,6 +165,20 @@ pub struct RcheckFault {
 /// The name under which a location is shown.
 pub(crate) const LOCATION: &str = "automaton-state";
 
+/// What the question `fault` demands.
+pub const NO_FAULT: &str = "no assignment leaves its range";
+
+/// The diagnostic that a system does not begin.
+pub fn no_start(reason: NoStart) -> Diagnostic {
+    let message = match reason {
+        NoStart::NoInitialState => "there is no initial state: no values satisfy all conditions",
+        NoStart::Unfit(Unfit::TooManyInitial) => "there are too many initial states",
+        NoStart::Unfit(Unfit::NoValue(..)) => "there is no initial state: a condition has no value",
+    };
+    let help = "look at `init` of the agents, and at the conditions of the instances";
+    super::reading::plain(&NO_START, message.to_owned()).help(help)
+}
+
 impl RcheckReport {
     /// What was decided about a system, under a fairness.
     pub fn new(system: &System, fairness: Fairness, as_rcheck: bool, decision: &Decision) -> Self {
@@ -205,7 +223,7 @@ impl RcheckResult {
         }
         let others = [
             ("deadlock", "some step is always possible", &decision.deadlock),
-            ("fault", "no assignment leaves its range", &decision.fault),
+            ("fault", NO_FAULT, &decision.fault),
         ];
         for (check, text, answer) in others {
             results.extend(answer.as_ref().map(|answer| (check.to_owned(), None, text.to_owned(), answer)));

@@ -12,6 +12,7 @@ use crate::report::{Answer, Instance, Place, ProofSize, Question};
 use paramcheck_model::statistics::Statistics;
 use paramcheck_nets::explore::Reach;
 use paramcheck_text::columns;
+use paramcheck_text::limits::{Phase, Progress};
 
 pub mod crosscheck;
 mod engines;
@@ -355,6 +356,24 @@ pub fn length(steps: usize, loop_start: Option<usize>) -> String {
         Some(0) => format!("{} for ever", plural(steps, "step")),
         Some(start) => format!("{}, then {} for ever", plural(start, "step"), steps.saturating_sub(start)),
     }
+}
+
+/// What a run is doing: `exploring, 12,345 states`.
+pub fn progress(progress: &Progress) -> String {
+    let (phase, count) = progress.get();
+    let (what, noun) = match phase {
+        Phase::Starting => ("starting", ""),
+        Phase::Proving => ("proving", "configuration"),
+        Phase::Certifying => ("checking the proof", ""),
+        Phase::Exploring => ("exploring", "state"),
+        Phase::Listing => ("listing", "instance"),
+        Phase::Asking => ("asking", "answer"),
+    };
+    let count = match usize::try_from(count) {
+        Ok(count) if count > 0 && !noun.is_empty() => format!(", {}", plural(count, noun)),
+        _ => String::new(),
+    };
+    format!("{what}{count}")
 }
 
 /// Which runs an answer is about, by the word that documents have for it.

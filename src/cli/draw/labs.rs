@@ -3,9 +3,9 @@
 use paramcheck::picture::{View, agents};
 use paramcheck::replay::labs::replay;
 use paramcheck::report::labs::document;
+use paramcheck::report::labs::input::spawned;
 use paramcheck::report::written::Drawn;
 use paramcheck_emulation::labs::triples::{MAX_TRIPLES, NotEncoded, Texts, encode};
-use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input as codes;
@@ -105,7 +105,7 @@ fn what_they_do(arguments: &DrawArguments, loaded: &Loaded) -> Result<String, Di
         undrawable(reason, "fewer are needed where fewer processes run side by side".to_owned())
     })?;
     let texts = Texts { system, text: &source.text, rules: Rules::default() };
-    let name = name(system);
+    let name = spawned(system);
     match arguments.format {
         DrawFormat::Dot => Ok(agents::dot(texts, &structures, &name)),
         DrawFormat::Svg => agents::agents(texts, &structures, &name).map_err(|reason| {
@@ -113,12 +113,6 @@ fn what_they_do(arguments: &DrawArguments, loaded: &Loaded) -> Result<String, Di
             undrawable(reason.to_string(), help.to_owned())
         }),
     }
-}
-
-/// What there are agents of.
-fn name(system: &System) -> String {
-    let kinds = system.kinds.iter().map(|kind| format!("{} {}", kind.agents.len(), kind.name));
-    itertools::join(kinds, ", ")
 }
 
 /// The diagnostic that there is no picture.

@@ -1,0 +1,166 @@
+//! The call `ask`: verdicts and their evidence as a stream of events, the easy ones first.
+//!
+//! Nobody knows beforehand which question is hard. So each piece of work gets a short [`turn`], and what does not end
+//! in it begins again, in a longer one, when all shorter turns are over. The last turn has the whole budget. The order
+//! of events depends on the machine's speed; what they say does not, unless the budget ends.
+
+mod turn;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use paramcheck_text::limits::Budget;
+
+use super::decided::Decided;
+use super::{Answer, Evidence, Model, ModelAnswer, Question, Refusal, Subject, about, evidence, question};
+
+/// What a turn is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Goal {
+    Verdict,
+    Evidence,
+}
+
+/// The turns in their order, each with its milliseconds, if it is limited.
+const TURNS: [(Goal, Option<u64>); 7] = [
+    (Goal::Verdict, Some(40)),
+    (Goal::Evidence, Some(300)),
+    (Goal::Verdict, Some(400)),
+    (Goal::Verdict, Some(2_000)),
+    (Goal::Evidence, Some(2_000)),
+    (Goal::Evidence, None),
+    (Goal::Verdict, None),
+];
+
+/// The request of [`ask`].
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AskRequest {
+    /// The model.
+    pub model: Model,
+    /// The ids of questions; by default all.
+    pub questions: Option<Vec<String>>,
+    /// Whether evidence follows each verdict; by default it does.
+    pub evidence: Option<bool>,
+    /// Seconds for each question. Who makes the budgets applies it.
+    pub time_limit: Option<f64>,
+}
+
+/// A line of the answer to [`ask`].
+#[derive(Clone, Debug, Serialize)]
+#[serde(tag = "event", rename_all = "lowercase")]
+#[expect(clippy::large_enum_variant, reason = "events are handed on one by one")]
+pub enum AskEvent {
+    /// Comes first.
+    Model {
+        /// What there is in the model, without pictures.
+        model: ModelAnswer,
+    },
+    /// A question takes long.
+    Progress {
+        /// The question.
+        id: String,
+        /// What is being done.
+        text: String,
+    },
+    /// A question is decided.
+    Verdict {
+        /// The verdict.
+        answer: Answer,
+    },
+    /// Comes some time after the verdict.
+    Evidence {
+        /// The question.
+        id: String,
+        /// What shows the verdict.
+        evidence: Evidence,
+    },
+    /// Comes last, unless the call is refused.
+    Done,
+}
+
+/// Answers the questions of a model; one with errors has none. `budget` gives a fresh one for each piece of work.
+///
+/// # Errors
+/// There is no such question, or the system can't start. Or evidence did not pass its check: that question has no
+/// verdict, and the others were answered.
+pub fn ask(
+    request: &AskRequest,
+    budget: &dyn Fn() -> Budget,
+    emit: &(dyn Fn(AskEvent) + Sync),
+) -> Result<(), Refusal> {
+    let (subject, model) = about::read(&request.model, &budget())?;
+    let questions = &model.questions.clone();
+    emit(AskEvent::Model { model });
+    if let Some(subject) = &subject {
+        let asked: Vec<usize> = match &request.questions {
+            Some(ids) => ids.iter().map(|id| question::position(questions, id)).collect::<Result<_, _>>()?,
+            None => (0..questions.len()).collect(),
+        };
+        let waiting = asked.into_iter().map(|position| ((0, position), None)).collect();
+        Queue { subject, questions, has_evidence: request.evidence != Some(false), waiting, emit }
+            .run(budget)?;
+    }
+    emit(AskEvent::Done);
+    Ok(())
+}
+
+/// The work that is left of a call.
+struct Queue<'a> {
+    subject: &'a Subject,
+    questions: &'a [Question],
+    has_evidence: bool,
+    /// By turn and position of the question: its verdict, once there is one.
+    waiting: BTreeMap<(usize, usize), Option<Decided<'a>>>,
+    emit: &'a (dyn Fn(AskEvent) + Sync),
+}
+
+impl<'a> Queue<'a> {
+    fn run(mut self, budget: &dyn Fn() -> Budget) -> Result<(), Refusal> {
+        let mut outcome = Ok(());
+        while let Some((place, decided)) = self.waiting.pop_first() {
+            outcome = outcome.and(self.work(place, decided, budget()));
+        }
+        outcome
+    }
+
+    /// Gives a question its turn.
+    fn work(
+        &mut self,
+        (turn, position): (usize, usize),
+        decided: Option<Decided<'a>>,
+        budget: Budget,
+    ) -> Result<(), Refusal> {
+        let (subject, emit, id) = (self.subject, self.emit, &self.questions[position].id);
+        // Who is alone holds nobody up.
+        let length = TURNS[turn].1.filter(|_| !self.waiting.is_empty()).map(Duration::from_millis);
+        let tell = |text| emit(AskEvent::Progress { id: id.clone(), text });
+        if let Some(decided) = decided {
+            match turn::take(budget, length, &|_| (), |budget| evidence::of(subject, &decided, budget)) {
+                Some(evidence) => emit(AskEvent::Evidence { id: id.clone(), evidence: evidence? }),
+                None => self.wait(turn, position, Some(decided)),
+            }
+        } else if let Some(decided) =
+            turn::take(budget, length, &tell, |budget| Decided::new(subject, position, budget))
+        {
+            let decided = decided?;
+            emit(AskEvent::Verdict { answer: decided.answer(id)? });
+            if self.has_evidence {
+                self.wait(0, position, Some(decided));
+            }
+        } else {
+            tell("takes longer; easier questions go first".to_owned());
+            self.wait(turn, position, None);
+        }
+        Ok(())
+    }
+
+    /// Lets a question wait for the next turn after `turn` that is for what it lacks.
+    fn wait(&mut self, turn: usize, position: usize, decided: Option<Decided<'a>>) {
+        let goal = if decided.is_some() { Goal::Evidence } else { Goal::Verdict };
+        let next = (turn + 1..TURNS.len()).find(|&next| TURNS[next].0 == goal);
+        self.waiting.extend(next.map(|next| ((next, position), decided)));
+    }
+}

@@ -1,0 +1,123 @@
+//! The sets of an explanation, spelled out and drawn in any instance: as the certificate derives them there.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+
+use paramcheck_explanation::{Explained, Explanation, ShownSet};
+use paramcheck_model::system::System;
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::{ProofMember, ProofSet};
+use crate::page::{Instance, Picture, PictureKind, Selection, drawing};
+use crate::picture::View;
+
+/// No more families of sets are shown.
+pub(super) const MAX_FAMILIES: usize = 24;
+/// No more sets of one family are drawn.
+const MAX_MEMBERS: usize = 4;
+
+/// A set of places: per component the weights of its states.
+type Weights = Vec<Vec<i64>>;
+
+/// The families that exclude the error, then those by which interactions never fire; each once.
+pub(super) fn families(explanation: &Explanation) -> Vec<&ShownSet> {
+    let mut all = explanation.reason.sets.iter().collect_vec();
+    for set in explanation.never_fires.iter().flat_map(|never| &never.reason.sets) {
+        if number(&all, set).is_none() {
+            all.push(set);
+        }
+    }
+    all
+}
+
+/// The number of a family among these, from 1.
+pub(super) fn number(all: &[&ShownSet], set: &ShownSet) -> Option<usize> {
+    let is_same =
+        |one: &&ShownSet| one.kind == set.kind && one.pattern == set.pattern && one.alike == set.alike;
+    all.iter().position(is_same).map(|position| position + 1)
+}
+
+/// The instance of the explanation; or another that it names, if more families have a set there.
+pub(super) fn telling(system: &System, explained: &Explained, budget: &Budget) -> Instance {
+    let Explained { explanation, tree, net, .. } = explained;
+    let families = families(explanation);
+    let shown = || families.iter().take(MAX_FAMILIES);
+    let missing =
+        |instance: &Instance| shown().filter(|set| members(explained, set, instance).is_empty()).count();
+    let terms = shown()
+        .filter_map(|set| Some(&set.elsewhere.as_ref()?.instance))
+        .chain(&explanation.smallest_with_all);
+    let others = terms.unique().filter_map(|term| {
+        super::chosen(system, &Selection { size: None, tree: Some(term.clone()) }, budget).ok().flatten()
+    });
+    let own = Instance { tree: tree.clone(), net: net.clone(), term: explanation.instance.clone() };
+    let best = others.min_by_key(|other| (missing(other), other.tree.size()));
+    best.filter(|best| missing(best) < missing(&own)).unwrap_or(own)
+}
+
+/// The families with their first sets in `instance`.
+pub(super) fn shown(
+    system: &System,
+    explained: &Explained,
+    instance: &Instance,
+    budget: &Budget,
+) -> Result<Vec<ProofSet>, Stop> {
+    let show = |(set, number): (&ShownSet, usize)| {
+        budget.check()?;
+        let all = members(explained, set, instance);
+        // The greatest weights are those of the first components.
+        let members = all.iter().rev().zip(1..=MAX_MEMBERS).map(|(weights, nth)| {
+            let nth = if all.len() > 1 { format!(".{nth}") } else { String::new() };
+            member(system, instance, weights, format!("Set {number}{nth} ({})", set.kind))
+        });
+        Ok(ProofSet {
+            kind: set.kind.clone(),
+            summary: summary(set),
+            because: with_list(&set.because, &set.steps),
+            members: members.collect(),
+        })
+    };
+    families(&explained.explanation).into_iter().zip(1..=MAX_FAMILIES).map(show).collect()
+}
+
+/// What always holds of a family, and of those like it.
+fn summary(set: &ShownSet) -> String {
+    let own = if set.nodes.is_empty() { with_list(&set.says, &set.places) } else { set.summary.clone() };
+    let alike = set.alike_summaries.iter().filter(|other| **other != set.summary).unique();
+    [&own].into_iter().chain(alike.take(MAX_MEMBERS)).join("; likewise, ")
+}
+
+fn with_list(head: &str, items: &[String]) -> String {
+    if items.is_empty() { head.to_owned() } else { format!("{head}: {}", items.join("; ")) }
+}
+
+/// The sets of a family that have places in `instance`.
+fn members(explained: &Explained, set: &ShownSet, instance: &Instance) -> BTreeSet<Weights> {
+    let derivations = explained.derivations.iter().filter(|one| {
+        one.kind().to_string() == set.kind && (one.pattern == set.pattern || set.alike.contains(&one.pattern))
+    });
+    let all = derivations.flat_map(|one| one.sets_in(&instance.tree, &instance.net));
+    all.filter(|weights| weights.iter().flatten().any(|&weight| weight != 0)).collect()
+}
+
+fn member(
+    system: &System,
+    Instance { tree, net, .. }: &Instance,
+    weights: &Weights,
+    title: String,
+) -> ProofMember {
+    let legend = "the places of the set; a bold one is marked at the start".to_owned();
+    let mut view = View { sets: vec![legend], ..View::default() };
+    let mut places = Vec::new();
+    for ((id, component), weights) in net.components().enumerate().zip(weights) {
+        let states = system.types[component.component_type].states.enumerate().zip(weights);
+        for ((state, known), &weight) in states.filter(|(_, weight)| **weight != 0) {
+            view.places.insert((id, state, 0));
+            let counts = if weight == 1 { String::new() } else { format!(" (counts {weight})") };
+            places.push(format!("{} {}{counts}", component.name, known.name));
+        }
+    }
+    let drawn = drawing::architecture(system, (tree, net), &net.initial(), view);
+    ProofMember { places, picture: Picture::new(PictureKind::Proof, title, drawn) }
+}
