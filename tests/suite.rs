@@ -36,6 +36,7 @@ mod suite {
     mod mona_program;
     mod naive;
     mod never;
+    mod page;
     mod pairs;
     mod phases;
     mod picture;

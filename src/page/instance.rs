@@ -44,6 +44,9 @@ impl Instance {
                 at_least(system, size.copied().unwrap_or(0), budget)?
             }
         };
+        if tree.size() > MAX_SIZE {
+            return Err(too_large());
+        }
         Instance::of_tree(system, tree, budget)
     }
 
@@ -73,7 +76,7 @@ pub(super) fn sizes(system: &System, budget: &Budget) -> Vec<usize> {
 fn at_least(system: &System, size: usize, budget: &Budget) -> Result<RewritingTree, Refusal> {
     let size = size.max(usize::try_from(smallest_size(system)).unwrap_or(usize::MAX));
     if size > MAX_SIZE {
-        return Err(Refusal::new(format!("the page shows no instance of more than {MAX_SIZE} components")));
+        return Err(too_large());
     }
     if let Some(tree) = exactly(system, size, budget)? {
         return Ok(tree);
@@ -83,6 +86,10 @@ fn at_least(system: &System, size: usize, budget: &Budget) -> Result<RewritingTr
     tree.ok_or_else(|| {
         Refusal::new(format!("{} has no instance of {size} to {MAX_SIZE} components", system.name()))
     })
+}
+
+fn too_large() -> Refusal {
+    Refusal::new(format!("the page shows no instance of more than {MAX_SIZE} components"))
 }
 
 /// The most even instance of a size, or the first where that would be too expensive.

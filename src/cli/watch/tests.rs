@@ -56,7 +56,7 @@ fn a_panic_does_not_wait_for_the_watcher() {
 #[test]
 fn the_progress_line_fits_a_terminal() {
     let budget = Budget::unlimited();
-    budget.progress.enter(Phase::Exploring);
+    budget.progress.enter(paramcheck_text::limits::Phase::Exploring);
     budget.progress.set(12345);
     let text = line("ring.rs: exclusion", &budget, Duration::from_millis(3200));
     assert_eq!(text, "ring.rs: exclusion: exploring, 12,345 states, 3.2 s");

@@ -12,7 +12,7 @@ use paramcheck_rcheck::model::{Spec, System as RcheckSystem};
 use paramcheck_rcheck::semantics::check::{Answer, Fairness, check_within};
 use paramcheck_rcheck::semantics::explore::{Incomplete, Space, explore};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::process::{Outcome, Process, ProcessChecks};
+use paramcheck_verdict::process::{Outcome, Process, ProcessChecks, Subject};
 
 use super::CrosscheckCell as Cell;
 use crate::page::{Refusal, Verdict};
@@ -41,6 +41,9 @@ pub(super) fn process(
     budget: &Budget,
 ) -> Result<Cell, Refusal> {
     let subject = ProcessChecks { name, system, checks: std::slice::from_ref(check) };
+    if let Err(why) = subject.agents(budget) {
+        return Ok(Cell::new(None, why));
+    }
     Ok(match subject.decide_by_rules(&check.goal, schedule, MAX_STATES, budget) {
         Ok(Outcome::Holds) => Cell::new(Verdict::Proved, "holds"),
         Ok(Outcome::Violated(_)) => Cell::new(Verdict::Violated, "violated"),

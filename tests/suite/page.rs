@@ -1,0 +1,6 @@
+//! The answers of the page's API, as the library gives them.
+
+mod ask;
+mod calls;
+mod hostile;
+mod proofs;

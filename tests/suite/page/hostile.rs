@@ -1,0 +1,53 @@
+//! Requests that are huge or odd end in an answer or a refusal.
+
+use serde_json::json;
+
+use paramcheck::page::{self, Model};
+
+use super::calls::{OF_EACH, call, evidence, example, list};
+
+#[test]
+fn a_megabyte_of_mistakes_gives_some_diagnostics() {
+    for name in OF_EACH {
+        let about =
+            call(page::model, json!({ "model": Model::new(name, "( é ; \0 {\n".repeat(100_000)) })).unwrap();
+        assert!(
+            about["system"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn huge_instances_are_refused() {
+    let model = example("ring.rs");
+    let deep = format!("Ring.1({}Chain.1{})", "Chain.2(".repeat(50_000), ")".repeat(50_000));
+    for instance in [json!({ "size": usize::MAX }), json!({ "tree": deep }), json!({ "tree": "<é" })] {
+        assert!(call(page::draw, json!({ "model": model, "instance": instance })).is_err());
+        assert!(
+            call(page::proof, json!({ "model": model, "question": "deadlock", "instance": instance }))
+                .is_err()
+        );
+    }
+    assert!(call(page::crosscheck, json!({ "model": model, "max_size": usize::MAX })).is_err());
+}
+
+#[test]
+fn a_system_whose_smallest_instance_is_huge_says_why_it_is_not_drawn() {
+    let rules: String = (0..12).map(|at| format!("P{at}() <- <> (P{0}(), P{0}());", at + 1)).collect();
+    let text =
+        format!("component A {{ states a; init a; a -go-> a; }} {rules} P12() <- new x . <go(x)> (A(x));");
+    let about = call(page::model, json!({ "model": Model::new("a.rs", text) })).unwrap();
+    assert!(
+        about["pictures"][0]["svg"].is_string() && about["pictures"][1]["missing"].is_string(),
+        "{about}"
+    );
+}
+
+#[test]
+fn the_name_of_a_model_is_only_a_name() {
+    for name in ["", "..", "/etc/passwd", "\0é\n<script>"] {
+        let shown = evidence(&Model::new(name, example("ring.rs").text), "exclusion");
+        assert!(shown["verdict"] == "proved" && !shown.to_string().contains("<script"));
+    }
+}
