@@ -1,0 +1,53 @@
+import { setDiagnostics } from "@codemirror/lint";
+import { Compartment } from "@codemirror/state";
+import { EditorView } from "@codemirror/view";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { Model, ModelAnswer } from "../api";
+import { Diagnostics, diagnosticsOf } from "../parts/Diagnostics";
+import { highlighting, offset, reading, underlines, writing } from "./setup";
+
+const language = new Compartment();
+
+/** The text of a model, with its diagnostics in it and below it. */
+export function Editor({ model, about, onText }: { model: Model; about: ModelAnswer | undefined; onText: (text: string) => void }) {
+  const box = useRef<HTMLDivElement>(null);
+  // The text that the editor has, and whom to tell of the next.
+  const latest = useRef({ text: model.text, onText }).current;
+  latest.onText = onText;
+  const view = useMemo(() => {
+    const listener = EditorView.updateListener.of(({ docChanged, state, transactions }) => {
+      if (!docChanged || transactions.some((one) => one.isUserEvent("revert"))) return;
+      latest.text = state.doc.toString();
+      latest.onText(latest.text);
+    });
+    return new EditorView({ doc: model.text, extensions: [reading("Model"), writing, language.of([]), listener] });
+  }, []);
+
+  useLayoutEffect(() => {
+    box.current?.append(view.dom);
+    return () => view.destroy();
+  }, []);
+  useLayoutEffect(() => {
+    if (model.text === latest.text) return;
+    latest.text = model.text;
+    view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: model.text }, userEvent: "revert" });
+  }, [model.text]);
+  useLayoutEffect(() => {
+    if (about) view.dispatch({ effects: language.reconfigure(highlighting(about.language)) });
+  }, [about?.language]);
+  useLayoutEffect(() => {
+    const own = diagnosticsOf(about).filter(({ source }) => source === model.name);
+    view.dispatch(setDiagnostics(view.state, underlines(view.state.doc, own)));
+  }, [about]);
+
+  function goTo(line: number, column: number) {
+    view.dispatch({ selection: { anchor: offset(view.state.doc, line, column) }, scrollIntoView: true });
+    view.focus();
+  }
+  return (
+    <>
+      <div class="code editor" ref={box} />
+      <div aria-live="polite"><Diagnostics about={about} onPlace={goTo} /></div>
+    </>
+  );
+}

@@ -1,0 +1,43 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { Card } from "../api";
+import { capitalised, count } from "../util/words";
+
+type Entry = Pick<Card, "path" | "topic" | "description">;
+
+const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
+const heading = (topic: string) => capitalised(topic) || "Models";
+
+/** Models by topic, with a search. `children` makes the card of one. */
+export function Topics<T extends Entry>({ entries, children }: { entries: T[]; children: (entry: T) => ComponentChildren }) {
+  const [query, setQuery] = useState("");
+  const [only, setOnly] = useState<string | null>(null);
+  const words = query.toLowerCase().split(/\s+/);
+  const found = entries.filter(({ path, topic, description }) => {
+    const text = `${path} ${topic} ${description}`.toLowerCase();
+    return (only ?? topic) === topic && words.every((word) => text.includes(word));
+  });
+  function search(query: string) {
+    setQuery(query);
+    setOnly(null);
+  }
+  return (
+    <>
+      <div class="stack controls" role="search">
+        <div class="row">
+          <input type="search" aria-label="Search" placeholder="Search: ring, philosophers, election…" value={query} onInput={(event) => search(event.currentTarget.value)} />
+          <span class="faint" role="status">{count(found.length, "model")}</span>
+        </div>
+        <div class="row tight chips" role="group" aria-label="Topics">
+          {topicsOf(entries).map((topic) => <button aria-pressed={topic === only} onClick={() => setOnly(topic === only ? null : topic)}>{heading(topic)}</button>)}
+        </div>
+      </div>
+      {topicsOf(found).map((topic) => (
+        <section key={topic} class="topic">
+          <h2>{heading(topic)}</h2>
+          <ul class="cards">{found.filter((entry) => entry.topic === topic).map(children)}</ul>
+        </section>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,47 @@
+import { useState } from "preact/hooks";
+import type { Gallery, Model } from "../api";
+import { Topics } from "../gallery/Topics";
+import { FileButton } from "../parts/controls";
+import { Header } from "../parts/Header";
+import { Prose } from "../parts/Prose";
+import { capitalised, fileName } from "../util/words";
+import { addOwn } from "./drafts";
+import { LiveCard } from "./LiveCard";
+import { hrefOf } from "./route";
+
+function begin(model: Model, description: string) {
+  location.hash = hrefOf(addOwn(model, description));
+}
+
+/** The gallery, and the ways to a model of one's own. `missing` is a path that was asked for in vain. */
+export function Home({ gallery, missing }: { gallery: Gallery; missing: string | null }) {
+  const [showsTemplates, setShowsTemplates] = useState(false);
+  return (
+    <>
+      <Header title={capitalised(gallery.title)}>
+        <FileButton text="Open a file" onFile={(name, text) => begin({ name, text }, "Opened from a file.")} />
+        <button class="primary" aria-expanded={showsTemplates} onClick={() => setShowsTemplates(!showsTemplates)}>New model</button>
+      </Header>
+      <main class="sheet stack">
+        {missing !== null && <p class="notice failure" role="alert">There is no model <code>{missing}</code> here.</p>}
+        {showsTemplates && (
+          <section class="topic">
+            <h2>Begin with a template</h2>
+            <div class="cards templates">
+              {gallery.templates.map(({ model, description }) => (
+                <button onClick={() => begin(model, description)}><b>{fileName(model.name)}</b> <span class="faint"><Prose text={description} /></span></button>
+              ))}
+            </div>
+          </section>
+        )}
+        <div class="welcome">
+          <h2>Look, step, prove.</h2>
+          <p class="faint">Choose a model. See why it is safe, or watch it go wrong. Change it, and the verdicts follow.</p>
+        </div>
+        <Topics entries={gallery.models}>{(example) => <LiveCard key={example.path} example={example} />}</Topics>
+        {gallery.skipped.map((reason) => <p class="notice">Left out: <Prose text={reason} /></p>)}
+      </main>
+      <footer class="licences"><a href="LICENSES.txt">Licences of the scripts of this page</a></footer>
+    </>
+  );
+}

@@ -1,0 +1,32 @@
+/** The bar on top of every page, with the switch between light and dark. */
+import type { ComponentChildren } from "preact";
+import { Button } from "./controls";
+
+function switchTheme() {
+  const { style } = document.documentElement;
+  const isDark = style.colorScheme ? style.colorScheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  style.colorScheme = isDark ? "light" : "dark";
+  style.setProperty("--picture-filter", isDark ? "none" : "var(--darkened)");
+}
+
+export function Header({ title, home, children }: { title: string; home?: string | null; children?: ComponentChildren }) {
+  return (
+    <header class="bar">
+      <span class="brand">
+        <svg viewBox="0 0 24 24" aria-hidden="true">
+          <circle cx="12" cy="13" r="8" fill="none" stroke="currentColor" stroke-width="1.6" />
+          <circle cx="12" cy="5" r="4" fill="#e9a93a" />
+          <circle cx="5" cy="17" r="3" />
+          <circle cx="19" cy="17" r="3" />
+        </svg>
+        paramcheck
+      </span>
+      {home && <a class="controls" href={home}>All models</a>}
+      <h1>{title}</h1>
+      <div class="row controls">
+        {children}
+        <Button label="Light or dark" onClick={switchTheme}>◐</Button>
+      </div>
+    </header>
+  );
+}

@@ -1,0 +1,43 @@
+/** Buttons and sliders that several screens have. */
+import type { ComponentChildren } from "preact";
+
+interface ButtonProps {
+  onClick: () => void;
+  isOff?: boolean;
+  label?: string;
+  class?: string;
+  children: ComponentChildren;
+}
+
+/** A button that keeps the keyboard's focus when it is switched off. */
+export function Button({ onClick, isOff = false, label, ...rest }: ButtonProps) {
+  return <button aria-disabled={isOff} aria-label={label} title={label} onClick={() => isOff || onClick()} {...rest} />;
+}
+
+/** Chooses among the sizes that have an instance. */
+export function SizeControl({ sizes, size, onSize }: { sizes: number[]; size: number | null | undefined; onSize: (size: number) => void }) {
+  if (sizes.length < 2) return null;
+  const last = sizes.length - 1;
+  const index = Math.max(0, sizes.findLastIndex((one) => one <= (size ?? 0)));
+  const text = `size ${size ?? sizes[index]}`;
+  const choose = (index: number) => onSize(sizes[index]!);
+  return (
+    <div class="size controls">
+      <Button label="Smaller" isOff={index === 0} onClick={() => choose(index - 1)}>−</Button>
+      <input type="range" aria-label="Size" aria-valuetext={text} max={last} value={index} onInput={(event) => choose(event.currentTarget.valueAsNumber)} />
+      <Button label="Larger" isOff={index === last} onClick={() => choose(index + 1)}>+</Button>
+      <output>{text}</output>
+    </div>
+  );
+}
+
+/** Reads a file of the user's. */
+export function FileButton({ text, onFile }: { text: string; onFile: (name: string, text: string) => void }) {
+  async function read(input: HTMLInputElement) {
+    const file = input.files?.[0];
+    if (file) onFile(file.name, await file.text());
+    // The same file may be chosen again.
+    input.value = "";
+  }
+  return <label class="button">{text}<input class="unseen" type="file" onChange={(event) => read(event.currentTarget)} /></label>;
+}

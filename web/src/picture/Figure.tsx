@@ -1,0 +1,49 @@
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Picture } from "../api";
+import { Prose } from "../parts/Prose";
+import { download } from "../util/download";
+import { reveal } from "../util/scroll";
+import { capitalised } from "../util/words";
+import { keysOf, mark, paint, parse, serialise, type Marks, type Paint } from "./svg";
+
+interface Props {
+  picture: Picture;
+  marks?: Marks;
+  paints?: Paint[];
+  /** Gets the keys of what was clicked. Who gives it also offers a way by keyboard. */
+  onPick?: (keys: string[]) => void;
+}
+
+/** A picture that can be marked, clicked, zoomed and saved. */
+export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
+  const box = useRef<HTMLDivElement>(null);
+  const [isZoomed, setZoomed] = useState(false);
+  const svg = useMemo(() => (picture.svg ? parse(picture.svg) : null), [picture.svg]);
+  useLayoutEffect(() => {
+    if (svg) box.current?.replaceChildren(svg);
+  }, [svg]);
+  useLayoutEffect(() => {
+    if (!svg) return;
+    paint(svg, paints);
+    mark(svg, marks);
+  });
+  useLayoutEffect(() => reveal(box.current, ".is-lit"), [svg, marks.lit?.join()]);
+
+  const title = capitalised(picture.title);
+  if (!svg) return <p class="notice"><Prose text={`${title}: ${picture.missing ?? "no picture"}`} /></p>;
+  return (
+    <figure class={`figure of-${picture.kind}`}>
+      <div ref={box} class={isZoomed ? "paper zoomed" : "paper"} style={{ "--width": `${svg.viewBox.baseVal.width}px` }} role="img" aria-label={title} tabIndex={0}
+        onClick={(event) => onPick?.(keysOf((event.target as Element).closest("[data-key]")))} />
+      <figcaption>
+        <span><Prose text={title} /></span>
+        <button class="link controls" aria-pressed={isZoomed} onClick={() => setZoomed(!isZoomed)}>Zoom</button>
+        <button class="link controls" onClick={() => download(`${picture.title.slice(0, 80)}.svg`, serialise(svg))}>Download picture</button>
+      </figcaption>
+    </figure>
+  );
+}
+
+export function Figures({ pictures, ...rest }: Omit<Props, "picture"> & { pictures: Picture[] }) {
+  return <>{pictures.map((picture) => <Figure picture={picture} {...rest} />)}</>;
+}

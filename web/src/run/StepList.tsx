@@ -1,0 +1,35 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { reveal } from "../util/scroll";
+import { isInLoop } from "./moment";
+import type { Positioned } from "./Player";
+
+/** Of a very long run, only so many steps before and after the current one are listed. */
+const AROUND = 500;
+
+/** The steps in words. A click or an arrow key jumps. */
+export function StepList({ run, position, onPosition }: Positioned) {
+  const list = useRef<HTMLOListElement>(null);
+  useLayoutEffect(() => {
+    const current = "[aria-current=step]";
+    reveal(list.current, current);
+    if (list.current?.contains(document.activeElement)) list.current.querySelector<HTMLElement>(current)?.focus();
+  }, [position, run]);
+  function onKeyDown(event: KeyboardEvent) {
+    const to = { ArrowUp: position - 1, ArrowDown: position + 1 }[event.key];
+    if (to === undefined || to < 0 || to > run.frames.length) return;
+    event.preventDefault();
+    onPosition(to);
+  }
+  const texts = ["start", ...run.frames.map((frame) => frame.step.text)];
+  return (
+    <ol class="steps" aria-label="Steps" ref={list} onKeyDown={onKeyDown}>
+      {[...texts.entries()].slice(Math.max(0, position - AROUND), position + AROUND).map(([index, text]) => (
+        <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
+          <button aria-current={index === position && "step"} tabIndex={index === position ? 0 : -1} onClick={() => onPosition(index)}>
+            <span class="faint">{index}</span> {text}
+          </button>
+        </li>
+      ))}
+    </ol>
+  );
+}

@@ -1,0 +1,78 @@
+/** Two versions of a model: which verdicts changed, and which lines. */
+import type { Example, Model } from "../api";
+import { Difference } from "../editor/Difference";
+import { useAnswers, type Answers } from "../live/useAnswers";
+import { Badge } from "../parts/Badge";
+import { FileButton } from "../parts/controls";
+import { Diagnostics } from "../parts/Diagnostics";
+import { Failure, Waiting } from "../parts/Loaded";
+import { Prose } from "../parts/Prose";
+import { Table } from "../parts/Table";
+import { count } from "../util/words";
+
+export interface Version {
+  label: string;
+  model: Model;
+}
+
+interface Props {
+  model: Model;
+  answers: Answers;
+  models: Example[];
+  before: Version;
+  onBefore: (version: Version) => void;
+}
+
+export function Compare({ model, answers, models, before, onBefore }: Props) {
+  const earlier = useAnswers(before.model, { evidence: false });
+  function choose(path: string) {
+    const other = models.find((one) => one.path === path);
+    if (other) onBefore({ label: path, model: other.model });
+  }
+  return (
+    <>
+      <p>The text in the editor, compared with <b>{before.label}</b>.</p>
+      <div class="row controls">
+        <button onClick={() => onBefore({ label: "the version that you kept", model })}>Keep this version</button>
+        <FileButton text="Compare with a file" onFile={(name, text) => onBefore({ label: name, model: { ...model, name, text } })} />
+        <select aria-label="Compare with another model" value={models.find((one) => one.path === before.label)?.path ?? ""} onChange={(event) => choose(event.currentTarget.value)}>
+          <option value="" disabled>Another model…</option>
+          {models.map(({ path }) => <option value={path}>{path}</option>)}
+        </select>
+      </div>
+      <Failure error={earlier.error} />
+      {earlier.about?.system === null ? <Diagnostics about={earlier.about} /> : <Changes sides={[earlier, answers]} />}
+      {before.model.text === model.text ? <p class="faint">The texts are the same. Edit the model to see what changes.</p> : <Difference before={before.model.text} now={model.text} />}
+    </>
+  );
+}
+
+function Changes({ sides }: { sides: [Answers, Answers] }) {
+  const names = new Map(sides.flatMap((side) => side.rows.map(({ question }) => [question.id, question.name])));
+  const rows = [...names].map(([id, name]) => {
+    const [before, now] = [cellOf(sides[0], id), cellOf(sides[1], id)];
+    return { name, cells: [before, now], isChanged: before && now && before.verdict !== now.verdict };
+  });
+  const changed = count(rows.filter((row) => row.isChanged).length, "verdict");
+  const isWhole = sides.every((side) => side.status === "done");
+  return (
+    <>
+      {sides.some((side) => side.status === "asking") ? <Waiting text="Comparing" /> : <p role="status"><b>{changed} changed{isWhole ? "." : ", of those that were answered."}</b></p>}
+      <Table label="Comparison" columns={["Question", "Before", "Now"]}>
+        {rows.map(({ name, cells, isChanged }) => (
+          <tr class={isChanged ? "changed" : ""}>
+            <th scope="row">{name}{isChanged && <p class="faint small">changed</p>}</th>
+            {cells.map((cell) => <td>{cell?.verdict && <Badge verdict={cell.verdict} />}<p class="faint small"><Prose text={cell?.summary ?? "no answer yet"} /></p></td>)}
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+/** What one version says to a question; nothing while that is not known. */
+function cellOf(side: Answers, id: string) {
+  const row = side.rows.find(({ question }) => question.id === id);
+  if (row) return row.isStale ? undefined : row.answer;
+  return side.status === "done" ? { verdict: null, summary: "has no such question" } : undefined;
+}

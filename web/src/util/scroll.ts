@@ -1,0 +1,9 @@
+/** Scrolls a box, and nothing around it, until an element in it can be seen. */
+export function reveal(box: Element | null, selector: string): void {
+  const inner = box?.querySelector(selector)?.getBoundingClientRect();
+  if (!box || !inner) return;
+  const outer = box.getBoundingClientRect();
+  if (inner.top < outer.top || inner.bottom > outer.bottom) {
+    box.scrollTop += (inner.top + inner.bottom - outer.top - outer.bottom) / 2;
+  }
+}

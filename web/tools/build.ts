@@ -1,0 +1,54 @@
+/** What `web/build` makes: the bundles, the licences of the packages in them, the schema of the API. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { relative } from "node:path";
+import { build, type Metafile } from "esbuild";
+import { createGenerator } from "ts-json-schema-generator";
+
+const read = (path: string) => readFileSync(path, "utf8");
+
+function licences({ inputs }: Metafile): string {
+  const folders = Object.keys(inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+  const packagesByText = new Map<string, string[]>();
+  for (const folder of new Set(folders.sort())) {
+    const file = readdirSync(folder).sort().find((name) => /^licen[cs]e/i.test(name));
+    if (!file) throw new Error(`${folder} has no licence text`);
+    const { name, version } = JSON.parse(read(`${folder}/package.json`)) as { name: string; version: string };
+    const text = read(`${folder}/${file}`).replaceAll("\r\n", "\n").trim();
+    packagesByText.set(text, [...(packagesByText.get(text) ?? []), `${name} ${version}`]);
+  }
+  const sections = [...packagesByText].map(([text, names]) => `${names.join("\n")}\n\n${text}\n`);
+  return ["The pages of paramcheck contain these packages.\n", ...sections].join(`\n${"-".repeat(78)}\n`);
+}
+
+function schema(): string {
+  const generator = createGenerator({ path: "src/api.ts", skipTypeCheck: true });
+  return JSON.stringify(generator.createSchema("*"), null, 2) + "\n";
+}
+
+const { outputFiles, metafile } = await build({
+  entryPoints: ["src/page.tsx", "src/report.tsx"],
+  outdir: "dist",
+  bundle: true,
+  minify: true,
+  target: "es2022",
+  legalComments: "eof",
+  metafile: true,
+  write: false,
+});
+const files = new Map(outputFiles.map((file) => [relative(".", file.path), file.text]));
+files.set("dist/LICENSES.txt", licences(metafile));
+files.set("../docs/api.schema.json", schema());
+
+// A report has its script within the HTML, where these would move the end of the element.
+if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js can't stand in HTML");
+
+for (const [path, text] of files) {
+  // Touching a file that is right would have cargo build the program again.
+  if (existsSync(path) && read(path) === text) continue;
+  if (process.argv.includes("--check")) {
+    console.error(`${relative("..", path)} is not what its sources give: run web/build`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(path, text);
+  }
+}
