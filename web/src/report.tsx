@@ -14,5 +14,6 @@ async function unpack(base64: string): Promise<Report> {
 const app = document.getElementById("app")!;
 unpack(document.getElementById("data")?.textContent ?? "").then(
   (report) => render(<ReportView report={report} />, app),
-  () => render(<Failure error={new Error("This report is damaged, or the browser is too old for it.")} />, app),
+  () =>
+    render(<Failure error={new Error("This report is damaged, or the browser is too old for it.")} />, app),
 );

@@ -7,10 +7,14 @@ import { createGenerator } from "ts-json-schema-generator";
 const read = (path: string) => readFileSync(path, "utf8");
 
 function licences({ inputs }: Metafile): string {
-  const folders = Object.keys(inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+  const folders = Object.keys(inputs).flatMap(
+    (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
+  );
   const packagesByText = new Map<string, string[]>();
   for (const folder of new Set(folders.sort())) {
-    const file = readdirSync(folder).sort().find((name) => /^licen[cs]e/i.test(name));
+    const file = readdirSync(folder)
+      .sort()
+      .find((name) => /^licen[cs]e/i.test(name));
     if (!file) throw new Error(`${folder} has no licence text`);
     const { name, version } = JSON.parse(read(`${folder}/package.json`)) as { name: string; version: string };
     const text = read(`${folder}/${file}`).replaceAll("\r\n", "\n").trim();

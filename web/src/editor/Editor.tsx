@@ -9,7 +9,15 @@ import { highlighting, offset, reading, underlines, writing } from "./setup";
 const language = new Compartment();
 
 /** The text of a model, with its diagnostics in it and below it. */
-export function Editor({ model, about, onText }: { model: Model; about: ModelAnswer | undefined; onText: (text: string) => void }) {
+export function Editor({
+  model,
+  about,
+  onText,
+}: {
+  model: Model;
+  about: ModelAnswer | undefined;
+  onText: (text: string) => void;
+}) {
   const box = useRef<HTMLDivElement>(null);
   // The text that the editor has, and whom to tell of the next.
   const latest = useRef({ text: model.text, onText }).current;
@@ -20,7 +28,10 @@ export function Editor({ model, about, onText }: { model: Model; about: ModelAns
       latest.text = state.doc.toString();
       latest.onText(latest.text);
     });
-    return new EditorView({ doc: model.text, extensions: [reading("Model"), writing, language.of([]), listener] });
+    return new EditorView({
+      doc: model.text,
+      extensions: [reading("Model"), writing, language.of([]), listener],
+    });
   }, []);
 
   useLayoutEffect(() => {
@@ -30,7 +41,10 @@ export function Editor({ model, about, onText }: { model: Model; about: ModelAns
   useLayoutEffect(() => {
     if (model.text === latest.text) return;
     latest.text = model.text;
-    view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: model.text }, userEvent: "revert" });
+    view.dispatch({
+      changes: { from: 0, to: view.state.doc.length, insert: model.text },
+      userEvent: "revert",
+    });
   }, [model.text]);
   useLayoutEffect(() => {
     if (about) view.dispatch({ effects: language.reconfigure(highlighting(about.language)) });
@@ -47,7 +61,9 @@ export function Editor({ model, about, onText }: { model: Model; about: ModelAns
   return (
     <>
       <div class="code editor" ref={box} />
-      <div aria-live="polite"><Diagnostics about={about} onPlace={goTo} /></div>
+      <div aria-live="polite">
+        <Diagnostics about={about} onPlace={goTo} />
+      </div>
     </>
   );
 }

@@ -4,7 +4,13 @@ import { bracketMatching, indentUnit, StreamLanguage, syntaxHighlighting } from 
 import { lintKeymap, type Diagnostic as Underline } from "@codemirror/lint";
 import { highlightSelectionMatches, searchKeymap } from "@codemirror/search";
 import type { Extension, Text } from "@codemirror/state";
-import { EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
+import {
+  EditorView,
+  highlightActiveLineGutter,
+  highlightSpecialChars,
+  keymap,
+  lineNumbers,
+} from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import type { Language } from "../api";
 import type { Diagnostic } from "../parts/Diagnostics";

@@ -20,8 +20,14 @@ export function ProofView({ proof, source }: { proof: Proof; source: Source }) {
       <Loaded from={{ ...grown, value: grown.value ?? proof }} doing="Drawing">
         {({ sets, remarks, pictures }) => (
           <>
-            {sets.map((set, index) => <SetView set={set} number={index + 1} />)}
-            {remarks.map((remark) => <p><Prose text={remark} /></p>)}
+            {sets.map((set, index) => (
+              <SetView set={set} number={index + 1} />
+            ))}
+            {remarks.map((remark) => (
+              <p>
+                <Prose text={remark} />
+              </p>
+            ))}
             <Figures pictures={pictures} />
           </>
         )}
@@ -37,16 +43,32 @@ function SetView({ set, number }: { set: Proof["sets"][number]; number: number }
     <div class="stage set">
       {member ? <Figure picture={member.picture} /> : <p class="notice">This instance has no such set.</p>}
       <div class="stack">
-        <h3>Set {number}: {set.kind}</h3>
-        <p class="lead"><Prose text={set.summary} /></p>
-        <p class="faint"><Prose text={set.because} /></p>
+        <h3>
+          Set {number}: {set.kind}
+        </h3>
+        <p class="lead">
+          <Prose text={set.summary} />
+        </p>
+        <p class="faint">
+          <Prose text={set.because} />
+        </p>
         {set.members.length > 1 && (
           <div class="row tight controls" role="group" aria-label={`Examples of set ${number}`}>
             Example
-            {set.members.map((one, index) => <button aria-pressed={one === member} onClick={() => choose(index)}>{index + 1}</button>)}
+            {set.members.map((one, index) => (
+              <button aria-pressed={one === member} onClick={() => choose(index)}>
+                {index + 1}
+              </button>
+            ))}
           </div>
         )}
-        {member && <ul class="places" aria-label="Places">{member.places.map((place) => <li>{place}</li>)}</ul>}
+        {member && (
+          <ul class="places" aria-label="Places">
+            {member.places.map((place) => (
+              <li>{place}</li>
+            ))}
+          </ul>
+        )}
       </div>
     </div>
   );
@@ -58,13 +80,19 @@ export function Certificate({ text, source: { name, certify } }: { text: string;
   return (
     <>
       <div class="row controls">
-        {certify && <Button isOff={result.isPending} onClick={() => setTries(tries + 1)}>Certify</Button>}
-        <button onClick={() => download(`${name}.cert`, text)}>Download certificate</button>
+        {certify && (
+          <Button isOff={result.isPending} onClick={() => setTries(tries + 1)}>
+            Certify
+          </Button>
+        )}
+        <button onClick={() => download(`${name}.certificate.json`, text)}>Download certificate</button>
       </div>
       <Loaded from={result} doing="Certifying">
         {({ accepted, text }) => (
           <p class={accepted ? "notice success" : "notice failure"} role="status">
-            <b>The certificate is {accepted ? "accepted" : "not accepted"}.</b>{"\n"}<Prose text={capitalised(text)} />
+            <b>The certificate is {accepted ? "accepted" : "not accepted"}.</b>
+            {"\n"}
+            <Prose text={capitalised(text)} />
           </p>
         )}
       </Loaded>

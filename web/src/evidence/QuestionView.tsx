@@ -22,7 +22,16 @@ interface Props {
   onToggle: () => void;
 }
 
-export function QuestionView({ question, answer, evidence, isStale, progress, source, isOpen, onToggle }: Props) {
+export function QuestionView({
+  question,
+  answer,
+  evidence,
+  isStale,
+  progress,
+  source,
+  isOpen,
+  onToggle,
+}: Props) {
   const current = isStale ? undefined : answer;
   const without = answer ? `was ${answer.verdict}` : progress ? "asking" : "no answer";
   return (
@@ -32,14 +41,20 @@ export function QuestionView({ question, answer, evidence, isStale, progress, so
           {current ? <Badge verdict={current.verdict} /> : <span class="badge stale">{without}</span>}
           <span class="about">
             <b>{question.name}</b> {question.formula !== question.name && <code>{question.formula}</code>}
-            <span class="faint"><Prose text={current?.summary ?? progress ?? "not answered for this text"} /></span>
+            <span class="faint">
+              <Prose text={current?.summary ?? progress ?? "not answered for this text"} />
+            </span>
           </span>
           {current && <span class="faint small">{duration(current.time_ms)}</span>}
         </button>
       </h2>
       {isOpen && (answer || progress) && (
         <div class="evidence stack" inert={isStale}>
-          {evidence ? <EvidenceView evidence={evidence} source={source} /> : progress && <Waiting text="Working" />}
+          {evidence ? (
+            <EvidenceView evidence={evidence} source={source} />
+          ) : (
+            progress && <Waiting text="Working" />
+          )}
           {answer && (
             <details open={evidence ? isBare(evidence) : !progress}>
               <summary>As the command line says it</summary>
@@ -62,7 +77,9 @@ function EvidenceView({ evidence, source }: { evidence: Evidence; source: Source
       return (
         <>
           {evidence.proof && <ProofView proof={evidence.proof} source={source} />}
-          <p class="faint"><Prose text={capitalised(evidence.checked)} /></p>
+          <p class="faint">
+            <Prose text={capitalised(evidence.checked)} />
+          </p>
           {evidence.certificate && <Certificate text={evidence.certificate} source={source} />}
         </>
       );

@@ -9,7 +9,13 @@ const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.
 const heading = (topic: string) => capitalised(topic) || "Models";
 
 /** Models by topic, with a search. `children` makes the card of one. */
-export function Topics<T extends Entry>({ entries, children }: { entries: T[]; children: (entry: T) => ComponentChildren }) {
+export function Topics<T extends Entry>({
+  entries,
+  children,
+}: {
+  entries: T[];
+  children: (entry: T) => ComponentChildren;
+}) {
   const [query, setQuery] = useState("");
   const [only, setOnly] = useState<string | null>(null);
   const words = query.toLowerCase().split(/\s+/);
@@ -25,11 +31,23 @@ export function Topics<T extends Entry>({ entries, children }: { entries: T[]; c
     <>
       <div class="stack controls" role="search">
         <div class="row">
-          <input type="search" aria-label="Search" placeholder="Search: ring, philosophers, election…" value={query} onInput={(event) => search(event.currentTarget.value)} />
-          <span class="faint" role="status">{count(found.length, "model")}</span>
+          <input
+            type="search"
+            aria-label="Search"
+            placeholder="Search: ring, philosophers, election…"
+            value={query}
+            onInput={(event) => search(event.currentTarget.value)}
+          />
+          <span class="faint" role="status">
+            {count(found.length, "model")}
+          </span>
         </div>
         <div class="row tight chips" role="group" aria-label="Topics">
-          {topicsOf(entries).map((topic) => <button aria-pressed={topic === only} onClick={() => setOnly(topic === only ? null : topic)}>{heading(topic)}</button>)}
+          {topicsOf(entries).map((topic) => (
+            <button aria-pressed={topic === only} onClick={() => setOnly(topic === only ? null : topic)}>
+              {heading(topic)}
+            </button>
+          ))}
         </div>
       </div>
       {topicsOf(found).map((topic) => (

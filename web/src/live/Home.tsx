@@ -19,29 +19,57 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
   return (
     <>
       <Header title={capitalised(gallery.title)}>
-        <FileButton text="Open a file" onFile={(name, text) => begin({ name, text }, "Opened from a file.")} />
-        <button class="primary" aria-expanded={showsTemplates} onClick={() => setShowsTemplates(!showsTemplates)}>New model</button>
+        <FileButton
+          text="Open a file"
+          onFile={(name, text) => begin({ name, text }, "Opened from a file.")}
+        />
+        <button
+          class="primary"
+          aria-expanded={showsTemplates}
+          onClick={() => setShowsTemplates(!showsTemplates)}
+        >
+          New model
+        </button>
       </Header>
       <main class="sheet stack">
-        {missing !== null && <p class="notice failure" role="alert">There is no model <code>{missing}</code> here.</p>}
+        {missing !== null && (
+          <p class="notice failure" role="alert">
+            There is no model <code>{missing}</code> here.
+          </p>
+        )}
         {showsTemplates && (
           <section class="topic">
             <h2>Begin with a template</h2>
             <div class="cards templates">
               {gallery.templates.map(({ model, description }) => (
-                <button onClick={() => begin(model, description)}><b>{fileName(model.name)}</b> <span class="faint"><Prose text={description} /></span></button>
+                <button onClick={() => begin(model, description)}>
+                  <b>{fileName(model.name)}</b>{" "}
+                  <span class="faint">
+                    <Prose text={description} />
+                  </span>
+                </button>
               ))}
             </div>
           </section>
         )}
         <div class="welcome">
           <h2>Look, step, prove.</h2>
-          <p class="faint">Choose a model. See why it is safe, or watch it go wrong. Change it, and the verdicts follow.</p>
+          <p class="faint">
+            Choose a model. See why it is safe, or watch it go wrong. Change it, and the verdicts follow.
+          </p>
         </div>
-        <Topics entries={gallery.models}>{(example) => <LiveCard key={example.path} example={example} />}</Topics>
-        {gallery.skipped.map((reason) => <p class="notice">Left out: <Prose text={reason} /></p>)}
+        <Topics entries={gallery.models}>
+          {(example) => <LiveCard key={example.path} example={example} />}
+        </Topics>
+        {gallery.skipped.map((reason) => (
+          <p class="notice">
+            Left out: <Prose text={reason} />
+          </p>
+        ))}
       </main>
-      <footer class="licences"><a href="LICENSES.txt">Licences of the scripts of this page</a></footer>
+      <footer class="licences">
+        <a href="LICENSES.txt">Licences of the scripts of this page</a>
+      </footer>
     </>
   );
 }

@@ -19,23 +19,29 @@ export function LiveCard({ example }: { example: Example }) {
   const model = draft ?? example.model;
   const element = useRef<HTMLLIElement>(null);
   const [isSeen, setSeen] = useState(false);
-  const [filling, setFilling] = useState(finished.get(model) ?? { picture: null, verdicts: [], note: "asking" });
+  const [filling, setFilling] = useState(
+    finished.get(model) ?? { picture: null, verdicts: [], note: "asking" },
+  );
   useEffect(() => {
     const observer = new IntersectionObserver((entries) => setSeen(entries.at(-1)!.isIntersecting));
     observer.observe(element.current!);
     return () => observer.disconnect();
   }, []);
-  useWork(async (signal) => {
-    if (!isSeen || finished.has(model)) return;
-    try {
-      const whole = await fill(model, setFilling, signal);
-      finished.set(model, whole);
-      setFilling(whole);
-    } catch {
-      // The page of the model tells why.
-      if (!signal.aborted) setFilling((filling) => ({ ...filling, note: "no answer" }));
-    }
-  }, [isSeen], 60);
+  useWork(
+    async (signal) => {
+      if (!isSeen || finished.has(model)) return;
+      try {
+        const whole = await fill(model, setFilling, signal);
+        finished.set(model, whole);
+        setFilling(whole);
+      } catch {
+        // The page of the model tells why.
+        if (!signal.aborted) setFilling((filling) => ({ ...filling, note: "no answer" }));
+      }
+    },
+    [isSeen],
+    60,
+  );
   const card = { ...example, ...filling, href: hrefOf(example.path) };
   return <CardView card={card} note={filling.note ?? (draft ? "edited" : undefined)} element={element} />;
 }
@@ -48,7 +54,10 @@ async function fill(model: Model, show: (filling: Filling) => void, signal: Abor
     return { picture, verdicts: [], note: isOpen ? "needs parameters" : "has errors" };
   }
   const found = new Map<string, Verdict>();
-  const verdicts = () => about.questions.filter(({ id }) => found.has(id)).map(({ id, name }) => ({ name, verdict: found.get(id)! }));
+  const verdicts = () =>
+    about.questions
+      .filter(({ id }) => found.has(id))
+      .map(({ id, name }) => ({ name, verdict: found.get(id)! }));
   show({ picture, verdicts: [], note: "asking" });
   await inTurn(async () => {
     for await (const news of ask({ model, evidence: false, time_limit: SECONDS_FOR_EACH }, signal)) {

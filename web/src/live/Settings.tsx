@@ -1,7 +1,15 @@
 import type { Model, ModelAnswer } from "../api";
 
 /** What a model needs beside its text: the values of parameters, and the schedule. */
-export function Settings({ model, about, onModel }: { model: Model; about: ModelAnswer; onModel: (model: Model) => void }) {
+export function Settings({
+  model,
+  about,
+  onModel,
+}: {
+  model: Model;
+  about: ModelAnswer;
+  onModel: (model: Model) => void;
+}) {
   if (about.language === "rewriting" || about.language === "rcheck") return null;
   const values = new Map(about.parameters.map((name) => [name, ""]));
   // A value whose parameter has left the text keeps its field, so that it can be cleared.
@@ -16,11 +24,24 @@ export function Settings({ model, about, onModel }: { model: Model; about: Model
   return (
     <div class="row settings">
       {[...values].map(([name, value]) => (
-        <label key={name}><code>{name}</code> = <input aria-label={`Parameter ${name}`} size={4} value={value} onInput={(event) => set(name, event.currentTarget.value)} /></label>
+        <label key={name}>
+          <code>{name}</code> ={" "}
+          <input
+            aria-label={`Parameter ${name}`}
+            size={4}
+            value={value}
+            onInput={(event) => set(name, event.currentTarget.value)}
+          />
+        </label>
       ))}
       <label>
         Schedule{" "}
-        <select value={model.schedule ?? "any"} onChange={(event) => onModel({ ...model, schedule: event.currentTarget.value as Model["schedule"] })}>
+        <select
+          value={model.schedule ?? "any"}
+          onChange={(event) =>
+            onModel({ ...model, schedule: event.currentTarget.value as Model["schedule"] })
+          }
+        >
           <option value="any">any order</option>
           <option value="round-robin">round robin</option>
         </select>

@@ -29,7 +29,9 @@ export function Workspace({ example, models }: { example: Example; models: Examp
   return (
     <div class="workspace">
       <Header title={fileName(example.path)} home={GALLERY}>
-        <Button isOff={isSame(model, example.model)} onClick={() => change({ ...example.model })}>Revert</Button>
+        <Button isOff={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
+          Revert
+        </Button>
         <button onClick={() => setShowsText(!showsText)}>{showsText ? "Hide text" : "Show text"}</button>
         <button onClick={() => download(fileName(model.name), model.text)}>Download model</button>
         <button onClick={report.toggle}>{report.isPending ? "Cancel report" : "Download report"}</button>
@@ -40,7 +42,11 @@ export function Workspace({ example, models }: { example: Example; models: Examp
           <Editor model={model} about={answers.about} onText={(text) => change({ ...model, text })} />
         </section>
         <section class="answers" aria-label="Answers">
-          {!isKept && <p class="notice failure" role="alert">The browser can't store these edits. Download the model before you reload.</p>}
+          {!isKept && (
+            <p class="notice failure" role="alert">
+              The browser can't store these edits. Download the model before you reload.
+            </p>
+          )}
           <Failure error={report.error} />
           <Screens model={model} answers={answers} example={example} models={models} />
         </section>

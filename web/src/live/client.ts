@@ -11,12 +11,23 @@ function gone(): never {
 
 async function post(name: keyof Calls, request: unknown, signal: AbortSignal): Promise<Response> {
   const headers = { "Content-Type": "application/json" };
-  const response = await fetch(`api/v1/${name}`, { method: "POST", headers, body: JSON.stringify(request), signal }).catch(gone);
+  const response = await fetch(`api/v1/${name}`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify(request),
+    signal,
+  }).catch(gone);
   if (response.ok) return response;
-  throw await response.json().then(refused, () => new Error(`The server refuses (status ${response.status}).`));
+  throw await response
+    .json()
+    .then(refused, () => new Error(`The server refuses (status ${response.status}).`));
 }
 
-export async function call<Name extends Exclude<keyof Calls, "ask">>(name: Name, request: Calls[Name]["request"], signal: AbortSignal): Promise<Calls[Name]["answer"]> {
+export async function call<Name extends Exclude<keyof Calls, "ask">>(
+  name: Name,
+  request: Calls[Name]["request"],
+  signal: AbortSignal,
+): Promise<Calls[Name]["answer"]> {
   return (await post(name, request, signal)).json().catch(gone);
 }
 

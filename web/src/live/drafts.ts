@@ -39,4 +39,6 @@ export function addOwn(model: Model, description: string): string {
 }
 
 export const isSame = (a: Model, b: Model) =>
-  a.text === b.text && (a.schedule ?? "any") === (b.schedule ?? "any") && String(a.parameters ?? []) === String(b.parameters ?? []);
+  a.text === b.text &&
+  (a.schedule ?? "any") === (b.schedule ?? "any") &&
+  String(a.parameters ?? []) === String(b.parameters ?? []);

@@ -40,7 +40,8 @@ export function useAnswers(model: Model, { evidence }: { evidence: boolean }): A
   async function listen(signal: AbortSignal) {
     if (isStopped) return;
     try {
-      for await (const news of ask({ model, evidence }, signal)) setKnown((known) => learn(known, news, model));
+      for await (const news of ask({ model, evidence }, signal))
+        setKnown((known) => learn(known, news, model));
       if (!signal.aborted) setState({ status: "done" });
     } catch (thrown) {
       if (!signal.aborted) setState({ status: "failed", error: asError(thrown) });
@@ -58,12 +59,19 @@ export function useAnswers(model: Model, { evidence }: { evidence: boolean }): A
 }
 
 function learn(known: Known, news: News, model: Model): Known {
-  const change = (id: string, to: Partial<Row>) => ({ ...known, rows: known.rows.map((row) => (row.question.id === id ? { ...row, ...to } : row)) });
+  const change = (id: string, to: Partial<Row>) => ({
+    ...known,
+    rows: known.rows.map((row) => (row.question.id === id ? { ...row, ...to } : row)),
+  });
   switch (news.event) {
     case "model": {
       if (news.model.system === null) return { ...known, about: news.model };
       const earlier = new Map(known.rows.map((row) => [row.question.id, row]));
-      const rows = news.model.questions.map((question) => ({ ...earlier.get(question.id), question, progress: undefined }));
+      const rows = news.model.questions.map((question) => ({
+        ...earlier.get(question.id),
+        question,
+        progress: undefined,
+      }));
       return { about: news.model, rows };
     }
     case "progress":

@@ -4,7 +4,11 @@ import type { Verdict } from "../api";
 const SIGNS: Record<Verdict, string> = { proved: "✓", violated: "✗", unknown: "?" };
 
 export function Badge({ verdict, text = verdict }: { verdict: Verdict; text?: string }) {
-  return <span class={`badge ${verdict}`}><span aria-hidden="true">{SIGNS[verdict]}</span> {text}</span>;
+  return (
+    <span class={`badge ${verdict}`}>
+      <span aria-hidden="true">{SIGNS[verdict]}</span> {text}
+    </span>
+  );
 }
 
 export function Tally({ verdicts }: { verdicts: Verdict[] }) {

@@ -8,15 +8,22 @@ export function CrosscheckTable({ answer: { columns, rows } }: { answer: Crossch
   return (
     <>
       <p class={disputed.length ? "notice failure" : "notice"} role="status">
-        {disputed.length ? `The answers disagree on ${disputed.join(", ")}. That is a bug of paramcheck: please report it.` : "No answer contradicts another."}
+        {disputed.length
+          ? `The answers disagree on ${disputed.join(", ")}. That is a bug of paramcheck: please report it.`
+          : "No answer contradicts another."}
       </p>
       <Table label="Cross-check" columns={["Question", "Verdict", ...columns]}>
         {rows.map((row) => (
           <tr class={row.agrees ? "" : "changed"}>
             <th scope="row">{row.name}</th>
-            <td><Badge verdict={row.verdict} /></td>
+            <td>
+              <Badge verdict={row.verdict} />
+            </td>
             {row.cells.map(({ verdict, text }) => (
-              <td>{verdict && <Badge verdict={verdict} />}{text !== verdict && <p class="faint small">{text}</p>}</td>
+              <td>
+                {verdict && <Badge verdict={verdict} />}
+                {text !== verdict && <p class="faint small">{text}</p>}
+              </td>
             ))}
           </tr>
         ))}

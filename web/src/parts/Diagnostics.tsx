@@ -17,17 +17,36 @@ export type Diagnostic = {
 
 export const diagnosticsOf = (about: ModelAnswer | undefined) => (about?.diagnostics ?? []) as Diagnostic[];
 
-export function Diagnostics({ about, onPlace }: { about: ModelAnswer | undefined; onPlace?: (line: number, column: number) => void }) {
+export function Diagnostics({
+  about,
+  onPlace,
+}: {
+  about: ModelAnswer | undefined;
+  onPlace?: (line: number, column: number) => void;
+}) {
   const all = diagnosticsOf(about);
   if (all.length === 0) return null;
   return (
     <ul class="diagnostics" aria-label="Diagnostics" tabIndex={0}>
       {all.map(({ severity, code, message, help, line, column }) => (
         <li class={severity}>
-          <b>{severity} {code}</b>{" "}
-          {line !== null && (onPlace ? <button class="link" onClick={() => onPlace(line, column ?? 1)}>line {line}</button> : `line ${line}:`)}{" "}
+          <b>
+            {severity} {code}
+          </b>{" "}
+          {line !== null &&
+            (onPlace ? (
+              <button class="link" onClick={() => onPlace(line, column ?? 1)}>
+                line {line}
+              </button>
+            ) : (
+              `line ${line}:`
+            ))}{" "}
           <Prose text={message} />
-          {help && <p class="faint"><Prose text={help} /></p>}
+          {help && (
+            <p class="faint">
+              <Prose text={help} />
+            </p>
+          )}
         </li>
       ))}
     </ul>

@@ -4,12 +4,22 @@ import { Button } from "./controls";
 
 function switchTheme() {
   const { style } = document.documentElement;
-  const isDark = style.colorScheme ? style.colorScheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  const isDark = style.colorScheme
+    ? style.colorScheme === "dark"
+    : matchMedia("(prefers-color-scheme: dark)").matches;
   style.colorScheme = isDark ? "light" : "dark";
   style.setProperty("--picture-filter", isDark ? "none" : "var(--darkened)");
 }
 
-export function Header({ title, home, children }: { title: string; home?: string | null; children?: ComponentChildren }) {
+export function Header({
+  title,
+  home,
+  children,
+}: {
+  title: string;
+  home?: string | null;
+  children?: ComponentChildren;
+}) {
   return (
     <header class="bar">
       <span class="brand">
@@ -21,11 +31,17 @@ export function Header({ title, home, children }: { title: string; home?: string
         </svg>
         paramcheck
       </span>
-      {home && <a class="controls" href={home}>All models</a>}
+      {home && (
+        <a class="controls" href={home}>
+          All models
+        </a>
+      )}
       <h1>{title}</h1>
       <div class="row controls">
         {children}
-        <Button label="Light or dark" onClick={switchTheme}>◐</Button>
+        <Button label="Light or dark" onClick={switchTheme}>
+          ◐
+        </Button>
       </div>
     </header>
   );

@@ -5,16 +5,36 @@ import { capitalised } from "../util/words";
 import { Prose } from "./Prose";
 
 export function Failure({ error }: { error: Error | undefined }) {
-  return error ? <p class="notice failure" role="alert"><Prose text={capitalised(error.message)} /></p> : null;
+  return error ? (
+    <p class="notice failure" role="alert">
+      <Prose text={capitalised(error.message)} />
+    </p>
+  ) : null;
 }
 
 export function Waiting({ text }: { text: string }) {
-  return <p class="waiting" role="status" aria-busy="true">{text}…</p>;
+  return (
+    <p class="waiting" role="status" aria-busy="true">
+      {text}…
+    </p>
+  );
 }
 
 /** Shows what was loaded. An earlier value stays, faded, until the next is there. */
-export function Loaded<T>({ from, doing, children }: { from: Loading<T>; doing: string; children: (value: T) => ComponentChildren }) {
+export function Loaded<T>({
+  from,
+  doing,
+  children,
+}: {
+  from: Loading<T>;
+  doing: string;
+  children: (value: T) => ComponentChildren;
+}) {
   if (from.error) return <Failure error={from.error} />;
   if (from.value === undefined) return from.isPending ? <Waiting text={doing} /> : null;
-  return <div class="stack loaded" aria-busy={from.isPending}>{children(from.value)}</div>;
+  return (
+    <div class="stack loaded" aria-busy={from.isPending}>
+      {children(from.value)}
+    </div>
+  );
 }

@@ -1,11 +1,25 @@
 import type { ComponentChildren } from "preact";
 
 /** A table that scrolls by itself, also by keyboard, where it is too large. */
-export function Table({ label, columns, children }: { label: string; columns: string[]; children: ComponentChildren }) {
+export function Table({
+  label,
+  columns,
+  children,
+}: {
+  label: string;
+  columns: string[];
+  children: ComponentChildren;
+}) {
   return (
     <div class="table" tabIndex={0} role="group" aria-label={label}>
       <table>
-        <thead><tr>{columns.map((column) => <th scope="col">{column}</th>)}</tr></thead>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th scope="col">{column}</th>
+            ))}
+          </tr>
+        </thead>
         <tbody>{children}</tbody>
       </table>
     </div>

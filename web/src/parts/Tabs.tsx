@@ -25,10 +25,22 @@ export function Tabs<Name extends string>({ label, names, chosen, onChoose, chil
     <div class="tabs">
       <div role="tablist" aria-label={label} onKeyDown={onKeyDown}>
         {names.map((name, index) => (
-          <button key={name} role="tab" id={`${id}-${index}`} aria-selected={index === at} aria-controls={id} tabIndex={index === at ? 0 : -1} onClick={() => onChoose(name)}>{name}</button>
+          <button
+            key={name}
+            role="tab"
+            id={`${id}-${index}`}
+            aria-selected={index === at}
+            aria-controls={id}
+            tabIndex={index === at ? 0 : -1}
+            onClick={() => onChoose(name)}
+          >
+            {name}
+          </button>
         ))}
       </div>
-      <div role="tabpanel" class="stack" id={id} aria-labelledby={`${id}-${at}`}>{children}</div>
+      <div role="tabpanel" class="stack" id={id} aria-labelledby={`${id}-${at}`}>
+        {children}
+      </div>
     </div>
   );
 }

@@ -11,21 +11,51 @@ interface ButtonProps {
 
 /** A button that keeps the keyboard's focus when it is switched off. */
 export function Button({ onClick, isOff = false, label, ...rest }: ButtonProps) {
-  return <button aria-disabled={isOff} aria-label={label} title={label} onClick={() => isOff || onClick()} {...rest} />;
+  return (
+    <button
+      aria-disabled={isOff}
+      aria-label={label}
+      title={label}
+      onClick={() => isOff || onClick()}
+      {...rest}
+    />
+  );
 }
 
 /** Chooses among the sizes that have an instance. */
-export function SizeControl({ sizes, size, onSize }: { sizes: number[]; size: number | null | undefined; onSize: (size: number) => void }) {
+export function SizeControl({
+  sizes,
+  size,
+  onSize,
+}: {
+  sizes: number[];
+  size: number | null | undefined;
+  onSize: (size: number) => void;
+}) {
   if (sizes.length < 2) return null;
   const last = sizes.length - 1;
-  const index = Math.max(0, sizes.findLastIndex((one) => one <= (size ?? 0)));
+  const index = Math.max(
+    0,
+    sizes.findLastIndex((one) => one <= (size ?? 0)),
+  );
   const text = `size ${size ?? sizes[index]}`;
   const choose = (index: number) => onSize(sizes[index]!);
   return (
     <div class="size controls">
-      <Button label="Smaller" isOff={index === 0} onClick={() => choose(index - 1)}>−</Button>
-      <input type="range" aria-label="Size" aria-valuetext={text} max={last} value={index} onInput={(event) => choose(event.currentTarget.valueAsNumber)} />
-      <Button label="Larger" isOff={index === last} onClick={() => choose(index + 1)}>+</Button>
+      <Button label="Smaller" isOff={index === 0} onClick={() => choose(index - 1)}>
+        −
+      </Button>
+      <input
+        type="range"
+        aria-label="Size"
+        aria-valuetext={text}
+        max={last}
+        value={index}
+        onInput={(event) => choose(event.currentTarget.valueAsNumber)}
+      />
+      <Button label="Larger" isOff={index === last} onClick={() => choose(index + 1)}>
+        +
+      </Button>
       <output>{text}</output>
     </div>
   );
@@ -39,5 +69,10 @@ export function FileButton({ text, onFile }: { text: string; onFile: (name: stri
     // The same file may be chosen again.
     input.value = "";
   }
-  return <label class="button">{text}<input class="unseen" type="file" onChange={(event) => read(event.currentTarget)} /></label>;
+  return (
+    <label class="button">
+      {text}
+      <input class="unseen" type="file" onChange={(event) => read(event.currentTarget)} />
+    </label>
+  );
 }

@@ -30,20 +30,47 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   useLayoutEffect(() => reveal(box.current, ".is-lit"), [svg, marks.lit?.join()]);
 
   const title = capitalised(picture.title);
-  if (!svg) return <p class="notice"><Prose text={`${title}: ${picture.missing ?? "no picture"}`} /></p>;
+  if (!svg)
+    return (
+      <p class="notice">
+        <Prose text={`${title}: ${picture.missing ?? "no picture"}`} />
+      </p>
+    );
   return (
     <figure class={`figure of-${picture.kind}`}>
-      <div ref={box} class={isZoomed ? "paper zoomed" : "paper"} style={{ "--width": `${svg.viewBox.baseVal.width}px` }} role="img" aria-label={title} tabIndex={0}
-        onClick={(event) => onPick?.(keysOf((event.target as Element).closest("[data-key]")))} />
+      <div
+        ref={box}
+        class={isZoomed ? "paper zoomed" : "paper"}
+        style={{ "--width": `${svg.viewBox.baseVal.width}px` }}
+        role="img"
+        aria-label={title}
+        tabIndex={0}
+        onClick={(event) => onPick?.(keysOf((event.target as Element).closest("[data-key]")))}
+      />
       <figcaption>
-        <span><Prose text={title} /></span>
-        <button class="link controls" aria-pressed={isZoomed} onClick={() => setZoomed(!isZoomed)}>Zoom</button>
-        <button class="link controls" onClick={() => download(`${picture.title.slice(0, 80)}.svg`, serialise(svg))}>Download picture</button>
+        <span>
+          <Prose text={title} />
+        </span>
+        <button class="link controls" aria-pressed={isZoomed} onClick={() => setZoomed(!isZoomed)}>
+          Zoom
+        </button>
+        <button
+          class="link controls"
+          onClick={() => download(`${picture.title.slice(0, 80)}.svg`, serialise(svg))}
+        >
+          Download picture
+        </button>
       </figcaption>
     </figure>
   );
 }
 
 export function Figures({ pictures, ...rest }: Omit<Props, "picture"> & { pictures: Picture[] }) {
-  return <>{pictures.map((picture) => <Figure picture={picture} {...rest} />)}</>;
+  return (
+    <>
+      {pictures.map((picture) => (
+        <Figure picture={picture} {...rest} />
+      ))}
+    </>
+  );
 }

@@ -20,7 +20,7 @@ export function parse(svg: string): SVGSVGElement | null {
     FORBID_ATTR: ["style", "id", "href", "xlink:href"],
     RETURN_DOM_FRAGMENT: true,
   });
-  return fragment.querySelector("svg");
+  return fragment?.querySelector("svg") ?? null;
 }
 
 export const keysOf = (group: Element | null) => group?.getAttribute("data-key")?.split(" ") ?? [];
@@ -29,7 +29,11 @@ export function mark(svg: Element, marks: Marks): void {
   const sets = MARKS.map((name) => [name, new Set(marks[name])] as const);
   for (const group of svg.querySelectorAll("[data-key]")) {
     const keys = keysOf(group);
-    for (const [name, set] of sets) group.classList.toggle(`is-${name}`, keys.some((key) => set.has(key)));
+    for (const [name, set] of sets)
+      group.classList.toggle(
+        `is-${name}`,
+        keys.some((key) => set.has(key)),
+      );
     if (group.classList.contains("is-enabled")) widen(group);
   }
 }

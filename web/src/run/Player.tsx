@@ -17,11 +17,15 @@ export function Player({ run, position, onPosition }: Positioned) {
   const [isPlaying, setPlaying] = useStateOf(run, false);
   const { length } = run.frames;
   const following = next(run, position);
-  useWork(() => {
-    if (!isPlaying) return;
-    if (following === null) setPlaying(false);
-    else onPosition(following);
-  }, [isPlaying, position], PACE_MS);
+  useWork(
+    () => {
+      if (!isPlaying) return;
+      if (following === null) setPlaying(false);
+      else onPosition(following);
+    },
+    [isPlaying, position],
+    PACE_MS,
+  );
   function play() {
     if (!isPlaying) onPosition(following ?? 0);
     setPlaying(!isPlaying);
@@ -29,11 +33,24 @@ export function Player({ run, position, onPosition }: Positioned) {
   const text = `step ${position} of ${length}`;
   return (
     <div class="player controls">
-      <Button class="primary" isOff={length === 0} onClick={play}>{isPlaying ? "Pause" : "Play"}</Button>
-      <Button label="Previous step" isOff={position === 0} onClick={() => onPosition(position - 1)}>←</Button>
-      <Button label="Next step" isOff={following === null} onClick={() => onPosition(following ?? position)}>→</Button>
+      <Button class="primary" isOff={length === 0} onClick={play}>
+        {isPlaying ? "Pause" : "Play"}
+      </Button>
+      <Button label="Previous step" isOff={position === 0} onClick={() => onPosition(position - 1)}>
+        ←
+      </Button>
+      <Button label="Next step" isOff={following === null} onClick={() => onPosition(following ?? position)}>
+        →
+      </Button>
       <div class="track">
-        <input type="range" aria-label="Step" aria-valuetext={text} max={length} value={position} onInput={(event) => onPosition(event.currentTarget.valueAsNumber)} />
+        <input
+          type="range"
+          aria-label="Step"
+          aria-valuetext={text}
+          max={length}
+          value={position}
+          onInput={(event) => onPosition(event.currentTarget.valueAsNumber)}
+        />
         {isLasso(run) && <div class="loop" style={{ left: `${(100 * run.loop_start) / length}%` }} />}
       </div>
       <span>{text}</span>
@@ -46,7 +63,12 @@ export function LoopNote({ run }: { run: Run }) {
   if (run.loop_start === null) return null;
   if (!isLasso(run)) return <p class="looping">The run stays in its last state for ever.</p>;
   const [first, last] = [run.loop_start + 1, run.frames.length];
-  return <p class="looping">↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} for ever.</p>;
+  return (
+    <p class="looping">
+      ↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} for ever.
+    </p>
+  );
 }
 
-const isLasso = (run: Run): run is Run & { loop_start: number } => run.loop_start !== null && run.loop_start < run.frames.length;
+const isLasso = (run: Run): run is Run & { loop_start: number } =>
+  run.loop_start !== null && run.loop_start < run.frames.length;

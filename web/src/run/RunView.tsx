@@ -47,7 +47,10 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
         </div>
         <Table label="State" columns={["Of", "Now"]}>
           {moment.rows.map(({ cell, value, before }) => (
-            <tr class={before === undefined ? "" : "changed"}><th scope="row">{nameOf(cell)}</th><td>{value.text}</td></tr>
+            <tr class={before === undefined ? "" : "changed"}>
+              <th scope="row">{nameOf(cell)}</th>
+              <td>{value.text}</td>
+            </tr>
           ))}
         </Table>
       </div>
@@ -61,8 +64,19 @@ function Happening({ moment: { step, rows, wrong } }: { moment: Moment }) {
     <div class="happening" role="status">
       <b>{step?.text ?? "At the start"}</b>
       {step?.line && <span class="faint"> line&nbsp;{step.line}</span>}
-      {rows.map(({ cell, value, before }) => before !== undefined && <p>{nameOf(cell)}: <span class="faint">{before}</span> → {value.text}</p>)}
-      {wrong.map((text) => <p class="wrong">✗ <Prose text={text} /></p>)}
+      {rows.map(
+        ({ cell, value, before }) =>
+          before !== undefined && (
+            <p>
+              {nameOf(cell)}: <span class="faint">{before}</span> → {value.text}
+            </p>
+          ),
+      )}
+      {wrong.map((text) => (
+        <p class="wrong">
+          ✗ <Prose text={text} />
+        </p>
+      ))}
     </div>
   );
 }

@@ -12,7 +12,8 @@ export function StepList({ run, position, onPosition }: Positioned) {
   useLayoutEffect(() => {
     const current = "[aria-current=step]";
     reveal(list.current, current);
-    if (list.current?.contains(document.activeElement)) list.current.querySelector<HTMLElement>(current)?.focus();
+    if (list.current?.contains(document.activeElement))
+      list.current.querySelector<HTMLElement>(current)?.focus();
   }, [position, run]);
   function onKeyDown(event: KeyboardEvent) {
     const to = { ArrowUp: position - 1, ArrowDown: position + 1 }[event.key];
@@ -25,7 +26,11 @@ export function StepList({ run, position, onPosition }: Positioned) {
     <ol class="steps" aria-label="Steps" ref={list} onKeyDown={onKeyDown}>
       {[...texts.entries()].slice(Math.max(0, position - AROUND), position + AROUND).map(([index, text]) => (
         <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
-          <button aria-current={index === position && "step"} tabIndex={index === position ? 0 : -1} onClick={() => onPosition(index)}>
+          <button
+            aria-current={index === position && "step"}
+            tabIndex={index === position ? 0 : -1}
+            onClick={() => onPosition(index)}
+          >
             <span class="faint">{index}</span> {text}
           </button>
         </li>

@@ -31,24 +31,49 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
   }
   return (
     <>
-      <p>The text in the editor, compared with <b>{before.label}</b>.</p>
+      <p>
+        The text in the editor, compared with <b>{before.label}</b>.
+      </p>
       <div class="row controls">
-        <button onClick={() => onBefore({ label: "the version that you kept", model })}>Keep this version</button>
-        <FileButton text="Compare with a file" onFile={(name, text) => onBefore({ label: name, model: { ...model, name, text } })} />
-        <select aria-label="Compare with another model" value={models.find((one) => one.path === before.label)?.path ?? ""} onChange={(event) => choose(event.currentTarget.value)}>
-          <option value="" disabled>Another model…</option>
-          {models.map(({ path }) => <option value={path}>{path}</option>)}
+        <button onClick={() => onBefore({ label: "the version that you kept", model })}>
+          Keep this version
+        </button>
+        <FileButton
+          text="Compare with a file"
+          onFile={(name, text) => onBefore({ label: name, model: { ...model, name, text } })}
+        />
+        <select
+          aria-label="Compare with another model"
+          value={models.find((one) => one.path === before.label)?.path ?? ""}
+          onChange={(event) => choose(event.currentTarget.value)}
+        >
+          <option value="" disabled>
+            Another model…
+          </option>
+          {models.map(({ path }) => (
+            <option value={path}>{path}</option>
+          ))}
         </select>
       </div>
       <Failure error={earlier.error} />
-      {earlier.about?.system === null ? <Diagnostics about={earlier.about} /> : <Changes sides={[earlier, answers]} />}
-      {before.model.text === model.text ? <p class="faint">The texts are the same. Edit the model to see what changes.</p> : <Difference before={before.model.text} now={model.text} />}
+      {earlier.about?.system === null ? (
+        <Diagnostics about={earlier.about} />
+      ) : (
+        <Changes sides={[earlier, answers]} />
+      )}
+      {before.model.text === model.text ? (
+        <p class="faint">The texts are the same. Edit the model to see what changes.</p>
+      ) : (
+        <Difference before={before.model.text} now={model.text} />
+      )}
     </>
   );
 }
 
 function Changes({ sides }: { sides: [Answers, Answers] }) {
-  const names = new Map(sides.flatMap((side) => side.rows.map(({ question }) => [question.id, question.name])));
+  const names = new Map(
+    sides.flatMap((side) => side.rows.map(({ question }) => [question.id, question.name])),
+  );
   const rows = [...names].map(([id, name]) => {
     const [before, now] = [cellOf(sides[0], id), cellOf(sides[1], id)];
     return { name, cells: [before, now], isChanged: before && now && before.verdict !== now.verdict };
@@ -57,12 +82,30 @@ function Changes({ sides }: { sides: [Answers, Answers] }) {
   const isWhole = sides.every((side) => side.status === "done");
   return (
     <>
-      {sides.some((side) => side.status === "asking") ? <Waiting text="Comparing" /> : <p role="status"><b>{changed} changed{isWhole ? "." : ", of those that were answered."}</b></p>}
+      {sides.some((side) => side.status === "asking") ? (
+        <Waiting text="Comparing" />
+      ) : (
+        <p role="status">
+          <b>
+            {changed} changed{isWhole ? "." : ", of those that were answered."}
+          </b>
+        </p>
+      )}
       <Table label="Comparison" columns={["Question", "Before", "Now"]}>
         {rows.map(({ name, cells, isChanged }) => (
           <tr class={isChanged ? "changed" : ""}>
-            <th scope="row">{name}{isChanged && <p class="faint small">changed</p>}</th>
-            {cells.map((cell) => <td>{cell?.verdict && <Badge verdict={cell.verdict} />}<p class="faint small"><Prose text={cell?.summary ?? "no answer yet"} /></p></td>)}
+            <th scope="row">
+              {name}
+              {isChanged && <p class="faint small">changed</p>}
+            </th>
+            {cells.map((cell) => (
+              <td>
+                {cell?.verdict && <Badge verdict={cell.verdict} />}
+                <p class="faint small">
+                  <Prose text={cell?.summary ?? "no answer yet"} />
+                </p>
+              </td>
+            ))}
           </tr>
         ))}
       </Table>

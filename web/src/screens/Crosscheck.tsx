@@ -13,12 +13,26 @@ const SIZES = 4;
 export function Crosscheck({ model, sizes }: { model: Model; sizes: number[] }) {
   const [chosen, setSize] = useState<number>();
   const size = chosen ?? sizes.slice(0, SIZES).at(-1);
-  const table = useLoad((signal) => call("crosscheck", { model, max_size: size }, signal), [model, size], 150);
+  const table = useLoad(
+    (signal) => call("crosscheck", { model, max_size: size }, signal),
+    [model, size],
+    150,
+  );
   return (
     <>
-      <p class="faint">{sizes.length > 0 ? "Each verdict beside a search of the instances, one by one, up to this size." : "Each verdict beside other ways to decide it."}</p>
+      <p class="faint">
+        {sizes.length > 0
+          ? "Each verdict beside a search of the instances, one by one, up to this size."
+          : "Each verdict beside other ways to decide it."}
+      </p>
       <SizeControl sizes={sizes} size={size} onSize={setSize} />
-      {table.isPending ? <Waiting text="Searching" /> : <Loaded from={table} doing="Searching">{(answer) => <CrosscheckTable answer={answer} />}</Loaded>}
+      {table.isPending ? (
+        <Waiting text="Searching" />
+      ) : (
+        <Loaded from={table} doing="Searching">
+          {(answer) => <CrosscheckTable answer={answer} />}
+        </Loaded>
+      )}
     </>
   );
 }

@@ -10,28 +10,50 @@ import type { Walk } from "./useWalk";
 
 export const OPEN: Growth = { rule: null, children: [] };
 
-const growthOf = ({ rule, children }: GrownNode): Growth => (rule ? { rule, children: children.map(growthOf) } : OPEN);
+const growthOf = ({ rule, children }: GrownNode): Growth =>
+  rule ? { rule, children: children.map(growthOf) } : OPEN;
 
-export function Grow({ model, tree, onTree, onSimulate }: { model: Model; tree: Growth; onTree: (tree: Growth) => void; onSimulate: (walk: Walk) => void }) {
+export function Grow({
+  model,
+  tree,
+  onTree,
+  onSimulate,
+}: {
+  model: Model;
+  tree: Growth;
+  onTree: (tree: Growth) => void;
+  onSimulate: (walk: Walk) => void;
+}) {
   const grown = useLoad((signal) => call("grow", { model, tree }, signal), [model, tree]);
   const [pointed, setPointed] = useStateOf<string[]>(grown.value, []);
   return (
     <>
       <div class="row controls">
-        <Button isOff={tree.rule === null} onClick={() => onTree(OPEN)}>Restart</Button>
-        <Button isOff={grown.isPending || !grown.value} onClick={() => onSimulate({ instance: { tree: grown.value?.instance } })}>Open in simulator</Button>
+        <Button isOff={tree.rule === null} onClick={() => onTree(OPEN)}>
+          Restart
+        </Button>
+        <Button
+          isOff={grown.isPending || !grown.value}
+          onClick={() => onSimulate({ instance: { tree: grown.value?.instance } })}
+        >
+          Open in simulator
+        </Button>
       </div>
       <Loaded from={grown} doing="Growing">
         {({ root, is_complete, size, pending, pictures }) => (
           <>
             <p role="status">
-              {is_complete ? `Complete, with ${count(size, "component")}.` : "Choose a rule for each open node. What is pale in the picture is the smallest way to finish."}
+              {is_complete
+                ? `Complete, with ${count(size, "component")}.`
+                : "Choose a rule for each open node. What is pale in the picture is the smallest way to finish."}
             </p>
             <div class="pair">
               <ul class="growth" aria-label="Rewriting tree" onMouseLeave={() => setPointed([])}>
                 <Node node={root} onGrow={onTree} onPoint={setPointed} />
               </ul>
-              <div class="stack following"><Figures pictures={pictures} marks={{ pending, pointed }} /></div>
+              <div class="stack following">
+                <Figures pictures={pictures} marks={{ pending, pointed }} />
+              </div>
             </div>
           </>
         )}
@@ -40,7 +62,15 @@ export function Grow({ model, tree, onTree, onSimulate }: { model: Model; tree: 
   );
 }
 
-function Node({ node, onGrow, onPoint }: { node: GrownNode; onGrow: (growth: Growth) => void; onPoint: (keys: string[]) => void }) {
+function Node({
+  node,
+  onGrow,
+  onPoint,
+}: {
+  node: GrownNode;
+  onGrow: (growth: Growth) => void;
+  onPoint: (keys: string[]) => void;
+}) {
   const own = growthOf(node);
   const point = () => onPoint(node.keys);
   return (
@@ -48,14 +78,26 @@ function Node({ node, onGrow, onPoint }: { node: GrownNode; onGrow: (growth: Gro
       <div class={node.rule ? "node row tight" : "node open"} onMouseEnter={point} onFocusIn={point}>
         <b>{node.predicate}</b>
         {node.rules.map(({ name, text, calls }) => (
-          <button title={text} aria-pressed={name === node.rule} onClick={() => onGrow(name === node.rule ? OPEN : { rule: name, children: Array(calls).fill(OPEN) })}>
+          <button
+            title={text}
+            aria-pressed={name === node.rule}
+            onClick={() =>
+              onGrow(name === node.rule ? OPEN : { rule: name, children: Array(calls).fill(OPEN) })
+            }
+          >
             {name} {!node.rule && <code>{text}</code>}
           </button>
         ))}
       </div>
       {own.children.length > 0 && (
         <ul>
-          {node.children.map((child, index) => <Node node={child} onPoint={onPoint} onGrow={(growth) => onGrow({ ...own, children: own.children.with(index, growth) })} />)}
+          {node.children.map((child, index) => (
+            <Node
+              node={child}
+              onPoint={onPoint}
+              onGrow={(growth) => onGrow({ ...own, children: own.children.with(index, growth) })}
+            />
+          ))}
         </ul>
       )}
     </li>

@@ -13,7 +13,9 @@ export function Pictures({ model, sizes }: { model: Model; sizes: number[] }) {
   return (
     <>
       <SizeControl sizes={sizes} size={size ?? drawn.value?.size} onSize={setSize} />
-      <Loaded from={drawn} doing="Drawing">{({ pictures }) => <Figures pictures={pictures} />}</Loaded>
+      <Loaded from={drawn} doing="Drawing">
+        {({ pictures }) => <Figures pictures={pictures} />}
+      </Loaded>
     </>
   );
 }

@@ -21,12 +21,25 @@ const NAMES = ["Verdicts", "Pictures", "Simulate", "Grow", "Cross-check", "Compa
 /** After a key, pictures let the verdicts go first. */
 const PICTURES_REST_MS = 250;
 
-export function Screens({ model, answers, example, models }: { model: Model; answers: Answers; example: Example; models: Example[] }) {
+export function Screens({
+  model,
+  answers,
+  example,
+  models,
+}: {
+  model: Model;
+  answers: Answers;
+  example: Example;
+  models: Example[];
+}) {
   const [screen, setScreen] = useState<(typeof NAMES)[number]>("Verdicts");
   const [open, setOpen] = useState<string | null>(null);
   const [walk, setWalk] = useStateOf(model, START);
   const [tree, setTree] = useStateOf(model, OPEN);
-  const [before, setBefore] = useState<Version>({ label: "the model as it was opened", model: example.model });
+  const [before, setBefore] = useState<Version>({
+    label: "the model as it was opened",
+    model: example.model,
+  });
   const { about } = answers;
   const drawn = useLoad((signal) => call("model", { model }, signal), [model], about ? PICTURES_REST_MS : 30);
   const sizes = drawn.value?.sizes ?? about?.sizes ?? [];
@@ -45,9 +58,18 @@ export function Screens({ model, answers, example, models }: { model: Model; ans
   const views = {
     Verdicts: (
       <>
-        <Verdicts model={model} answers={answers} sizes={sizes} open={open} onOpen={setOpen} onSimulate={simulate} />
+        <Verdicts
+          model={model}
+          answers={answers}
+          sizes={sizes}
+          open={open}
+          onOpen={setOpen}
+          onSimulate={simulate}
+        />
         {!answers.error && !answers.rows.some((row) => row.question.id === open) && (
-          <Loaded from={drawn} doing="Drawing">{({ pictures }) => <Figures pictures={pictures.slice(0, 1)} />}</Loaded>
+          <Loaded from={drawn} doing="Drawing">
+            {({ pictures }) => <Figures pictures={pictures.slice(0, 1)} />}
+          </Loaded>
         )}
       </>
     ),

@@ -10,7 +10,17 @@ import { START, useWalk, walkOf, type Walk } from "./useWalk";
 
 const RANDOM_STEPS = 10;
 
-export function Simulator({ model, sizes, walk, onWalk }: { model: Model; sizes: number[]; walk: Walk; onWalk: (walk: Walk) => void }) {
+export function Simulator({
+  model,
+  sizes,
+  walk,
+  onWalk,
+}: {
+  model: Model;
+  sizes: number[];
+  walk: Walk;
+  onWalk: (walk: Walk) => void;
+}) {
   const { whole, here, position, setPosition } = useWalk(model, walk);
   const [pointed, setPointed] = useStateOf<Step | null>(here.value, null);
   const [among, setAmong] = useStateOf<Step[] | null>(here.value, null);
@@ -21,7 +31,8 @@ export function Simulator({ model, sizes, walk, onWalk }: { model: Model; sizes:
 
   const take = (choice: number) => isReady && run && onWalk(walkOf(run, position, choice));
   function wander(steps: number) {
-    if (run) onWalk({ ...walkOf(run, position), random: { steps, seed: Math.floor(Math.random() * 2 ** 31) } });
+    if (run)
+      onWalk({ ...walkOf(run, position), random: { steps, seed: Math.floor(Math.random() * 2 ** 31) } });
   }
   function pick(keys: string[]) {
     const meant = enabled.filter((step) => step.handles.some((key) => keys.includes(key)));
@@ -41,10 +52,16 @@ export function Simulator({ model, sizes, walk, onWalk }: { model: Model; sizes:
   return (
     <>
       <div class="row controls">
-        <Button isOff={!isReady || position === 0} onClick={() => run && onWalk(walkOf(run, position - 1))}>Undo</Button>
+        <Button isOff={!isReady || position === 0} onClick={() => run && onWalk(walkOf(run, position - 1))}>
+          Undo
+        </Button>
         <Button onClick={() => onWalk(run ? walkOf(run, 0) : { ...START })}>Restart</Button>
-        <Button isOff={enabled.length === 0} onClick={() => wander(1)}>Random step</Button>
-        <Button isOff={enabled.length === 0} onClick={() => wander(RANDOM_STEPS)}>Random walk</Button>
+        <Button isOff={enabled.length === 0} onClick={() => wander(1)}>
+          Random step
+        </Button>
+        <Button isOff={enabled.length === 0} onClick={() => wander(RANDOM_STEPS)}>
+          Random walk
+        </Button>
         <SizeControl sizes={sizes} size={size} onSize={(size) => onWalk({ instance: { size } })} />
       </div>
       <Loaded from={whole} doing="Starting">
@@ -52,9 +69,19 @@ export function Simulator({ model, sizes, walk, onWalk }: { model: Model; sizes:
           <RunView run={run} position={position} onPosition={setPosition} marks={marks} onPick={pick}>
             {run.choices ? (
               <Loaded from={here} doing="Looking for steps">
-                {(answer) => <Choices answer={answer} among={among} onTake={take} onPoint={setPointed} onAll={() => setAmong(null)} />}
+                {(answer) => (
+                  <Choices
+                    answer={answer}
+                    among={among}
+                    onTake={take}
+                    onPoint={setPointed}
+                    onAll={() => setAmong(null)}
+                  />
+                )}
               </Loaded>
-            ) : <p class="notice">The simulator can show this run, but not go on from it.</p>}
+            ) : (
+              <p class="notice">The simulator can show this run, but not go on from it.</p>
+            )}
           </RunView>
         )}
       </Loaded>
@@ -81,19 +108,42 @@ function Choices({ answer: { enabled, enabled_count }, among, onTake, onPoint, o
   // The button that was pressed may be gone after its step.
   const hadFocus = box.current?.contains(document.activeElement);
   useLayoutEffect(() => {
-    if (hadFocus && document.activeElement === document.body) (box.current?.querySelector("button") ?? box.current)?.focus();
+    if (hadFocus && document.activeElement === document.body)
+      (box.current?.querySelector("button") ?? box.current)?.focus();
   });
   return (
     <div class="choices" ref={box} tabIndex={-1}>
       <h3>{enabled_count === 0 ? "No step is possible" : among ? "Which of these?" : "Choose a step"}</h3>
-      {enabled.some((step) => step.handles.length > 0) && <p class="faint small">Here, or on a green line of the picture.</p>}
+      {enabled.some((step) => step.handles.length > 0) && (
+        <p class="faint small">Here, or on a green line of the picture.</p>
+      )}
       <ul aria-label="Enabled steps" onMouseLeave={() => onPoint(null)}>
-        {enabled.map((step, index) => (among?.includes(step) ?? true) && (
-          <li key={index}><button onClick={() => onTake(index)} onMouseEnter={() => onPoint(step)} onFocus={() => onPoint(step)} onBlur={() => onPoint(null)}>{step.text}</button></li>
-        ))}
+        {enabled.map(
+          (step, index) =>
+            (among?.includes(step) ?? true) && (
+              <li key={index}>
+                <button
+                  onClick={() => onTake(index)}
+                  onMouseEnter={() => onPoint(step)}
+                  onFocus={() => onPoint(step)}
+                  onBlur={() => onPoint(null)}
+                >
+                  {step.text}
+                </button>
+              </li>
+            ),
+        )}
       </ul>
-      {among && <button class="link" onClick={onAll}>Show all</button>}
-      {enabled_count > enabled.length && <p class="faint small">The first {enabled.length} of {enabled_count}. A random step may take any.</p>}
+      {among && (
+        <button class="link" onClick={onAll}>
+          Show all
+        </button>
+      )}
+      {enabled_count > enabled.length && (
+        <p class="faint small">
+          The first {enabled.length} of {enabled_count}. A random step may take any.
+        </p>
+      )}
     </div>
   );
 }

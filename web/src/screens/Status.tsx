@@ -12,7 +12,9 @@ export function Status({ answers: { about, rows, status, stop, again } }: { answ
         {isAsking && <span class="waiting">Asking…</span>}
         {status === "stopped" && <span class="faint">Stopped.</span>}
       </span>
-      <button class="controls" onClick={isAsking ? stop : again}>{isAsking ? "Stop" : "Ask again"}</button>
+      <button class="controls" onClick={isAsking ? stop : again}>
+        {isAsking ? "Stop" : "Ask again"}
+      </button>
     </div>
   );
 }

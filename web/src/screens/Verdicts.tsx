@@ -16,7 +16,14 @@ interface Props {
 }
 
 /** All questions of the model; one may be open. */
-export function Verdicts({ model, answers: { rows, status, about }, sizes, open, onOpen, onSimulate }: Props) {
+export function Verdicts({
+  model,
+  answers: { rows, status, about },
+  sizes,
+  open,
+  onOpen,
+  onSimulate,
+}: Props) {
   const sourceOf = (model: Model, question: Question): Source => ({
     name: `${stem(model.name)}-${question.name}`,
     sizes,
@@ -29,7 +36,16 @@ export function Verdicts({ model, answers: { rows, status, about }, sizes, open,
     <>
       {rows.map(({ of = model, progress = "being asked", ...row }) => {
         const { id } = row.question;
-        return <QuestionView key={id} {...row} progress={status === "asking" ? progress : undefined} source={sourceOf(of, row.question)} isOpen={open === id} onToggle={() => onOpen(open === id ? null : id)} />;
+        return (
+          <QuestionView
+            key={id}
+            {...row}
+            progress={status === "asking" ? progress : undefined}
+            source={sourceOf(of, row.question)}
+            isOpen={open === id}
+            onToggle={() => onOpen(open === id ? null : id)}
+          />
+        );
       })}
     </>
   );

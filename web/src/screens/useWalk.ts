@@ -19,7 +19,11 @@ export function useWalk(model: Model, walk: Walk) {
   const length = run?.frames.length ?? 0;
   const [position, setPosition] = useStateOf(run, length);
   const isBack = run?.choices && position < length && !whole.isPending;
-  const part = useLoad(isBack ? (signal) => call("step", { model, ...walkOf(run, position) }, signal) : null, [run, position], 60);
+  const part = useLoad(
+    isBack ? (signal) => call("step", { model, ...walkOf(run, position) }, signal) : null,
+    [run, position],
+    60,
+  );
   // `here` has the steps that are enabled at the position.
   return { whole, here: isBack ? part : whole, position, setPosition };
 }

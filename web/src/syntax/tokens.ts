@@ -4,7 +4,8 @@ import type { Language } from "../api";
 export type Kind = "comment" | "keyword" | "atom" | "number" | "typeName" | "labelName" | "operator";
 type Rule = [RegExp, Kind | null];
 
-const words = (list: string) => new RegExp(`(?:${list.trim().split(/\s+/).join("|")})(?![\\p{L}\\p{N}_])`, "uy");
+const words = (list: string) =>
+  new RegExp(`(?:${list.trim().split(/\s+/).join("|")})(?![\\p{L}\\p{N}_])`, "uy");
 
 const SLASHES: Rule = [/\/\/.*/y, "comment"];
 
@@ -27,8 +28,11 @@ const PROCESS: Rule[] = [
 const RULES: Record<Language, Rule[]> = {
   rewriting: [
     SLASHES,
-    [words(`component states init final link error critical system live unfair new forbid ν 𝜈 terminates
-        wsks ex1 ex2 all1 all2 notin`), "keyword"],
+    [
+      words(`component states init final link error critical system live unfair new forbid ν 𝜈 terminates
+        wsks ex1 ex2 all1 all2 notin`),
+      "keyword",
+    ],
     // These are also common names; as keywords they have a word after them.
     [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
@@ -40,27 +44,41 @@ const RULES: Record<Language, Rule[]> = {
   choreography: PROCESS,
   labs: [
     [/#.*/y, "comment"],
-    [words(`system stigmergy agent assume check extern environment spawn link interface stigmergies
+    [
+      words(`system stigmergy agent assume check extern environment spawn link interface stigmergies
         Behavior Behaviour always finally eventually fairly fairly_inf ltl between from until thereIs
-        precedes and or if then else of forall exists count pick where abs min max`), "keyword"],
+        precedes and or if then else of forall exists count pick where abs min max`),
+      "keyword",
+    ],
     [words("true false undef id Skip Nil"), "atom"],
     [/_[a-z]\w*/y, "labelName"],
     ...COMMON,
   ],
   rcheck: [
     SLASHES,
-    [words(`message-structure property-variables communication-variables receive-guard channels enum
+    [
+      words(`message-structure property-variables communication-variables receive-guard channels enum
         guard agent local init relabel repeat system SPEC LTL LTOL LTLSPEC rep GET SUPPLY forall exists
-        X F G U R W`), "keyword"],
+        X F G U R W`),
+      "keyword",
+    ],
     [words("bool int location channel"), "typeName"],
-    [words("true false TRUE FALSE chan myself any sender getter supplier producer initiator p2p PROGRESS"), "atom"],
+    [
+      words("true false TRUE FALSE chan myself any sender getter supplier producer initiator p2p PROGRESS"),
+      "atom",
+    ],
     [/@\w+|\w+(?=\s*:\s*[{<])/y, "labelName"],
     ...COMMON,
   ],
 };
 
 /** The token that begins at `at`, which is never empty. `state` carries a block comment from line to line. */
-export function token(language: Language, line: string, at: number, state: { isInComment: boolean }): { kind: Kind | null; end: number } {
+export function token(
+  language: Language,
+  line: string,
+  at: number,
+  state: { isInComment: boolean },
+): { kind: Kind | null; end: number } {
   if (state.isInComment || (language !== "labs" && line.startsWith("/*", at))) {
     const close = line.indexOf("*/", state.isInComment ? at : at + 2);
     state.isInComment = close < 0;

@@ -23,11 +23,18 @@ export function useWork(work: (signal: AbortSignal) => unknown, inputs: unknown[
 }
 
 /** The result of `load` for these inputs. Nothing is loaded while it is null. */
-export function useLoad<T>(load: ((signal: AbortSignal) => Promise<T>) | null, inputs: unknown[], delay = 0): Loading<T> {
+export function useLoad<T>(
+  load: ((signal: AbortSignal) => Promise<T>) | null,
+  inputs: unknown[],
+  delay = 0,
+): Loading<T> {
   const ticket = useMemo(() => ({}), [...inputs, load === null]);
   const [got, setGot] = useState<{ ticket?: object; value?: T; error?: Error }>({});
   const work = async (signal: AbortSignal) => {
-    const result = await load?.(signal).then((value) => ({ value }), (thrown) => ({ error: asError(thrown) }));
+    const result = await load?.(signal).then(
+      (value) => ({ value }),
+      (thrown) => ({ error: asError(thrown) }),
+    );
     if (!signal.aborted) setGot({ ticket, ...result });
   };
   useWork(work, [ticket], delay);

@@ -6,20 +6,30 @@ import { fileName } from "../util/words";
 /** The text of a model, highlighted and numbered, without an editor. */
 export function Listing({ model, language }: { model: Model; language: Language }) {
   const state = { isInComment: false };
-  const lines = model.text.trimEnd().split(/\r?\n/).map((line) => {
-    const pieces = [];
-    for (let at = 0; at < line.length; ) {
-      const { kind, end } = token(language, line, at, state);
-      const text = line.slice(at, end);
-      pieces.push(kind ? <span class={`tok-${kind}`}>{text}</span> : text);
-      at = end;
-    }
-    return <span class="line">{pieces}{"\n"}</span>;
-  });
+  const lines = model.text
+    .trimEnd()
+    .split(/\r?\n/)
+    .map((line) => {
+      const pieces = [];
+      for (let at = 0; at < line.length;) {
+        const { kind, end } = token(language, line, at, state);
+        const text = line.slice(at, end);
+        pieces.push(kind ? <span class={`tok-${kind}`}>{text}</span> : text);
+        at = end;
+      }
+      return (
+        <span class="line">
+          {pieces}
+          {"\n"}
+        </span>
+      );
+    });
   return (
     <>
       <pre class="listing">{lines}</pre>
-      <div class="row controls"><button onClick={() => download(fileName(model.name), model.text)}>Download model</button></div>
+      <div class="row controls">
+        <button onClick={() => download(fileName(model.name), model.text)}>Download model</button>
+      </div>
     </>
   );
 }

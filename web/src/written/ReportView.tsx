@@ -21,8 +21,12 @@ export function ReportView({ report }: { report: Report }) {
     <>
       <Header title={report.title} home={report.home} />
       <main class="sheet stack">
-        {report.cards.length > 0 && <Topics entries={report.cards}>{(card) => <CardView key={card.path} card={card} />}</Topics>}
-        {report.models.map((model) => <ModelView {...model} />)}
+        {report.cards.length > 0 && (
+          <Topics entries={report.cards}>{(card) => <CardView key={card.path} card={card} />}</Topics>
+        )}
+        {report.models.map((model) => (
+          <ModelView {...model} />
+        ))}
         <p class="faint small">Written by paramcheck {report.version}.</p>
       </main>
     </>
@@ -39,18 +43,44 @@ function ModelView({ example, about, answers, crosscheck }: Reported) {
     <article class="stack reported">
       <div class="row">
         <h2>{about.system ?? stem(example.path)}</h2>
-        <code class="faint">{[example.path, ...parameters, schedule === "round-robin" ? schedule : ""].join(" ")}</code>
+        <code class="faint">
+          {[example.path, ...parameters, schedule === "round-robin" ? schedule : ""].join(" ")}
+        </code>
         <Tally verdicts={answers.map(({ answer }) => answer.verdict)} />
       </div>
-      <p class="faint"><Prose text={example.description} /></p>
+      <p class="faint">
+        <Prose text={example.description} />
+      </p>
       <Diagnostics about={about} />
-      <Tabs label={example.path} names={["Verdicts", "Pictures", ...(crosscheck ? ["Cross-check"] : []), "Source"]} chosen={screen} onChoose={setScreen}>
-        {shows("Verdicts") && answers.map((one) => {
-          const { id } = one.answer;
-          const question = about.questions.find((question) => question.id === id) ?? { name: id, formula: "" };
-          return <QuestionView question={question} answer={one.answer} evidence={one.evidence} source={sourceOf(`${stem(example.path)}-${question.name}`, one)} isOpen={isPrinting || open === id} onToggle={() => setOpen(open === id ? null : id)} />;
-        })}
-        {shows("Pictures") ? <Figures pictures={about.pictures} /> : shows("Verdicts") && open === null && <Figures pictures={about.pictures.slice(0, 1)} />}
+      <Tabs
+        label={example.path}
+        names={["Verdicts", "Pictures", ...(crosscheck ? ["Cross-check"] : []), "Source"]}
+        chosen={screen}
+        onChoose={setScreen}
+      >
+        {shows("Verdicts") &&
+          answers.map((one) => {
+            const { id } = one.answer;
+            const question = about.questions.find((question) => question.id === id) ?? {
+              name: id,
+              formula: "",
+            };
+            return (
+              <QuestionView
+                question={question}
+                answer={one.answer}
+                evidence={one.evidence}
+                source={sourceOf(`${stem(example.path)}-${question.name}`, one)}
+                isOpen={isPrinting || open === id}
+                onToggle={() => setOpen(open === id ? null : id)}
+              />
+            );
+          })}
+        {shows("Pictures") ? (
+          <Figures pictures={about.pictures} />
+        ) : (
+          shows("Verdicts") && open === null && <Figures pictures={about.pictures.slice(0, 1)} />
+        )}
         {shows("Cross-check") && crosscheck && <CrosscheckTable answer={crosscheck} />}
         {shows("Source") && <Listing model={example.model} language={about.language} />}
       </Tabs>

@@ -1,0 +1,129 @@
+/** Typing, stopping, reloading; large models; a server that goes. */
+import assert from "node:assert/strict";
+import {
+  append,
+  audit,
+  button,
+  count,
+  press,
+  question,
+  saved,
+  see,
+  settled,
+  shoot,
+  until,
+  upload,
+} from "./support/actions";
+import { ENDLESS, WITH_PARAMETER } from "./support/models";
+import { read, serve } from "./support/program";
+import { scenario, server, visit } from "./support/session";
+
+scenario("a diagnostic is fixed by typing", async (page) => {
+  await visit(page, "ring.rs");
+  await settled(page);
+  // The letter in the comment is one character, but two units of UTF-16.
+  await append(page, "/* 𝜈 */ error one = #usy >= 1;");
+  await see(page, ".diagnostics .error", "usy");
+  assert.equal(await page.locator(".cm-lintRange-error").innerText(), "usy");
+  assert.equal(await count(page, "[data-verdict]"), 0);
+  await settled(page);
+  await audit(page, "diagnostic");
+  await page.locator(".diagnostics button").click();
+  await page.keyboard.type("b");
+  await question(page, "one", "violated").waitFor();
+  assert.equal(await count(page, ".diagnostics, .cm-lintRange-error"), 0);
+});
+
+scenario("a verdict is stale from the key on, before any answer comes", async (page) => {
+  await visit(page, "ring.rs");
+  await settled(page);
+  await page.route("**/ask", () => {});
+  await append(page, " ");
+  await see(page, ".badge.stale", "was proved");
+  assert.equal(await count(page, ".proved"), 0);
+  await press(page, "Stop");
+  assert.equal(await count(page, ".proved"), 0);
+  await page.unroute("**/ask");
+  await press(page, "Ask again");
+  await question(page, "exclusion", "proved").waitFor();
+});
+
+scenario("stopping, and closing the page, end the search", async (page) => {
+  // No limit of time may end it instead.
+  const patient = await serve("examples/ring.rs", "--time-limit", "3600");
+  try {
+    await page.goto(`${patient.address}#gallery`);
+    await upload(page, "Open a file", "endless.labs", ENDLESS);
+    await see(page, ".question", "Meet");
+    assert.ok(patient.children() > 0);
+    await press(page, "Stop");
+    await until(() => patient.children() === 0);
+    await see(page, ".badge", "no answer");
+    await shoot(page, "stopped");
+    await button(page, "Ask again").click();
+    await until(() => patient.children() > 0);
+    await page.close();
+    await until(() => patient.children() === 0);
+  } finally {
+    await patient.stop();
+  }
+});
+
+scenario("two pages keep their own edits over a reload, until they revert", async (page) => {
+  const tabs = Object.entries({ mine: page, yours: await page.context().newPage() });
+  await Promise.all(
+    tabs.map(async ([name, tab]) => {
+      await visit(tab, "ring.rs");
+      await append(tab, `error ${name} = #busy >= 3;`);
+      await question(tab, name, "proved").waitFor();
+    }),
+  );
+  for (const [name, tab] of tabs) {
+    await tab.reload();
+    await question(tab, name, "proved").waitFor();
+    assert.equal(await count(tab, ".question"), 3);
+  }
+  await press(page, "Revert");
+  assert.equal(await count(page, ".cm-line:has-text('mine')"), 0);
+  await page.reload();
+  assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
+});
+
+scenario("parameters and the schedule change verdicts", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "adders.labs", WITH_PARAMETER);
+  await page.getByLabel("Parameter n").fill("1");
+  await question(page, "Few", "proved").waitFor();
+  await page.getByLabel("Parameter n").fill("2");
+  await question(page, "Few", "violated").waitFor();
+  await shoot(page, "parameters");
+  await visit(page, "labs/peterson.labs");
+  await question(page, "First", "violated").waitFor();
+  await page.getByLabel("Schedule").selectOption("round-robin");
+  await question(page, "First", "proved").waitFor();
+});
+
+scenario("a model of 1 MB is answered, edited and kept", async (page) => {
+  const text = "// One of very many lines before the model.\n".repeat(24_000) + read("examples/ring.rs");
+  assert.ok(text.length > 2 ** 20);
+  await page.goto(server.address);
+  await upload(page, "Open a file", "large.rws", text);
+  await question(page, "exclusion", "proved").waitFor();
+  await append(page, "error one = #busy >= 1;");
+  await question(page, "one", "violated").waitFor();
+  await page.reload();
+  await question(page, "one", "violated").waitFor();
+});
+
+scenario("a served file opens at once; a server that has gone is named", async (page) => {
+  const single = await serve("examples/ring.rs");
+  try {
+    await page.goto(single.address);
+    await question(page, "exclusion", "proved").waitFor();
+  } finally {
+    await single.stop();
+  }
+  await append(page, " ");
+  await see(page, "[role=alert]", "The server does not answer");
+  assert.equal(await count(page, ".proved"), 0);
+});

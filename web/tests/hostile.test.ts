@@ -1,0 +1,81 @@
+/** Names, texts and pictures that try to run; other sites that try to call. */
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { request } from "node:http";
+import { join } from "node:path";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { count, question, saved, see, settled, shoot, show } from "./support/actions";
+import { read, run, SCRATCH, serve } from "./support/program";
+import { scenario, server, visit } from "./support/session";
+
+const NAME = `"'><img class=evil src=x onerror=alert(1)>{{script}}#%&.rws`;
+const COMMENT = "// </title></noscript></script><script class=evil>alert(2)</script><!--";
+
+scenario("a hostile name and text stay text: on the page, in a report, in a site", async (page) => {
+  const folder = join(SCRATCH, "hostile");
+  mkdirSync(folder);
+  writeFileSync(join(folder, NAME), `${COMMENT}\n${read("examples/ring.rs")}`);
+  async function isHarmless() {
+    await page.getByText(NAME).first().waitFor();
+    assert.equal(await count(page, ".evil"), 0);
+  }
+  async function enter(address: string) {
+    await page.goto(address);
+    await isHarmless();
+    await page.getByRole("link", { name: NAME }).click();
+    await question(page, "exclusion", "proved").waitFor();
+    await isHarmless();
+  }
+  const hostile = await serve(folder);
+  try {
+    await enter(`${hostile.address}#gallery`);
+    await settled(page);
+    await shoot(page, "hostile");
+    await page.goto(pathToFileURL(await saved(page, "Download report")).href);
+  } finally {
+    await hostile.stop();
+  }
+  await show(page, "Source");
+  await see(page, ".listing", COMMENT);
+  await isHarmless();
+  run("report", folder, "--output", join(SCRATCH, "site"));
+  await enter(pathToFileURL(join(SCRATCH, "site/index.html")).href);
+});
+
+scenario("of a hostile picture only shapes are left", async (page) => {
+  const svg = `<svg viewBox="0 0 9 9" onload="alert(1)"><script>alert(2)</script><style>*{display:none}</style>
+    <a href="javascript:alert(3)"><rect width="9" height="9" onclick="alert(4)"/></a>
+    <foreignObject><p>alert</p></foreignObject></svg>`;
+  const pictures = [{ kind: "architecture", title: "hostile", svg, missing: null }];
+  await page.route("**/draw", (route) => route.fulfill({ json: { instance: null, size: null, pictures } }));
+  await visit(page, "ring.rs");
+  await show(page, "Pictures");
+  assert.equal(await count(page, ".paper svg *"), 1);
+  assert.doesNotMatch(await page.locator(".paper").innerHTML(), /alert/);
+});
+
+scenario("the browser is refused under a foreign name for this machine", async (page) => {
+  const response = await page.goto(server.address.replace("127.0.0.1", "evil.localhost"));
+  assert.equal(response?.status(), 403);
+});
+
+test("a foreign Origin, a foreign Host and a wrong token are refused", async () => {
+  const status = (headers: Record<string, string>, base = server.address) =>
+    new Promise((resolve, reject) => {
+      const options = {
+        method: "POST",
+        agent: false,
+        headers: { "Content-Type": "application/json", ...headers },
+      };
+      request(`${base}api/v1/gallery`, options, (response) => resolve(response.resume().statusCode))
+        .on("error", reject)
+        .end("{}");
+    });
+  const { origin, port } = new URL(server.address);
+  assert.equal(await status({ Origin: origin }), 200);
+  for (const Origin of ["https://evil.example", "null", "http://127.0.0.1:1"])
+    assert.equal(await status({ Origin }), 403, Origin);
+  assert.equal(await status({ Host: `evil.example:${port}` }), 403);
+  assert.match(String(await status({}, `${origin}/guessed/`)), /^40[34]$/);
+});

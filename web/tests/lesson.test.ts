@@ -1,0 +1,149 @@
+/** What a teacher shows with token rings and philosophers. Each screen is audited on the way. */
+import assert from "node:assert/strict";
+import {
+  append,
+  audit,
+  button,
+  count,
+  editor,
+  open,
+  press,
+  question,
+  saved,
+  see,
+  settled,
+  shoot,
+  show,
+  slider,
+  upload,
+} from "./support/actions";
+import { read, run } from "./support/program";
+import { scenario, server, visit } from "./support/session";
+
+scenario("the gallery fills the cards in sight, and leads to a model", async (page) => {
+  await page.goto(server.address);
+  await see(page, ".card:has(img):has(.proved, .violated, .unknown)");
+  assert.ok((await count(page, ".card")) > 100);
+  assert.equal(await page.locator(".card").last().locator("img").count(), 0);
+  await shoot(page, "gallery");
+  await page.getByRole("searchbox").fill("alt-philo");
+  await see(page, ".card:has(img):has(.proved, .violated, .unknown)", "alt-philo-sym.rs");
+  assert.ok((await count(page, ".card")) < 10);
+  await audit(page, "gallery");
+  await page.getByRole("link", { name: "alt-philo-sym.rs" }).click();
+  await question(page, "deadlock", "violated").waitFor();
+  await page.goBack();
+  await button(page, "New model").click();
+  await page.getByRole("button", { name: /^ring\.rws/ }).click();
+  await question(page, "deadlock", "proved").waitFor();
+});
+
+scenario("a proof grows to 12 components, and is certified", async (page) => {
+  await visit(page, "ring.rs");
+  await open(page, "exclusion", "proved");
+  while ((await slider(page, "Size").getAttribute("aria-valuetext")) !== "size 12")
+    await button(page, "Larger").click();
+  await settled(page);
+  assert.equal(await page.locator(".set").first().locator(".component").count(), 12);
+  assert.equal(await page.locator(".set").first().locator(".places li").count(), 12);
+  await audit(page, "proof");
+  await press(page, "Certify");
+  await see(page, ".success", "The certificate is accepted.");
+  assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /exclusion/);
+});
+
+scenario("a lasso goes round, and can be printed", async (page) => {
+  await visit(page, "philosophers/polite.rs");
+  await open(page, "meal", "violated");
+  const first = /Steps (\d+) to \d+ repeat/.exec(await page.locator(".looping").innerText())?.[1];
+  await slider(page, "Step").press("End");
+  await press(page, "Next step");
+  assert.equal(await slider(page, "Step").inputValue(), first);
+  await see(page, ".happening", "→");
+  assert.ok(await count(page, ".interaction.is-lit"));
+  await press(page, "Hide text");
+  await audit(page, "lasso");
+  await page.emulateMedia({ media: "print", colorScheme: "dark" });
+  assert.equal(await count(page, ".controls:visible"), 0);
+  assert.equal(await page.evaluate("getComputedStyle(document.body).backgroundColor"), "rgb(255, 255, 255)");
+  await shoot(page, "lasso-print");
+});
+
+scenario("an unknown shows its candidate beside what can be reached", async (page) => {
+  await visit(page, "unknown/votes.rs");
+  await open(page, "mixed", "unknown");
+  assert.equal(await count(page, ".pair .paper svg"), 2);
+  await see(page, "[aria-label=Differences] tbody tr");
+  await see(page, ".advice li");
+  await audit(page, "unknown");
+});
+
+scenario("a ring is grown by its rules, and its token moved on the picture", async (page) => {
+  await visit(page, "ring.rs");
+  await show(page, "Grow");
+  async function apply(rule: string) {
+    await page.locator(".node.open button", { hasText: rule }).click();
+    await settled(page);
+  }
+  for (const rule of ["Ring.1", "Chain.2", "Chain.2", "Chain.2"]) await apply(rule);
+  assert.equal(await count(page, ".of-architecture .component.is-pending"), 2);
+  await audit(page, "grow");
+  await apply("Chain.1");
+  await see(page, "[role=status]", "Complete, with 5 components.");
+
+  await press(page, "Open in simulator");
+  const holder = () =>
+    page.locator('.of-architecture .component:has(text.state:text-is("busy"))').getAttribute("data-key");
+  const first = await holder();
+  await page.locator(".of-architecture .is-enabled").click();
+  await see(page, ".player", "step 1 of 1");
+  assert.notEqual(await holder(), first);
+  await press(page, "Random walk");
+  await audit(page, "simulator");
+  const trace = read(await saved(page, "Download trace"));
+
+  // After a jump, a step replaces those that followed.
+  await page.locator(".steps button").nth(5).click();
+  assert.equal(await holder(), first);
+  await press(page, "Random step");
+  await see(page, ".player", "step 6 of 6");
+  await upload(page, "Open a trace", "walk.json", trace);
+  await see(page, ".player", "step 11 of 11");
+});
+
+scenario("a comparison names the verdict that changed", async (page) => {
+  await visit(page, "ring.rs");
+  await editor(page).press("Control+End");
+  for (const _ of "2;\n") await page.keyboard.press("Backspace");
+  await append(page, "1;\n");
+  await show(page, "Compare");
+  assert.match(await page.locator("tr.changed").innerText(), /exclusion.*proved.*violated/s);
+  await audit(page, "compare");
+  await press(page, "Keep this version");
+  await see(page, "[role=status]", "0 verdicts changed.");
+  await show(page, "Cross-check");
+  await audit(page, "crosscheck");
+});
+
+scenario("the keyboard leads past the editor and through the simulator", async (page) => {
+  async function tabTo(selector: string) {
+    for (let presses = 0; (await count(page, `${selector}:focus`)) === 0; presses++) {
+      assert.ok(presses < 40, `Tab does not reach ${selector}`);
+      await page.keyboard.press("Tab");
+    }
+  }
+  await visit(page, "ring.rs");
+  await settled(page);
+  await tabTo("[role=tab]");
+  await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("ArrowRight");
+  await settled(page);
+  await tabTo(".choices button");
+  for (const step of [1, 2]) {
+    await page.keyboard.press("Enter");
+    await see(page, ".player", `step ${step} of ${step}`);
+  }
+  await tabTo(".steps button");
+  await page.keyboard.press("ArrowUp");
+  await see(page, ".player", "step 1 of 2");
+});

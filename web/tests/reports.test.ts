@@ -1,0 +1,60 @@
+/** Reports and sites, opened as files and without a network. */
+import assert from "node:assert/strict";
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Page } from "playwright-core";
+import { audit, count, open, question, saved, see, settled, shoot, show, slider } from "./support/actions";
+import { MODELS } from "./support/models";
+import { read, run, SCRATCH } from "./support/program";
+import { scenario } from "./support/session";
+
+async function openReport(page: Page, paths: string[], output: string, first = "") {
+  run("report", ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
+  const file = join(SCRATCH, output, first);
+  assert.ok(statSync(file).size < 1e6);
+  await page.context().setOffline(true);
+  await page.goto(pathToFileURL(file).href);
+}
+
+scenario("a report has all steps of a run in each language", async (page) => {
+  await openReport(
+    page,
+    MODELS.map(({ path }) => path),
+    "all.html",
+  );
+  for (const { language, violated } of MODELS) {
+    await open(page, violated, "violated");
+    await slider(page, "Step").press("End");
+    await see(page, ".player", /step ([1-9]\d*) of \1$/);
+    assert.ok(await count(page, ".of-chart .is-lit"));
+    await shoot(page, `report-${language}`);
+    await question(page, violated, "violated").click();
+  }
+});
+
+scenario("a report grows a proof, has its source, and prints all evidence", async (page) => {
+  await openReport(page, ["ring.rs"], "ring.html");
+  await open(page, "exclusion", "proved");
+  await slider(page, "Size").press("End");
+  await settled(page);
+  assert.ok((await page.locator(".set").first().locator(".component").count()) >= 12);
+  await audit(page, "report");
+  await show(page, "Cross-check");
+  await see(page, "tr:has(.proved)", "exclusion");
+  await show(page, "Source");
+  await see(page, ".listing .tok-keyword", "component");
+  assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
+  await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+  assert.equal(await count(page, ".evidence:has(svg)"), 2);
+});
+
+scenario("a site leads from its cards to a model and back", async (page) => {
+  await openReport(page, ["chor"], "site", "index.html");
+  await see(page, ".card:has(img):has(.violated)", "meeting.chor");
+  await audit(page, "site");
+  await page.getByRole("link", { name: "meeting.chor" }).click();
+  await open(page, "both_first", "violated");
+  await page.getByRole("link", { name: "All models" }).click();
+  await see(page, ".card", "relay.chor");
+});

@@ -1,0 +1,99 @@
+/** What a user does on the page, and what one looks for. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import axe from "axe-core";
+import type { Page } from "playwright-core";
+import type { Verdict } from "../../src/api";
+import { ROOT, SCRATCH } from "./program";
+
+/** Only there to end a test that hangs. */
+export const PATIENCE_MS = 1000 * Number(process.env.PARAMCHECK_PATIENCE ?? 120);
+
+export const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).first();
+export const slider = (page: Page, name: string) => page.getByRole("slider", { name });
+export const editor = (page: Page) => page.getByRole("textbox", { name: "Model" });
+export const see = (page: Page, selector: string, hasText?: string | RegExp) =>
+  page.locator(selector, { hasText }).first().waitFor();
+export const count = (page: Page, selector: string) => page.locator(selector).count();
+export const shoot = (page: Page, name: string) =>
+  page.screenshot({ path: join(ROOT, "target/screenshots", `${name}.png`) });
+
+/** The button of a question, once it has this verdict. */
+export const question = (page: Page, name: string, verdict: Verdict) =>
+  page.locator(`[data-verdict=${verdict}] h2 button:has(b:text-is("${name}"))`);
+
+/** Waits until nothing is being loaded, and sees that nothing has failed. */
+export async function settled(page: Page) {
+  await see(page, "h1");
+  await until(async () => (await count(page, "[aria-busy=true]")) === 0);
+  assert.deepEqual(await page.locator(".failure").allTextContents(), []);
+}
+
+export async function until(holds: () => boolean | Promise<boolean>) {
+  const end = Date.now() + PATIENCE_MS;
+  while (!(await holds())) {
+    assert.ok(Date.now() < end, `it never came true: ${holds}`);
+    await sleep(25);
+  }
+}
+
+export async function press(page: Page, name: string) {
+  await button(page, name).click();
+  await settled(page);
+}
+
+export async function show(page: Page, name: string) {
+  await page.getByRole("tab", { name }).first().click();
+  await settled(page);
+}
+
+export async function open(page: Page, name: string, verdict: Verdict) {
+  await question(page, name, verdict).click();
+  await settled(page);
+}
+
+export async function append(page: Page, text: string) {
+  await editor(page).press("Control+End");
+  await page.keyboard.insertText(text);
+}
+
+export const upload = (page: Page, label: string, name: string, text: string) =>
+  page.getByLabel(label).setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
+
+/** Presses a button that saves a file, and gives its path. */
+export async function saved(page: Page, name: string): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
+  const path = join(SCRATCH, download.suggestedFilename());
+  await download.saveAs(path);
+  return path;
+}
+
+/** Checks WCAG 2 AA in light and dark, and that 320 px are enough. Takes a screenshot of each. */
+export async function audit(page: Page, name: string) {
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source);
+  const rules = { dark: ["color-contrast"], light: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"] };
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await shoot(page, `${name}-${colorScheme}`);
+    const options: axe.RunOptions = {
+      runOnly: rules[colorScheme],
+      resultTypes: ["violations"],
+      preload: false,
+    };
+    const violations = await page.evaluate<axe.Result[]>(
+      `axe.run(${JSON.stringify(options)}).then((all) => all.violations)`,
+    );
+    assert.deepEqual(
+      violations.map(
+        ({ id, nodes: [first] }) => `${name}, ${colorScheme}: ${id}: ${first?.html} ${first?.failureSummary}`,
+      ),
+      [],
+    );
+  }
+  const wide = page.viewportSize()!;
+  await page.setViewportSize({ width: 320, height: 1600 });
+  await shoot(page, `${name}-narrow`);
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 320, `${name} is too wide`);
+  await page.setViewportSize(wide);
+}

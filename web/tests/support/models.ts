@@ -1,0 +1,25 @@
+/** A model of each language, with a question that is proved and one that is violated. */
+export const MODELS = [
+  { language: "rewriting", path: "philosophers/alt-philo-sym.rs", proved: "forbidden", violated: "deadlock" },
+  { language: "ccs", path: "ccs/flags-only.ccs", proved: "mutual_exclusion", violated: "somebody" },
+  { language: "choreography", path: "chor/meeting.chor", proved: "meets", violated: "both_first" },
+  { language: "labs", path: "labs/heaters.labs", proved: "Any", violated: "Load" },
+  { language: "rcheck", path: "rcheck/lock.rcp", proved: "SPEC 1", violated: "SPEC 2" },
+];
+
+/** With one agent `Few` is proved, with two violated. */
+export const WITH_PARAMETER = `
+system { extern = _n  environment = sum: 0  spawn = Adder: _n }
+agent Adder { interface = x: 0  Behavior = sum <-- sum + 1 }
+check { Few = always sum < 2 }
+`;
+
+/** It has some 100^12 states, and its property needs them all: no machine comes to an end. */
+export const ENDLESS = `
+system { environment = sum: 0  spawn = Mixer: 12 }
+agent Mixer {
+  interface = x: 0
+  Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior
+}
+check { Meet = fairly forall Mixer m, x of m = 50 }
+`;

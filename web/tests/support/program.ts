@@ -1,0 +1,50 @@
+/** The program under test: `$PARAMCHECK`, or the one that `cargo build` makes. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+
+export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const PROGRAM = resolve(ROOT, process.env.PARAMCHECK ?? "target/debug/paramcheck");
+
+/** A folder that goes when the tests end. */
+export const SCRATCH = mkdtempSync(join(tmpdir(), "paramcheck-web-"));
+process.on("exit", () => rmSync(SCRATCH, { recursive: true, force: true }));
+
+export const read = (path: string) => readFileSync(resolve(ROOT, path), "utf8");
+
+/** Runs a command; a verdict may be any, but a refusal is thrown. */
+export function run(...words: string[]): string {
+  const { status, stdout, stderr, error } = spawnSync(PROGRAM, words, { cwd: ROOT, encoding: "utf8" });
+  if (![0, 1, 3].includes(status ?? -1)) throw error ?? new Error(`paramcheck ${words.join(" ")}: ${stderr}`);
+  return stdout;
+}
+
+export async function serve(...words: string[]) {
+  const child = spawn(PROGRAM, ["serve", "--port", "0", ...words], {
+    cwd: ROOT,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  process.on("exit", () => child.kill());
+  let said = "";
+  child.stderr.on("data", (text) => (said += text));
+  const closed = once(child, "close");
+  const [address]: unknown[] = await Promise.race([once(createInterface(child.stdout), "line"), closed]);
+  if (typeof address !== "string") throw new Error(`the server did not start: ${said}`);
+  return {
+    address,
+    /** How many processes are at work for it. */
+    children(): number {
+      const { stdout, error } = spawnSync("pgrep", ["-P", String(child.pid)], { encoding: "utf8" });
+      if (error) throw error;
+      return stdout.split("\n").filter(Boolean).length;
+    },
+    async stop() {
+      child.kill();
+      await closed;
+    },
+  };
+}

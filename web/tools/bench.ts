@@ -1,0 +1,36 @@
+/** What `web/bench` does: spoils a model, mends it by one key, and times that within the page. */
+import { append, editor, see, settled } from "../tests/support/actions";
+import { launch } from "../tests/support/chromium";
+import { MODELS } from "../tests/support/models";
+import { serve } from "../tests/support/program";
+
+const ROUNDS = 9;
+
+/** From the next key to the first frame with a current verdict. */
+const STOPWATCH = `void (window.measured = new Promise((resolve) =>
+  addEventListener("keydown", ({ timeStamp }) => requestAnimationFrame(function look() {
+    if (document.querySelector("[data-verdict]")) resolve(performance.now() - timeStamp);
+    else requestAnimationFrame(look);
+  }), { once: true, capture: true })))`;
+
+const [server, browser] = await Promise.all([serve(), launch()]);
+console.log("| model | median ms | slowest ms |\n| --- | --- | --- |");
+for (const path of ["ring.rs", ...MODELS.map((model) => model.path)]) {
+  const page = await browser.newPage();
+  await page.goto(`${server.address}#model=${path}`);
+  await settled(page);
+  const times = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    await append(page, ")");
+    await see(page, ".diagnostics .error");
+    await settled(page);
+    await page.evaluate(STOPWATCH);
+    await editor(page).press("Backspace");
+    times.push(Math.round(await page.evaluate<number>("window.measured")));
+    await settled(page);
+  }
+  times.sort((a, b) => a - b);
+  console.log(`| ${path} | ${times[ROUNDS >> 1]} | ${times.at(-1)} |`);
+  await page.close();
+}
+await Promise.all([browser.close(), server.stop()]);
