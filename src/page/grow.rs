@@ -10,8 +10,8 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::rules::WrittenRules;
-use super::{Instance, Model, Picture, PictureKind, Refusal, Subject};
-use crate::picture::{self, View, key};
+use super::{Instance, Model, Picture, PictureKind, Refusal, Subject, drawing};
+use crate::picture::{self, key};
 use crate::report::text::plural;
 use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_model::system::System;
@@ -109,10 +109,11 @@ pub fn grow(request: &GrowRequest, budget: &Budget) -> Result<GrowAnswer, Refusa
         pending: Vec::new(),
     };
     let root = grower.node(system.root, &request.tree, None, 0)?;
-    let Instance { tree, net, term } = Instance::of_tree(system, grower.tree, budget)?;
-    let architecture = picture::architecture(system, &tree, &net, &net.initial(), &View::plain(true));
+    let instance = Instance::of_tree(system, grower.tree, budget)?;
+    let architecture = drawing::at_start(system, &instance);
+    let Instance { tree, net, term } = instance;
     let pictures = vec![
-        Picture::new(PictureKind::Architecture, "Architecture", architecture),
+        architecture,
         Picture::new(PictureKind::Tree, "Rewriting tree", picture::rewriting(system, &tree, &net, true)),
     ];
     // Every rule creates or calls something, so every open node adds a component.

@@ -12,7 +12,7 @@ mod rewriting;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Document, Model, Picture, Refusal, Selection, Subject};
+use super::{Document, Model, Picture, Refusal, Selection, Subject, drawing};
 use paramcheck_text::limits::Budget;
 use play::Script;
 
@@ -156,11 +156,14 @@ pub fn of_trace(subject: &Subject, trace: &Document, budget: &Budget) -> Result<
 }
 
 fn answer(subject: &Subject, instance: &Selection, script: &Script<'_>) -> Result<StepAnswer, Refusal> {
+    let automata = || drawing::automata(subject, script.budget);
     let answer = match subject {
-        Subject::Rewriting { source, system } => rewriting::answer(source, system, instance, script),
+        Subject::Rewriting { source, system } => {
+            rewriting::answer(source, system, instance, automata(), script)
+        }
         Subject::Process { system, schedule, .. } => process::answer(system, *schedule, script),
-        Subject::Labs { source, system, rules } => labs::answer(source, system, *rules, script),
-        Subject::Rcheck { source, system } => rcheck::answer(source, system, script),
+        Subject::Labs { source, system, rules } => labs::answer(source, system, *rules, automata(), script),
+        Subject::Rcheck { source, system } => rcheck::answer(source, system, automata(), script),
     };
     // A world whose budget has ended may look stuck.
     script.budget.check()?;

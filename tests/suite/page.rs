@@ -2,5 +2,7 @@
 
 mod ask;
 mod calls;
+mod grow;
 mod hostile;
 mod proofs;
+mod runs;

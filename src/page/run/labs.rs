@@ -6,7 +6,7 @@ use itertools::Itertools;
 use super::play::{OPEN, Played, Scene, Script, chart, check_size, no_run, view};
 use super::{Cell, Run, Step, StepAnswer, Value};
 use crate::page::common::document;
-use crate::page::{Picture, PictureKind, Refusal};
+use crate::page::{Picture, Refusal};
 use crate::picture::agents::{self as picture, Atlas, Counter};
 use crate::replay::labs::{ReplayedRun, replay};
 use crate::report::labs::document::{LabsTrace, RulesOfRun, read};
@@ -23,6 +23,7 @@ pub(super) fn answer(
     source: &SourceFile,
     system: &System,
     rules: Rules,
+    automata: Picture,
     script: &Script<'_>,
 ) -> Result<StepAnswer, Refusal> {
     let loaded = script.read(|text| read(text, None))?;
@@ -36,18 +37,14 @@ pub(super) fn answer(
     }
     let given = replayed.map(|run| world.steps_of(&run)).transpose().map_err(no_run)?.unwrap_or_default();
     let texts = Texts { system, text: &source.text, rules };
-    let structures = encode(system, script.budget).ok();
-    let automata = match &structures {
-        Some(all) => picture::agents(texts, all, &source.name).map_err(|why| why.to_string()),
-        None => Err("the agents have too many transitions to be drawn".to_owned()),
-    };
-    let atlases = structures.as_ref().filter(|_| automata.is_ok()).map(|all| picture::atlases(texts, all));
+    let structures = automata.svg.as_ref().and_then(|_| encode(system, script.budget).ok());
+    let atlases = structures.as_ref().map(|all| picture::atlases(texts, all));
     let mut scene = Variables::new(system, atlases.unwrap_or_else(IndexVec::new));
     let Played { mut answer, steps, goes_on } = script.play(&mut world, &mut scene, given)?;
     let run = &mut answer.run;
     // By other rules the same numbers mean other steps.
     run.choices.take_if(|_| Rules { fairness: rules.fairness, ..own } != rules);
-    run.pictures.push(Picture::new(PictureKind::Automata, "Agents", automata));
+    run.pictures.push(automata);
     if let Some(why) = world.unsaved() {
         run.pictures.push(chart(Err(why)));
     } else {

@@ -74,8 +74,8 @@ impl Script<'_> {
         read: impl FnOnce(&SourceFile) -> Result<T, Diagnostic>,
     ) -> Result<Option<T>, Refusal> {
         let read = self.trace.map(|trace| read(&SourceFile::new("trace", trace.to_string())));
-        // The reader's help is about the command line.
-        read.transpose().map_err(|wrong| no_run(wrong.message))
+        // The reader's words are about the command line.
+        read.transpose().map_err(|_| no_run("the file does not hold one trace in its language"))
     }
 
     /// Takes the steps of the trace, which are `given` and known to be possible, and then all others.

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::play::{OPEN, Played, Scene, Script, chart, check_size, no_run, view};
 use super::{Cell, Step, StepAnswer, Value};
 use crate::page::common::document;
-use crate::page::{Picture, PictureKind, Refusal};
+use crate::page::{Picture, Refusal};
 use crate::picture::{key, palette, rcheck as picture};
 use crate::replay::rcheck::{replay, shows};
 use crate::report::rcheck::document::read;
@@ -22,6 +22,7 @@ use paramcheck_text::source::SourceFile;
 pub(super) fn answer(
     source: &SourceFile,
     system: &System,
+    automata: Picture,
     script: &Script<'_>,
 ) -> Result<StepAnswer, Refusal> {
     let model = Model { system, source, options: Options::default() };
@@ -33,12 +34,11 @@ pub(super) fn answer(
         given = world.steps_of(&run);
         loaded = Some((trace, run));
     }
-    let automata = picture::automata(system, &source.text);
-    let mut scene = Locals { system, source, has_automata: automata.is_ok() };
+    let mut scene = Locals { system, source, has_automata: automata.svg.is_some() };
     let Played { mut answer, steps, goes_on } = script.play(&mut world, &mut scene, given)?;
     let whole = loaded.filter(|_| !goes_on).or_else(|| world.document(&steps).zip(world.run().cloned()));
     let run = &mut answer.run;
-    run.pictures.push(Picture::new(PictureKind::Automata, "Structure automata", automata));
+    run.pictures.push(automata);
     let Some((trace, taken)) = whole else {
         run.pictures.push(chart(Err("the initial values are to be chosen first")));
         return Ok(answer);

@@ -25,6 +25,7 @@ pub(super) fn answer(
     source: &SourceFile,
     system: &System,
     selection: &Selection,
+    automata: Picture,
     script: &Script<'_>,
 ) -> Result<StepAnswer, Refusal> {
     let loaded = script.read(|text| trace::read(text, &source.name, None))?;
@@ -35,13 +36,12 @@ pub(super) fn answer(
     check_size(tree.size(), 0)?;
     let whole = View { is_played: true, ..View::plain(true) };
     let architecture = picture::architecture(system, &tree, &net, &net.initial(), &whole);
-    let automata = picture::automata(system);
     let mut scene = Components {
         system,
         net: &net,
         rules: WrittenRules::new(source),
         has_architecture: architecture.is_ok(),
-        has_automata: automata.is_ok(),
+        has_automata: automata.svg.is_some(),
     };
     let mut world = Markings::new(system, &tree, &net);
     let Played { mut answer, steps, goes_on } = script.play(&mut world, &mut scene, given)?;
@@ -56,7 +56,7 @@ pub(super) fn answer(
     run.culprits = view.marked.iter().filter_map(|&id| scene.key(id)).collect();
     run.pictures = vec![
         Picture::new(PictureKind::Architecture, "Architecture", architecture),
-        Picture::new(PictureKind::Automata, "Component types", automata),
+        automata,
         chart(picture::sequence(system, &net, &steps, &view)),
     ];
     Ok(answer)
