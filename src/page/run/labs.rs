@@ -39,7 +39,7 @@ pub(super) fn answer(
     let texts = Texts { system, text: &source.text, rules };
     let structures = automata.svg.as_ref().and_then(|_| encode(system, script.budget).ok());
     let atlases = structures.as_ref().map(|all| picture::atlases(texts, all));
-    let mut scene = Variables::new(system, atlases.unwrap_or_else(IndexVec::new));
+    let mut scene = Variables::new(system, atlases.unwrap_or_default());
     let Played { mut answer, steps, goes_on } = script.play(&mut world, &mut scene, given)?;
     let run = &mut answer.run;
     // By other rules the same numbers mean other steps.
