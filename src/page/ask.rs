@@ -51,7 +51,6 @@ pub struct AskRequest {
 /// A line of the answer to [`ask`].
 #[derive(Clone, Debug, Serialize)]
 #[serde(tag = "event", rename_all = "lowercase")]
-#[expect(clippy::large_enum_variant, reason = "events are handed on one by one")]
 pub enum AskEvent {
     /// Comes first.
     Model {
@@ -100,7 +99,8 @@ pub fn ask(
             None => (0..questions.len()).collect(),
         };
         let waiting = asked.into_iter().map(|position| ((0, position), None)).collect();
-        Queue { subject, questions, has_evidence: request.evidence != Some(false), waiting, emit }
+        let decide = &|position, budget: &Budget| Decided::new(subject, position, budget);
+        Queue { subject, questions, decide, has_evidence: request.evidence != Some(false), waiting, emit }
             .run(budget)?;
     }
     emit(AskEvent::Done);
@@ -111,6 +111,7 @@ pub fn ask(
 struct Queue<'a> {
     subject: &'a Subject,
     questions: &'a [Question],
+    decide: &'a dyn Fn(usize, &Budget) -> Result<Decided<'a>, Refusal>,
     has_evidence: bool,
     /// By turn and position of the question: its verdict, once there is one.
     waiting: BTreeMap<(usize, usize), Option<Decided<'a>>>,
@@ -143,7 +144,7 @@ impl<'a> Queue<'a> {
                 None => self.wait(turn, position, Some(decided)),
             }
         } else if let Some(decided) =
-            turn::take(budget, length, &tell, |budget| Decided::new(subject, position, budget))
+            turn::take(budget, length, &tell, |budget| (self.decide)(position, budget))
         {
             let decided = decided?;
             emit(AskEvent::Verdict { answer: decided.answer(id)? });
@@ -162,5 +163,55 @@ impl<'a> Queue<'a> {
         let goal = if decided.is_some() { Goal::Evidence } else { Goal::Verdict };
         let next = (turn + 1..TURNS.len()).find(|&next| TURNS[next].0 == goal);
         self.waiting.extend(next.map(|next| ((next, position), decided)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Mutex;
+
+    use super::*;
+
+    type Seen = Mutex<Vec<String>>;
+
+    /// Asks both questions of the token ring; `before` is done each time before the first is decided.
+    fn ring(before: impl Fn(&Seen, &Budget) -> Result<(), Refusal>) -> (Vec<String>, Result<(), Refusal>) {
+        let subject = &Subject::read(&Model::new("ring.rs", include_str!("../../examples/ring.rs"))).unwrap();
+        let seen = Seen::default();
+        let emit = &|event| match event {
+            AskEvent::Verdict { answer } => seen.lock().unwrap().push(answer.id),
+            AskEvent::Evidence { id, .. } => seen.lock().unwrap().push(format!("why {id}")),
+            _ => {}
+        };
+        let decide = &|position, budget: &Budget| {
+            if position == 0 {
+                before(&seen, budget)?;
+            }
+            Decided::new(subject, position, budget)
+        };
+        let (questions, waiting) = (&question::all(subject), [((0, 0), None), ((0, 1), None)].into());
+        let end =
+            Queue { subject, questions, decide, has_evidence: true, waiting, emit }.run(&Budget::unlimited);
+        (seen.into_inner().unwrap(), end)
+    }
+
+    #[test]
+    fn a_hard_question_holds_up_neither_verdict_nor_evidence_of_an_easy_one() {
+        let (seen, end) = ring(|seen, budget| {
+            while seen.lock().unwrap().len() < 2 {
+                budget.check()?;
+                std::thread::sleep(Duration::from_millis(1));
+            }
+            Ok(())
+        });
+        assert_eq!(seen, ["exclusion", "why exclusion", "deadlock", "why deadlock"]);
+        assert_eq!(end, Ok(()));
+    }
+
+    #[test]
+    fn a_bug_is_no_verdict_and_the_others_are_answered() {
+        let (seen, end) = ring(|_, _| Err(Refusal::bug("forged")));
+        assert_eq!(seen, ["exclusion", "why exclusion"]);
+        assert_eq!(end.unwrap_err().message, "internal bug: forged");
     }
 }

@@ -162,7 +162,7 @@ impl<'a> Argument<'a> {
                 let instance = chosen(system, selection, budget)?
                     .unwrap_or_else(|| sets::telling(system, explained, budget));
                 let sets = sets::shown(system, explained, &instance, budget)?;
-                let remarks = [own.clone(), remarks::of_sets(&explained.explanation)].concat();
+                let remarks = [own.clone(), remarks::of_sets(&explained.explanation, &sets)].concat();
                 Proof { sets, remarks, ..Proof::default() }.within(system, instance)
             }
             Argument::Live(system, verdict) => {

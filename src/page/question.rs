@@ -2,6 +2,8 @@
 //!
 //! Of a rewriting system: deadlock, its errors, its live properties. Of R-CHECK: its properties, then `fault`.
 
+use std::borrow::Cow;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Serialize;
 
@@ -48,8 +50,13 @@ pub(super) fn all(subject: &Subject) -> Vec<Question> {
     match subject {
         Subject::Rewriting { system, .. } => {
             let spans = definitions(text);
-            for NamedError { name, formula } in errors(system) {
-                add("error", &name, print_formula(system, &formula), spans.get(&name).copied());
+            for error in errors(system) {
+                add(
+                    "error",
+                    &error.name,
+                    print_formula(system, &error.formula),
+                    spans.get(&error.name).copied(),
+                );
             }
             for live in &system.lives {
                 add("live", &live.name, live.text.clone(), spans.get(&live.name).copied());
@@ -76,8 +83,8 @@ pub(super) fn all(subject: &Subject) -> Vec<Question> {
 }
 
 /// The errors that are asked about.
-pub(super) fn errors(system: &System) -> impl Iterator<Item = NamedError> {
-    std::iter::once(System::deadlock()).chain(system.errors.iter().cloned())
+pub(super) fn errors(system: &System) -> impl Iterator<Item = Cow<'_, NamedError>> {
+    std::iter::once(Cow::Owned(System::deadlock())).chain(system.errors.iter().map(Cow::Borrowed))
 }
 
 /// The position of the question with this id.

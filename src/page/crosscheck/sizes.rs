@@ -55,7 +55,7 @@ pub(super) fn table(
 }
 
 fn compared(system: &System, plan: &Plan, budget: &Budget) -> Result<Crosscheck, InternalBug> {
-    let errors = question::errors(system).collect_vec();
+    let errors = question::errors(system).map(|error| error.into_owned()).collect_vec();
     let seen = sweep(system, &errors, plan, &share(budget, 3));
     let mut report = Crosscheck::default();
     report.explored(&errors, &seen);

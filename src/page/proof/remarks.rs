@@ -5,8 +5,8 @@ use itertools::Itertools;
 use paramcheck_explanation::Explanation;
 use paramcheck_explanation::live::LiveExplanation;
 
-use super::Argument;
 use super::sets::{MAX_FAMILIES, families, number};
+use super::{Argument, ProofSet};
 use crate::report::Remark;
 use crate::report::alone::{OfLabs, OfProcess, OfRcheck};
 use crate::report::live::LiveQuestion;
@@ -40,8 +40,8 @@ fn first(most: usize, sentences: impl Iterator<Item = String>) -> Vec<String> {
     all
 }
 
-/// What is said of a proof that an error is not reached. It is the same in every instance.
-pub(super) fn of_sets(explanation: &Explanation) -> Vec<String> {
+/// What is said of a proof that an error is not reached, beside the sets that are `shown`.
+pub(super) fn of_sets(explanation: &Explanation, shown: &[ProofSet]) -> Vec<String> {
     let Explanation { reason, never_fires, facts, instead, .. } = explanation;
     let mut all = Vec::new();
     let reasons = [reason].into_iter().chain(never_fires.iter().map(|never| &never.reason));
@@ -64,6 +64,13 @@ pub(super) fn of_sets(explanation: &Explanation) -> Vec<String> {
     all.extend(first(MAX_LISTED, never));
     if let Some((head, cases)) = reason.contradiction.split_first() {
         all.push(format!("{head} {}", cases.join("; ")));
+    }
+    for ((family, set), number) in families.iter().zip(shown).zip(1..) {
+        let elsewhere = family.elsewhere.as_ref().filter(|_| set.members.is_empty());
+        all.extend(
+            elsewhere
+                .map(|one| format!("set {number} is there for other instances, such as {}", one.instance)),
+        );
     }
     if families.len() > MAX_FAMILIES {
         all.push(format!("of {} sets the first {MAX_FAMILIES} are shown", families.len()));

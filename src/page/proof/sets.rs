@@ -4,18 +4,24 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
+use paramcheck_explanation::pattern::{Pattern, Way};
 use paramcheck_explanation::{Explained, Explanation, ShownSet};
+use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
 
 use super::{ProofMember, ProofSet};
-use crate::page::{Instance, Picture, PictureKind, Selection, drawing};
+use crate::page::{Instance, Picture, PictureKind, Refusal, Selection, drawing};
 use crate::picture::View;
 
 /// No more families of sets are shown.
 pub(super) const MAX_FAMILIES: usize = 24;
 /// No more sets of one family are drawn.
 const MAX_MEMBERS: usize = 4;
+/// No pattern is read in more ways.
+const MAX_READINGS: u64 = 20_000;
 
 /// A set of places: per component the weights of its states.
 type Weights = Vec<Vec<i64>>;
@@ -43,8 +49,11 @@ pub(super) fn telling(system: &System, explained: &Explained, budget: &Budget) -
     let Explained { explanation, tree, net, .. } = explained;
     let families = families(explanation);
     let shown = || families.iter().take(MAX_FAMILIES);
-    let missing =
-        |instance: &Instance| shown().filter(|set| members(explained, set, instance).is_empty()).count();
+    let missing = |instance: &Instance| {
+        shown()
+            .filter(|set| members(system, explained, set, instance).is_none_or(|all| all.is_empty()))
+            .count()
+    };
     let terms = shown()
         .filter_map(|set| Some(&set.elsewhere.as_ref()?.instance))
         .chain(&explanation.smallest_with_all);
@@ -62,11 +71,13 @@ pub(super) fn shown(
     explained: &Explained,
     instance: &Instance,
     budget: &Budget,
-) -> Result<Vec<ProofSet>, Stop> {
+) -> Result<Vec<ProofSet>, Refusal> {
     let show = |(set, number): (&ShownSet, usize)| {
         budget.check()?;
-        let all = members(explained, set, instance);
-        // The greatest weights are those of the first components.
+        let all = members(system, explained, set, instance).ok_or_else(|| {
+            Refusal::new("the proof has too many sets in this instance").help("choose a smaller one")
+        })?;
+        // Backwards, the sets of the first components come first.
         let members = all.iter().rev().zip(1..=MAX_MEMBERS).map(|(weights, nth)| {
             let nth = if all.len() > 1 { format!(".{nth}") } else { String::new() };
             member(system, instance, weights, format!("Set {number}{nth} ({})", set.kind))
@@ -83,7 +94,14 @@ pub(super) fn shown(
 
 /// What always holds of a family, and of those like it.
 fn summary(set: &ShownSet) -> String {
-    let own = if set.nodes.is_empty() { with_list(&set.says, &set.places) } else { set.summary.clone() };
+    let own = if set.nodes.is_empty() {
+        with_list(&set.says, &set.places)
+    } else if set.kind.parse().is_ok_and(InvariantKind::is_weighted) {
+        // A picture does not show what is added up.
+        format!("{} ({})", set.summary, set.nodes.iter().chain(&set.places).join("; "))
+    } else {
+        set.summary.clone()
+    };
     let alike = set.alike_summaries.iter().filter(|other| **other != set.summary).unique();
     [&own].into_iter().chain(alike.take(MAX_MEMBERS)).join("; likewise, ")
 }
@@ -92,13 +110,49 @@ fn with_list(head: &str, items: &[String]) -> String {
     if items.is_empty() { head.to_owned() } else { format!("{head}: {}", items.join("; ")) }
 }
 
-/// The sets of a family that have places in `instance`.
-fn members(explained: &Explained, set: &ShownSet, instance: &Instance) -> BTreeSet<Weights> {
-    let derivations = explained.derivations.iter().filter(|one| {
-        one.kind().to_string() == set.kind && (one.pattern == set.pattern || set.alike.contains(&one.pattern))
+/// The sets of a family that have places in `instance`; `None` where they are too many to be listed.
+fn members(
+    system: &System,
+    explained: &Explained,
+    set: &ShownSet,
+    instance: &Instance,
+) -> Option<BTreeSet<Weights>> {
+    let (Instance { tree, net, .. }, kind) = (instance, set.kind.parse::<InvariantKind>().ok()?);
+    let mut all = BTreeSet::new();
+    for pattern in [&set.pattern].into_iter().chain(&set.alike) {
+        all.extend(
+            match explained.derivations.iter().find(|one| one.kind() == kind && one.pattern == *pattern) {
+                Some(derivation) => derivation.sets_in(tree, net),
+                // The explanation has taken a derivation apart. A pattern lists its sets without a bound.
+                None if readings(system, pattern, tree) <= MAX_READINGS => pattern.sets_in(system, tree, net),
+                None => return None,
+            },
+        );
+    }
+    let initial = net.initial();
+    all.retain(|weights: &Weights| {
+        let marked = weights.iter().zip(initial.iter()).map(|(weights, state)| weights[state.index()]);
+        kind.admits_initial(marked.sum()) && weights.iter().flatten().any(|&weight| weight != 0)
     });
-    let all = derivations.flat_map(|one| one.sets_in(&instance.tree, &instance.net));
-    all.filter(|weights| weights.iter().flatten().any(|&weight| weight != 0)).collect()
+    Some(all)
+}
+
+/// In how many ways at most a pattern is read along a tree, dead ends included.
+fn readings(system: &System, pattern: &Pattern, tree: &RewritingTree) -> u64 {
+    // Per node and role; children come after their parent.
+    let mut counts: Vec<Vec<u64>> = vec![Vec::new(); tree.nodes.len()];
+    for (position, node) in tree.nodes.iter().enumerate().rev() {
+        let of_way = |way: &Way| {
+            let below = node.children.iter().zip(&way.below);
+            below.filter_map(|(&child, &role)| Some(counts[child][role?])).fold(1, u64::saturating_mul)
+        };
+        let of_roles = pattern.roles.iter().map(|role| {
+            let ways = role.ways.iter().filter(|way| way.rule == system.rules[node.rule].label);
+            ways.map(of_way).fold(0, u64::saturating_add).max(1)
+        });
+        counts[position] = of_roles.collect();
+    }
+    counts[0].first().copied().unwrap_or(0)
 }
 
 fn member(

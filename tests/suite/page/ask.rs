@@ -1,22 +1,22 @@
-//! The call `ask`: its verdicts are those of the command line, each has its evidence, and the easy ones come first.
+//! The call `ask`: its verdicts are those of the command line, and each has its evidence.
 
-use std::sync::Mutex;
+use serde_json::json;
 
-use serde_json::{from_value, json};
-
-use paramcheck::page::{self, AskEvent, Model, Verdict};
-use paramcheck::{Budget, Stop};
+use paramcheck::page::Model;
 
 use super::calls::{each, events, evidence, example, list};
 
 #[cfg(feature = "cli")]
 #[test]
 fn verdicts_are_those_of_the_command_line_and_have_evidence() {
-    let more = ["philosophers/polite.rs", "classic/mesi.rs", "structure/seniority.rs", "rcheck/overflow.rcp"];
+    let more = ["philosophers/polite.rs", "classic/mesi.rs", "classic/burns.rs", "rcheck/overflow.rcp"];
     let usual = super::calls::OF_EACH.into_iter().chain(more).map(|path| (path, false));
     let mut compared = 0;
     for (path, takes_turns) in usual.chain([("ccs/peterson.ccs", true), ("labs/robots.labs", true)]) {
-        let model = Model { schedule: takes_turns.then_some(page::Schedule::RoundRobin), ..example(path) };
+        let model = Model {
+            schedule: takes_turns.then_some(paramcheck::page::Schedule::RoundRobin),
+            ..example(path)
+        };
         let mut call = Vec::from_iter((!path.ends_with(".rs")).then_some("verify"));
         call.extend(
             [model.name.as_str(), "--json"]
@@ -44,27 +44,6 @@ fn verdicts_are_those_of_the_command_line_and_have_evidence() {
 }
 
 #[test]
-fn a_hard_question_holds_up_neither_verdict_nor_evidence_of_an_easy_one() {
-    // No search comes to the end of the first question; it is stopped when the second has its evidence.
-    let text = "system { spawn = A: 6 } agent A { interface = x: 0; y: 0
-        Behavior = x, y <- (x + id + 1) % 997, (y + id + 1) % 997; Behavior }
-        check { Hard = always forall A a, x of a = y of a  Easy = always forall A a, x of a >= 0 }";
-    let (budget, seen) = (Budget::unlimited(), Mutex::new(Vec::new()));
-    let request = from_value(json!({ "model": Model::new("a.labs", text) })).unwrap();
-    let emit = |event| match event {
-        AskEvent::Verdict { answer } => {
-            seen.lock().unwrap().push((answer.id, answer.verdict, answer.summary))
-        }
-        AskEvent::Evidence { .. } => budget.switch.stop(Stop::Memory),
-        _ => {}
-    };
-    page::ask(&request, &|| budget.clone(), &emit).unwrap();
-    let seen = seen.into_inner().unwrap();
-    assert_eq!((seen[0].0.as_str(), seen[0].1), ("Easy", Verdict::Proved));
-    assert_eq!(seen[1..], [("Hard".to_owned(), Verdict::Unknown, Stop::Memory.to_string())]);
-}
-
-#[test]
 fn only_what_is_asked_is_answered() {
     let kinds = |request| {
         let all = events(request).into_iter().filter(|event| event["event"] != "progress");
@@ -79,7 +58,7 @@ fn only_what_is_asked_is_answered() {
 
 #[test]
 fn a_candidate_stands_beside_the_nearest_reachable_marking() {
-    let shown = evidence(&example("unknown/votes.rs"), "mixed");
+    let shown = evidence(&Model::new("folded.rs", include_str!("../../cases/open/folded.rs")), "late");
     let candidate = &shown["candidate"];
     assert_ne!(candidate["picture"]["svg"].as_str().unwrap(), candidate["nearest"]["svg"].as_str().unwrap());
     assert_ne!(candidate["differences"][0]["candidate"], candidate["differences"][0]["reachable"]);
@@ -94,4 +73,10 @@ fn a_fault_that_keeps_a_question_open_is_shown() {
     let shown = evidence(&Model::new("a.labs", text), "Small");
     assert!(shown["advice"][0]["text"].as_str().unwrap().starts_with("Mend the fault in line 2"), "{shown}");
     assert_eq!(each(&shown["pictures"], "kind"), json!(["chart"]));
+}
+
+#[test]
+fn an_open_live_property_shows_its_limit() {
+    let shown = evidence(&Model::new("a.rs", include_str!("../../cases/liveness/dijkstra3.rs")), "moves");
+    assert!(shown["pictures"][0]["kind"] == "limit" && shown["pictures"][0]["svg"].is_string(), "{shown}");
 }

@@ -11,7 +11,7 @@ use crate::suite::support::{reaches, system};
 #[test]
 fn sets_keep_their_order_and_hold_in_every_size() {
     let (budget, mut checked) = (Budget::unlimited(), 0);
-    for path in ["ring.rs", "philosophers/alt-philo-asym.rs", "trees/tree-dfs.rs"] {
+    for path in ["ring.rs", "philosophers/alt-philo-asym.rs", "chains/elevator.rs"] {
         let model = example(path);
         let (system, first) = (system(&model.text), &evidence(&model, "deadlock")["proof"]["sets"]);
         assert!(list(first).iter().all(|set| set["members"][0]["picture"]["svg"].is_string()), "{path}");
@@ -36,6 +36,27 @@ fn sets_keep_their_order_and_hold_in_every_size() {
         }
     }
     assert!(checked >= 12, "{checked}");
+}
+
+#[test]
+fn a_family_that_is_explained_in_parts_has_all_its_sets() {
+    let shown = evidence(&example("chains/elevator.rs"), "fall");
+    let floors = [1, 2, 3].map(|floor| [format!("Floor#{floor} here"), format!("Door#{floor} closed")]);
+    assert_eq!(each(&shown["proof"]["sets"][0]["members"], "places"), json!(floors));
+}
+
+#[test]
+fn what_is_no_set_is_said_in_words() {
+    let cases = [
+        ("unknown/one-port.rs", "late", "states that exclude each other", "accepted by a checker"),
+        ("philosophers/everybody-eats.rs", "eats", "Suppose that Phil#1 waits", "accepted by a checker"),
+        ("labs/faults.labs", "OneFails", "a set of values", "It was checked again"),
+    ];
+    for (path, id, ground, checked) in cases {
+        let shown = evidence(&example(path), id);
+        assert!(shown["proof"]["remarks"].to_string().contains(ground), "{path}");
+        assert!(shown["checked"].to_string().contains(checked), "{path}");
+    }
 }
 
 #[test]
