@@ -7,6 +7,8 @@ import { Diagnostics, diagnosticsOf } from "../parts/Diagnostics";
 import { highlighting, offset, reading, underlines, writing } from "./setup";
 
 const language = new Compartment();
+/** Off at first: many models have drawings in their comments. */
+const wrapping = new Compartment();
 
 /** The text of a model, with its diagnostics in it and below it. */
 export function Editor({
@@ -30,7 +32,7 @@ export function Editor({
     });
     return new EditorView({
       doc: model.text,
-      extensions: [reading("Model"), writing, language.of([]), listener],
+      extensions: [reading("Model"), writing, language.of([]), wrapping.of([]), listener],
     });
   }, []);
 
@@ -54,6 +56,9 @@ export function Editor({
     view.dispatch(setDiagnostics(view.state, underlines(view.state.doc, own)));
   }, [about]);
 
+  function wrap(isOn: boolean) {
+    view.dispatch({ effects: wrapping.reconfigure(isOn ? EditorView.lineWrapping : []) });
+  }
   function goTo(line: number, column: number) {
     view.dispatch({ selection: { anchor: offset(view.state.doc, line, column) }, scrollIntoView: true });
     view.focus();
@@ -64,6 +69,10 @@ export function Editor({
       <div aria-live="polite">
         <Diagnostics about={about} onPlace={goTo} />
       </div>
+      <label class="wrapping row tight faint small">
+        <input type="checkbox" onChange={(event) => wrap(event.currentTarget.checked)} />
+        Wrap long lines
+      </label>
     </>
   );
 }

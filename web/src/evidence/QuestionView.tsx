@@ -1,4 +1,5 @@
 /** A question with its verdict, which opens its evidence. */
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Answer, Evidence, Question } from "../api";
 import { Badge } from "../parts/Badge";
 import { Waiting } from "../parts/Loaded";
@@ -32,10 +33,16 @@ export function QuestionView({
   isOpen,
   onToggle,
 }: Props) {
+  const box = useRef<HTMLElement>(null);
+  // Opening one question closes another, which may move this one out of sight.
+  useLayoutEffect(() => {
+    if (isOpen && box.current?.contains(document.activeElement))
+      box.current.scrollIntoView({ block: "nearest" });
+  }, [isOpen]);
   const current = isStale ? undefined : answer;
   const without = answer ? `was ${answer.verdict}` : progress ? "asking" : "no answer";
   return (
-    <section class="question" data-verdict={current?.verdict}>
+    <section class="question" ref={box} data-verdict={current?.verdict}>
       <h2>
         <button aria-expanded={isOpen} onClick={onToggle}>
           {current ? <Badge verdict={current.verdict} /> : <span class="badge stale">{without}</span>}

@@ -26,7 +26,9 @@ export function Listing({ model, language }: { model: Model; language: Language 
     });
   return (
     <>
-      <pre class="listing">{lines}</pre>
+      <pre class="listing" tabIndex={0}>
+        {lines}
+      </pre>
       <div class="row controls">
         <button onClick={() => download(fileName(model.name), model.text)}>Download model</button>
       </div>

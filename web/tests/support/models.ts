@@ -14,12 +14,13 @@ agent Adder { interface = x: 0  Behavior = sum <-- sum + 1 }
 check { Few = always sum < 2 }
 `;
 
-/** It has some 100^12 states, and its property needs them all: no machine comes to an end. */
+/** More states than can be visited, and 12^4 sums to work out in each. */
 export const ENDLESS = `
 system { environment = sum: 0  spawn = Mixer: 12 }
 agent Mixer {
   interface = x: 0
   Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior
 }
-check { Meet = fairly forall Mixer m, x of m = 50 }
+check { Meet = always forall Mixer a, forall Mixer b, forall Mixer c, forall Mixer d,
+  x of a + x of b + x of c + x of d != 1000 }
 `;
