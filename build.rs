@@ -9,6 +9,8 @@ use std::process::Command;
 
 fn main() {
     println!("cargo:rerun-if-changed=build.rs");
+    // They are in the program, and a new file among them would go unnoticed.
+    println!("cargo:rerun-if-changed=examples");
     // How much the tests do: see tests/suite/support/scale.rs.
     println!("cargo:rerun-if-env-changed=PARAMCHECK_LONG");
     println!("cargo:rustc-check-cfg=cfg(long_tests)");

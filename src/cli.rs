@@ -4,6 +4,7 @@
 //! decides nothing about models. A file per command, [`args`] for arguments, [`exit`] for exit codes.
 //! Compiled into the binary alone.
 
+mod api;
 mod args;
 mod backend;
 mod bug;
@@ -22,6 +23,8 @@ mod explain;
 mod explore;
 mod files;
 mod fmt;
+mod folders;
+mod gallery;
 mod instances;
 mod labs;
 mod list;
@@ -36,8 +39,11 @@ mod order;
 mod process;
 mod rcheck;
 mod replay;
+mod report;
 mod rerun;
 mod selected;
+#[cfg(feature = "serve")]
+mod serve;
 mod session;
 mod step;
 mod test;
@@ -121,6 +127,10 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
             Some(Command::Completions(arguments)) => completions::run(&arguments, &mut console),
             #[cfg(feature = "lsp")]
             Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, &mut console)),
+            #[cfg(feature = "serve")]
+            Some(Command::Serve(arguments)) => serve::run(arguments, &mut console),
+            Some(Command::Report(arguments)) => report::run(&arguments, &mut console),
+            Some(Command::Api(arguments)) => Ok(api::run(&arguments)),
             Some(Command::Man) => man::run(&mut console),
         },
         Err(error) => Err(Failure::Usage(error)),

@@ -30,6 +30,7 @@ pub(super) mod live;
 #[cfg(feature = "lsp")]
 mod lsp;
 mod new;
+pub(super) mod page;
 pub(super) mod program;
 mod replay;
 pub(super) mod schedule;
@@ -177,6 +178,13 @@ pub(super) enum Command {
     Test(TestArguments),
     /// Write a model to begin with
     New(NewArguments),
+    /// Look, step and prove in a browser
+    #[cfg(feature = "serve")]
+    Serve(page::ServeArguments),
+    /// Write the answers with their evidence as a page to send, or in Markdown
+    Report(page::ReportArguments),
+    /// Answer one call of the page's API
+    Api(page::ApiArguments),
     /// Serve an editor: the language server protocol on standard input and output
     #[cfg(feature = "lsp")]
     Lsp(LspArguments),

@@ -4,8 +4,10 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use clap::ValueEnum;
 use clap::error::ErrorKind;
 
+use paramcheck::page::Model;
 use paramcheck::report::reproducer::quoted;
 use paramcheck_model::ENDINGS;
 use paramcheck_process::Language;
@@ -16,14 +18,17 @@ use super::exit::Exit;
 use super::watch::Interrupt;
 use super::{Failure, files, labs, process, rcheck};
 
+const LABS: &str = include_str!("../../templates/agents.labs");
+const RCHECK: &str = include_str!("../../templates/agents.rcp");
+
 /// Runs the command.
 pub(super) fn run(arguments: &NewArguments, console: &mut Console) -> Result<Exit, Failure> {
     Interrupt::install();
     let path = &arguments.name;
     let language = arguments.language.or_else(|| process::language_of(path));
     let agents = match path {
-        _ if labs::is_labs(path) => Some(("labs", include_str!("../../templates/agents.labs"))),
-        _ if rcheck::is_rcheck(path) => Some(("rcp", include_str!("../../templates/agents.rcp"))),
+        _ if labs::is_labs(path) => Some(("labs", LABS)),
+        _ if rcheck::is_rcheck(path) => Some(("rcp", RCHECK)),
         _ => None,
     };
     if let (Some((ending, _)), Some(_)) = (agents, language) {
@@ -70,6 +75,23 @@ fn refuse_no_name(path: &Path) -> Result<(), Failure> {
         return Ok(());
     };
     Err(Failure::misuse(ErrorKind::ValueValidation, format!("`{}` {what}", files::name(path))))
+}
+
+/// Every model that can be written.
+pub(super) fn templates() -> impl Iterator<Item = Model> {
+    let model = |name: &str, ending: &str, template| {
+        let file = format!("{name}.{ending}");
+        Model::new(&file, filled(template, name, &file))
+    };
+    let shapes = Shape::value_variants().iter().filter_map(move |shape| {
+        Some(model(shape.to_possible_value()?.get_name(), ENDINGS[0], template(*shape, None)))
+    });
+    shapes.chain([
+        model("process", "ccs", template(Shape::default(), Some(Language::Ccs))),
+        model("choreography", "chor", template(Shape::default(), Some(Language::Chor))),
+        model("agents", "labs", LABS),
+        model("team", "rcp", RCHECK),
+    ])
 }
 
 /// The text of a model.

@@ -4,7 +4,6 @@
 //! [`update`] writes the answers into it. The format is described in `docs/testing.md`.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
@@ -16,9 +15,10 @@ use paramcheck_text::source::SourceFile;
 use super::args::TestArguments;
 use super::console::Console;
 use super::exit::Exit;
+use super::folders::{below, models};
 use super::session::{Session, Style};
 use super::watch::{Interrupt, Watch, refuse_memory_limit};
-use super::{Failure, files, labs, process, rcheck};
+use super::{Failure, files};
 
 mod answers;
 mod compare;
@@ -31,8 +31,6 @@ use expected::{Expectations, FileExpectations};
 const NAME: &str = "expected.toml";
 /// So many models are named that the time limit came before.
 const MAX_LATE: usize = 10;
-/// So many folders are looked through.
-const MAX_FOLDERS: usize = 10_000;
 
 /// A session of this command.
 type TestSession<'a> = Session<'a, (), TestResult>;
@@ -74,35 +72,7 @@ pub(super) fn run(arguments: &TestArguments, console: &mut Console) -> Result<Ex
 fn folders(top: &Path, begins: bool) -> Result<Vec<PathBuf>, paramcheck_text::diagnostic::Diagnostic> {
     let mut found = Vec::new();
     let mut has_expectations = begins;
-    let mut open = vec![top.to_owned()];
-    let mut seen = 0;
-    while let Some(folder) = open.pop() {
-        seen += 1;
-        if seen > MAX_FOLDERS {
-            let message = format!("`{}` has more than {MAX_FOLDERS} folders below it", files::name(top));
-            return Err(files::plain(&codes::TOO_LARGE, message).help("name a folder further down"));
-        }
-        let entries = match fs::read_dir(&folder) {
-            Ok(entries) => entries,
-            // What can't be looked into further down is no folder of ours.
-            Err(_) if folder != top => continue,
-            Err(error) => {
-                let message =
-                    format!("cannot read the folder `{}`: {}", files::name(top), files::reason(&error));
-                let help = "name a folder with models in it, as in `paramcheck test models`";
-                return Err(files::plain(&codes::UNREADABLE, message).help(help));
-            }
-        };
-        let mut below = Vec::new();
-        for entry in entries.filter_map(Result::ok) {
-            let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
-            // Links are not followed: they may lead back.
-            if !is_hidden && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-                below.push(entry.path());
-            }
-        }
-        below.sort();
-        open.extend(below.into_iter().rev());
+    for folder in below(top)? {
         let is_expected = folder.join(NAME).exists();
         has_expectations |= is_expected;
         if is_expected || begins && folder == top || !models(&folder).is_empty() {
@@ -282,22 +252,4 @@ impl Call<'_> {
         let time = self.watch.begin.elapsed().as_secs_f64();
         self.session.lines(&format!("{right}{wrong}, in {}  ({time:.1} s)\n", plural(folders, "folder")))
     }
-}
-
-/// The names of the models in a folder, in order.
-fn models(folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
-    let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    let names = files.filter_map(|entry| entry.file_name().into_string().ok());
-    let mut models: Vec<String> = names.filter(|name| is_model(Path::new(name))).collect();
-    models.sort();
-    models
-}
-
-/// Whether a file is a model, by its name.
-fn is_model(path: &Path) -> bool {
-    process::language_of(path).is_some()
-        || process::is_rewriting_system(path)
-        || labs::is_labs(path)
-        || rcheck::is_rcheck(path)
 }

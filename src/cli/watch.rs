@@ -9,6 +9,8 @@
 //! that watches memory, and replace seven lines: phases and counts are ours either way, and there is no total
 //! for a bar.
 
+pub(super) mod budgets;
+
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
@@ -256,7 +258,7 @@ impl Watch {
         let (begin, deadline) = (Some(self.begin), self.deadline);
         let budget = Budget { begin, deadline, interrupted, ..Budget::default() };
         // Full memory also ends the questions that follow, before they begin.
-        self.check(&budget, &mut None);
+        check_memory(self.memory, &budget, &mut None);
         // A thread costs a small question a tenth of its time.
         if self.memory.is_none() && !self.shows_progress {
             return work(budget);
@@ -284,7 +286,7 @@ impl Watch {
         let mut is_drawn = false;
         let mut most = None;
         while !done.wait(POLL) {
-            self.check(budget, &mut most);
+            check_memory(self.memory, budget, &mut most);
             if self.shows_progress && begin.elapsed() >= next_draw {
                 next_draw = begin.elapsed() + DRAW;
                 is_drawn = true;
@@ -295,19 +297,19 @@ impl Watch {
             draw("");
         }
     }
+}
 
-    /// Flips switches when memory is full. `most` is what may be in use for evidence, once that is known: as
-    /// much as there was when memory was full, and a part of the limit on top of it.
-    fn check(&self, budget: &Budget, most: &mut Option<u64>) {
-        let Some((limit, used)) = self.memory.and_then(|limit| Some((limit, resident_memory()?))) else {
-            return;
-        };
-        if used >= limit {
-            budget.switch.stop(Stop::Memory);
-            let most = *most.get_or_insert(used.saturating_add(limit / EVIDENCE));
-            if used >= most {
-                budget.last_switch.stop(Stop::Memory);
-            }
+/// Flips switches when memory is full. `most` is what may be in use for evidence, once that is known: as
+/// much as there was when memory was full, and a part of the limit on top of it.
+fn check_memory(limit: Option<u64>, budget: &Budget, most: &mut Option<u64>) {
+    let Some((limit, used)) = limit.and_then(|limit| Some((limit, resident_memory()?))) else {
+        return;
+    };
+    if used >= limit {
+        budget.switch.stop(Stop::Memory);
+        let most = *most.get_or_insert(used.saturating_add(limit / EVIDENCE));
+        if used >= most {
+            budget.last_switch.stop(Stop::Memory);
         }
     }
 }

@@ -64,8 +64,11 @@ impl Subject {
         subject.ok_or_else(|| Refusal::of_errors("the model has errors", &diagnostics))
     }
 
-    /// Reads a model; only parameters that can't be read are refused.
-    pub(super) fn load(model: &Model) -> Result<Loaded, Refusal> {
+    /// Reads a model, with all that is wrong with it.
+    ///
+    /// # Errors
+    /// Its parameters can't be read.
+    pub fn load(model: &Model) -> Result<Loaded, Refusal> {
         let source = SourceFile::new(&model.name, &model.text);
         let takes_turns = model.schedule == Some(Schedule::RoundRobin);
         Ok(match model.language() {

@@ -41,9 +41,12 @@ mod rcheck;
 mod rcheck_backends;
 mod replay;
 #[cfg(target_os = "linux")]
+mod report;
 mod rerun;
 mod runs;
 mod schema;
+#[cfg(feature = "serve")]
+mod serve;
 #[cfg(target_os = "linux")]
 mod signals;
 mod step;

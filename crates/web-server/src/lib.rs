@@ -1,1 +1,155 @@
-//! The HTTP server behind `paramcheck serve`.
+//! The HTTP server behind `paramcheck serve`: files of the page go out, calls come in.
+//!
+//! It knows nothing of models. Whoever starts it hands in a [`Site`]: the files, the names of the calls, and
+//! the command that answers one. Each call runs in a process of its own (`call`), so it has its own memory, and
+//! ends when its connection closes. Nothing is kept between calls. `guard` says who may ask.
+//!
+//! A child reads one line of JSON and prints lines of JSON. Its standard input stays open for as long as
+//! somebody waits for the answer.
+
+mod call;
+mod guard;
+mod response;
+
+use std::io;
+use std::net::{Ipv4Addr, TcpListener};
+use std::process::Command;
+use std::sync::Arc;
+
+use axum::Router;
+use axum::body::Bytes;
+use axum::extract::rejection::BytesRejection;
+use axum::extract::{DefaultBodyLimit, Path, Request, State};
+use axum::http::StatusCode;
+use axum::middleware::{self, Next};
+use axum::response::Response;
+use axum::routing::{get, post};
+use axum::serve::ListenerExt;
+use tokio::sync::Semaphore;
+
+use guard::Guard;
+use response::refusal;
+
+/// The largest body of a call, in bytes.
+pub const MAX_BODY: usize = 16 << 20;
+/// How many calls are answered at once; others wait. A browser opens six connections.
+const MAX_CALLS: usize = 8;
+
+/// A file of the page.
+#[derive(Clone, Copy, Debug)]
+pub struct Asset {
+    /// Its name in the address; empty for the page itself.
+    pub name: &'static str,
+    /// Its media type.
+    pub media_type: &'static str,
+    /// What it holds.
+    pub text: &'static str,
+}
+
+/// How a call is answered.
+#[derive(Debug)]
+pub struct Answerer {
+    /// The program. It exits with 0 after an answer, with 2 after a refusal.
+    pub command: Command,
+    /// Whether each line is passed on as it comes.
+    pub streams: bool,
+}
+
+/// What is served.
+pub trait Site: Send + Sync + 'static {
+    /// The files of the page.
+    fn assets(&self) -> &[Asset];
+    /// Who answers the call of this name; `None` where there is no such call.
+    fn answerer(&self, call: &str) -> Option<Answerer>;
+}
+
+/// A server that has its port and its token.
+#[derive(Debug)]
+pub struct Server {
+    listener: TcpListener,
+    guard: Guard,
+}
+
+/// What all requests share.
+struct Shared {
+    site: Box<dyn Site>,
+    guard: Guard,
+    calls: Arc<Semaphore>,
+}
+
+impl Server {
+    /// Takes a port of the loopback interface; 0 is any that is free.
+    ///
+    /// # Errors
+    /// The port is not to be had, or the system has no random numbers.
+    pub fn bind(port: u16) -> io::Result<Self> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
+        let guard = Guard::new(listener.local_addr()?.port())?;
+        Ok(Server { listener, guard })
+    }
+
+    /// The address of the page, with the token.
+    pub fn address(&self) -> String {
+        self.guard.address()
+    }
+
+    /// Serves until the process ends.
+    ///
+    /// # Errors
+    /// The system refuses what it takes to wait for connections.
+    pub fn run(self, site: impl Site) -> io::Result<()> {
+        let Server { listener, guard } = self;
+        let shared = Shared { site: Box::new(site), guard, calls: Arc::new(Semaphore::new(MAX_CALLS)) };
+        listener.set_nonblocking(true)?;
+        tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
+            // An event is a small packet, and must not wait for the next.
+            let listener = tokio::net::TcpListener::from_std(listener)?.tap_io(|stream| {
+                let _ = stream.set_nodelay(true);
+            });
+            axum::serve(listener, router(Arc::new(shared))).await
+        })
+    }
+}
+
+fn router(shared: Arc<Shared>) -> Router {
+    let home = shared.guard.home();
+    let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(answer));
+    for &Asset { name, media_type, text } in shared.site.assets() {
+        let file = move || async move { response::of(StatusCode::OK, media_type, text) };
+        router = router.route(&format!("{home}{name}"), get(file));
+    }
+    router
+        .route(home.trim_end_matches('/'), get(axum::response::Redirect::temporary(&home)))
+        .fallback(async || not_found())
+        .layer(DefaultBodyLimit::max(MAX_BODY))
+        .layer(middleware::from_fn_with_state(Arc::clone(&shared), guarded))
+        .with_state(shared)
+}
+
+async fn guarded(State(shared): State<Arc<Shared>>, request: Request, next: Next) -> Response {
+    response::secured(match shared.guard.admit(request.headers(), request.uri().path()) {
+        Ok(()) => next.run(request).await,
+        Err(reason) => {
+            refusal(StatusCode::FORBIDDEN, reason, "open the address that `paramcheck serve` printed")
+        }
+    })
+}
+
+async fn answer(
+    State(shared): State<Arc<Shared>>,
+    Path(call): Path<String>,
+    body: Result<Bytes, BytesRejection>,
+) -> Response {
+    let Some(answerer) = shared.site.answerer(&call) else { return not_found() };
+    match body {
+        Ok(body) => call::answer(answerer, &body, Arc::clone(&shared.calls)).await,
+        Err(rejection) => {
+            let help = format!("a request may have {} MiB", MAX_BODY >> 20);
+            refusal(rejection.status(), "the request is too large, or broke off", &help)
+        }
+    }
+}
+
+fn not_found() -> Response {
+    refusal(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/api.md lists the calls")
+}

@@ -1,0 +1,42 @@
+//! What goes out: a body with its type, a refusal, and the headers that every response has.
+
+use axum::body::Body;
+use axum::http::header::CONTENT_TYPE;
+use axum::http::{HeaderValue, StatusCode};
+use axum::response::{IntoResponse, Response};
+use serde_json::json;
+
+/// The media type of one answer.
+pub(crate) const JSON: &str = "application/json";
+
+/// The browser loads nothing from elsewhere, runs no script that a model brings, and tells nobody the token.
+const HEADERS: [(&str, &str); 5] = [
+    (
+        "content-security-policy",
+        "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
+         connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    ),
+    ("cross-origin-resource-policy", "same-origin"),
+    ("referrer-policy", "same-origin"),
+    ("x-content-type-options", "nosniff"),
+    ("cache-control", "no-store"),
+];
+
+pub(crate) fn of(status: StatusCode, media_type: &'static str, body: impl Into<Body>) -> Response {
+    (status, [(CONTENT_TYPE, media_type)], body.into()).into_response()
+}
+
+pub(crate) fn refusal_line(message: &str, help: &str) -> String {
+    format!("{}\n", json!({ "event": "refusal", "message": message, "help": help }))
+}
+
+pub(crate) fn refusal(status: StatusCode, message: &str, help: &str) -> Response {
+    of(status, JSON, refusal_line(message, help))
+}
+
+pub(crate) fn secured(mut response: Response) -> Response {
+    for (name, value) in HEADERS {
+        response.headers_mut().insert(name, HeaderValue::from_static(value));
+    }
+    response
+}

@@ -1,0 +1,114 @@
+//! `paramcheck api`: one call of the page's API. A line of JSON comes in, lines of JSON go out.
+//!
+//! The answers are [`paramcheck::page`]'s; here are the streams and the limits.
+
+use std::io::{self, BufRead, Read, Write};
+use std::time::Duration;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
+use paramcheck::page::{self, AskRequest, Example, ModelRequest, Refusal, Report, Reported};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::args::page::{ApiArguments, Call};
+use super::exit::Exit;
+use super::report::html;
+use super::watch::budgets::Budgets;
+use super::{files, gallery};
+
+/// Runs the command.
+pub(super) fn run(arguments: &ApiArguments) -> Exit {
+    let answered = read(arguments.attached).and_then(|request| {
+        Budgets::run(arguments.limits, None, give_up, |budgets| answer(arguments, &request, budgets))
+    });
+    match answered {
+        Ok(()) => Exit::AllProved,
+        Err(refusal) => {
+            print(&refusal);
+            Exit::InputError
+        }
+    }
+}
+
+/// The line of the request.
+fn read(is_attached: bool) -> Result<String, Refusal> {
+    let mut request = String::new();
+    let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
+    read.map_err(|error| Refusal::new(format!("cannot read the request: {error}")))?;
+    if is_attached {
+        std::thread::spawn(|| {
+            let _ = io::copy(&mut io::stdin(), &mut io::sink());
+            end(Exit::Interrupted)
+        });
+    }
+    Ok(request)
+}
+
+fn answer(arguments: &ApiArguments, request: &str, budgets: &Budgets) -> Result<(), Refusal> {
+    match arguments.call {
+        Call::Model => once(page::model, request, budgets),
+        Call::Proof => once(page::proof, request, budgets),
+        Call::Certify => once(page::certify, request, budgets),
+        Call::Draw => once(page::draw, request, budgets),
+        Call::Step => once(page::step, request, budgets),
+        Call::Grow => once(page::grow, request, budgets),
+        Call::Crosscheck => once(page::crosscheck, request, budgets),
+        Call::Ask => {
+            let request: AskRequest = parsed(request)?;
+            let limit = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
+            let limit = limit.map_err(|_| Refusal::new("`time_limit` is no number of seconds"))?;
+            page::ask(&request, &|| budgets.fresh().within(limit), &|event| print(&event))
+        }
+        Call::Gallery => gallery::of(arguments.root.as_deref())
+            .map(|gallery| print(&gallery))
+            .map_err(|refused| Refusal { message: refused.0.message, help: refused.0.help }),
+        Call::Report => {
+            let ModelRequest { model } = parsed(request)?;
+            let title = model.name.clone();
+            let reported =
+                Reported::of(Example::of(model), &|| budgets.fresh())?.illustrated(&|| budgets.fresh());
+            let html = html::of(&Report::new(title, vec![reported])).map_err(Refusal::bug)?;
+            print(&json!({ "html": html }));
+            Ok(())
+        }
+    }
+}
+
+/// A call with one answer.
+fn once<R: DeserializeOwned, A: Serialize>(
+    call: fn(&R, &Budget) -> Result<A, Refusal>,
+    request: &str,
+    budgets: &Budgets,
+) -> Result<(), Refusal> {
+    call(&parsed(request)?, &budgets.fresh()).map(|answer| print(&answer))
+}
+
+fn parsed<R: DeserializeOwned>(request: &str) -> Result<R, Refusal> {
+    serde_json::from_str(request).map_err(|error| {
+        Refusal::new(format!("the request is not understood: {error}"))
+            .help("docs/api.md says what a call takes")
+    })
+}
+
+/// Prints a line. Where nobody reads, the work ends.
+fn print(value: &impl Serialize) {
+    let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
+    let mut output = io::stdout().lock();
+    if writeln!(output, "{line}").and_then(|()| output.flush()).is_err() {
+        end(Exit::Interrupted);
+    }
+}
+
+/// Ends work that does not end by itself.
+fn give_up(stop: Stop) {
+    // No line may follow the refusal.
+    let _output = io::stdout().lock();
+    print(&Refusal::new(stop).help("`paramcheck serve` takes --time-limit and --memory-limit"));
+    end(Exit::InputError);
+}
+
+fn end(exit: Exit) -> ! {
+    std::process::exit(exit.code().into())
+}

@@ -1,0 +1,70 @@
+//! Finding the models in a folder and below it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input as codes;
+
+use super::{files, labs, process, rcheck};
+
+/// So many folders are looked through.
+const MAX_FOLDERS: usize = 10_000;
+
+/// `top` and the folders below it that are not hidden, in order.
+///
+/// # Errors
+/// It can't be read, or there are too many.
+pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
+    let mut found = Vec::new();
+    let mut open = vec![top.to_owned()];
+    let mut seen = 0;
+    while let Some(folder) = open.pop() {
+        seen += 1;
+        if seen > MAX_FOLDERS {
+            let message = format!("`{}` has more than {MAX_FOLDERS} folders below it", files::name(top));
+            return Err(files::plain(&codes::TOO_LARGE, message).help("name a folder further down"));
+        }
+        let entries = match fs::read_dir(&folder) {
+            Ok(entries) => entries,
+            // What can't be looked into further down is no folder of ours.
+            Err(_) if folder != top => continue,
+            Err(error) => {
+                let message =
+                    format!("cannot read the folder `{}`: {}", files::name(top), files::reason(&error));
+                let help = "name a folder with models in it, as in `paramcheck test models`";
+                return Err(files::plain(&codes::UNREADABLE, message).help(help));
+            }
+        };
+        let mut below = Vec::new();
+        for entry in entries.filter_map(Result::ok) {
+            let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
+            // Links are not followed: they may lead back.
+            if !is_hidden && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                below.push(entry.path());
+            }
+        }
+        below.sort();
+        open.extend(below.into_iter().rev());
+        found.push(folder);
+    }
+    Ok(found)
+}
+
+/// The names of the models in a folder, in order.
+pub(super) fn models(folder: &Path) -> Vec<String> {
+    let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
+    let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
+    let names = files.filter_map(|entry| entry.file_name().into_string().ok());
+    let mut models: Vec<String> = names.filter(|name| is_model(Path::new(name))).collect();
+    models.sort();
+    models
+}
+
+/// Whether a file is a model, by its name.
+pub(super) fn is_model(path: &Path) -> bool {
+    process::language_of(path).is_some()
+        || process::is_rewriting_system(path)
+        || labs::is_labs(path)
+        || rcheck::is_rcheck(path)
+}

@@ -1,0 +1,183 @@
+//! `paramcheck report`: what the page shows of models, as one file of HTML, as a site, or in Markdown.
+
+pub(super) mod html;
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use clap::error::ErrorKind;
+use itertools::Itertools;
+
+use paramcheck::page::{self, Example, Language, Report, Reported, Subject};
+use paramcheck::report::text::plural;
+use paramcheck_text::source::SourceFile;
+
+use super::args::page::{ReportArguments, ReportFormat};
+use super::console::Console;
+use super::exit::Exit;
+use super::watch::Interrupt;
+use super::watch::budgets::Budgets;
+use super::{Failure, files, folders, gallery};
+
+/// The first page of a site.
+const HOME: &str = "index.html";
+
+/// A call in progress.
+struct Writer<'a> {
+    arguments: &'a ReportArguments,
+    console: &'a mut Console,
+    format: ReportFormat,
+    exit: Exit,
+}
+
+/// Runs the command.
+pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<Exit, Failure> {
+    Interrupt::install();
+    files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
+    let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
+    let is_input =
+        |path: &&Path| path.is_file() && arguments.files.iter().any(|file| files::is_same(file, path));
+    if let Some(path) = output.filter(|path| folders::is_model(path) || is_input(path)) {
+        let message =
+            format!("--output: `{}` is the name of a model; let it end in .html", files::name(path));
+        return Err(Failure::misuse(ErrorKind::ValueValidation, message));
+    }
+    let is_markdown = output.and_then(Path::extension).is_some_and(|ending| ending == "md");
+    let format =
+        arguments.format.unwrap_or(if is_markdown { ReportFormat::Markdown } else { ReportFormat::Html });
+    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved };
+    let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
+    let count = plural(examples.len(), "model");
+    let Some(path) = output else {
+        let text = writer.document(title, examples)?;
+        writer.console.print(&text)?;
+        return Ok(writer.exit);
+    };
+    let is_folder = path.is_dir() || !path.exists() && path.extension().is_none();
+    let written = match format {
+        ReportFormat::Html if is_folder => writer.site(title, examples, path).map(|()| path.join(HOME)),
+        _ => writer
+            .document(title, examples)
+            .and_then(|text| files::replace(path, &text))
+            .map(|()| path.to_owned()),
+    };
+    match written {
+        Ok(page) => writer.console.print(&format!("{}: written, {count}\n", files::name(&page)))?,
+        Err(error) => {
+            writer.console.diagnostic(&files::unwritable(&format!("`{}`", files::name(path)), &error), None);
+            return Ok(Exit::InputError);
+        }
+    }
+    Ok(writer.exit)
+}
+
+impl Writer<'_> {
+    fn problem(&mut self, message: &str) {
+        self.console.problem(message);
+        self.exit = Exit::InputError;
+    }
+
+    /// The title and the models; `None`, with the reason reported, where the call names what is not there.
+    fn read(&mut self) -> Option<(String, Vec<Example>)> {
+        let is_parameter = |word: &&PathBuf| word.to_string_lossy().contains('=') && !word.exists();
+        let (parameters, paths): (Vec<_>, Vec<_>) = self.arguments.files.iter().partition(is_parameter);
+        let (mut titles, mut examples) = (Vec::new(), Vec::new());
+        for path in &paths {
+            let mut gallery = self.console.accept(gallery::of(Some(path)))?;
+            gallery.skipped.iter().for_each(|reason| self.problem(reason));
+            for example in &mut gallery.models {
+                // Files of several folders may have one name.
+                if paths.len() > 1 {
+                    example.path =
+                        files::name(&if path.is_dir() { path.join(&example.path) } else { path.into() });
+                }
+                if example.model.language() == Language::Labs {
+                    example.model.parameters = parameters.iter().map(|word| files::name(word)).collect();
+                }
+            }
+            titles.push(gallery.title);
+            examples.append(&mut gallery.models);
+        }
+        if examples.is_empty() {
+            self.problem("there is no model to report on: name a file, or a folder with models in it");
+            return None;
+        }
+        if !parameters.is_empty() && examples.iter().all(|example| example.model.parameters.is_empty()) {
+            self.problem(&format!(
+                "`{}` is no file, and only agents (.labs) have parameters",
+                files::name(parameters[0])
+            ));
+            return None;
+        }
+        Some((titles.into_iter().exactly_one().unwrap_or_else(|_| plural(examples.len(), "model")), examples))
+    }
+
+    /// The answers about a model; what is wrong with it is reported.
+    fn answer(&mut self, example: Example) -> Option<Reported> {
+        let source = SourceFile::new(&example.path, &example.model.text);
+        let (subject, diagnostics) =
+            Subject::load(&example.model).map_err(|refusal| self.problem(&refusal.message)).ok()?;
+        self.console.diagnostics(&diagnostics, &source);
+        if subject.is_none() {
+            self.exit = Exit::InputError;
+        }
+        let title = self.console.shows_progress(false).then_some(&*source.name);
+        let reported = Budgets::run(self.arguments.limits, title, drop, |budgets| {
+            Reported::of(example, &|| budgets.fresh()).map(|reported| match self.format {
+                ReportFormat::Html => reported.illustrated(&|| budgets.fresh()),
+                ReportFormat::Markdown => reported,
+            })
+        });
+        reported.map_err(|refusal| self.problem(&format!("{}: {refusal}", source.name))).ok()
+    }
+
+    fn document(&mut self, title: String, examples: Vec<Example>) -> io::Result<String> {
+        let models = examples.into_iter().filter_map(|example| self.answer(example)).collect_vec();
+        match self.format {
+            ReportFormat::Html => html::of(&Report::new(title, models)),
+            ReportFormat::Markdown => Ok(page::markdown(&models)),
+        }
+    }
+
+    /// Writes the first page last, so that all its links lead somewhere.
+    fn site(&mut self, title: String, examples: Vec<Example>, folder: &Path) -> io::Result<()> {
+        fs::create_dir_all(folder)?;
+        let mut home = Report::new(title, Vec::new());
+        let mut taken = BTreeSet::from([HOME.to_owned()]);
+        for reported in examples.into_iter().filter_map(|example| self.answer(example)) {
+            let name = page_name(&reported.example.path, &mut taken);
+            home.cards.push(reported.card(name.clone()));
+            let report = Report::new(reported.example.path.clone(), vec![reported]);
+            files::replace(
+                &folder.join(name),
+                &html::of(&Report { home: Some(HOME.to_owned()), ..report })?,
+            )?;
+        }
+        files::replace(&folder.join(HOME), &html::of(&home)?)
+    }
+}
+
+/// A name for the page of the model at `path`: harmless in a folder and in a link, and not `taken` before.
+fn page_name(path: &str, taken: &mut BTreeSet<String>) -> String {
+    let words = path.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let mut stem = words.map(str::to_ascii_lowercase).join("-");
+    stem.truncate(100);
+    let names = (1..=taken.len() + 1).map(|number| match number {
+        1 => format!("{stem}.html"),
+        _ => format!("{stem}-{number}.html"),
+    });
+    names.into_iter().find(|name| taken.insert(name.clone())).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_stay_in_their_folder_and_apart() {
+        let mut taken = BTreeSet::from([HOME.to_owned()]);
+        let names = ["../a/B.rs", "a-b.rs", "index", "javascript:x"].map(|path| page_name(path, &mut taken));
+        assert_eq!(names, ["a-b-rs.html", "a-b-rs-2.html", "index-2.html", "javascript-x.html"]);
+    }
+}

@@ -1,0 +1,187 @@
+//! `paramcheck serve` as a program sees it: who is refused, limits, and that work ends with whoever asked.
+//!
+//! What a person sees is tested in a browser, in `web/`.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::process::Child;
+use std::time::Duration;
+
+use pretty_assertions::assert_eq;
+use serde_json::{Value, json};
+
+use super::{RING, command, file, folder, run};
+
+/// Three counters of 30,000 values each: no machine visits their states.
+const ENDLESS: &str = "system { spawn = A: 3 }
+agent A { interface = x: 0 Behaviour = x <- (x + 1 + id) % 30011; Behaviour }
+check { Never = always forall A a, x of a >= 0 }";
+
+struct Served {
+    child: Child,
+    host: String,
+    home: String,
+}
+
+impl Served {
+    fn start(arguments: &[&str]) -> Self {
+        let mut child = command(&[&["serve"], arguments].concat()).spawn().unwrap();
+        let address = BufReader::new(child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+        let (host, token) = address.strip_prefix("http://").unwrap().split_once('/').unwrap();
+        Served { child, host: host.to_owned(), home: format!("/{token}") }
+    }
+
+    /// In HTTP/1.0, whose answers come without chunks.
+    fn send(&self, path: &str, headers: &str, body: &str) -> TcpStream {
+        let mut stream = TcpStream::connect(&self.host).unwrap();
+        let request =
+            format!("POST {path} HTTP/1.0\r\n{headers}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+        stream.write_all(request.as_bytes()).unwrap();
+        stream
+    }
+
+    fn call(&self, name: &str, body: &str) -> TcpStream {
+        self.send(&format!("{}api/v1/{name}", self.home), &format!("Host: {}", self.host), body)
+    }
+
+    /// The folder in `/proc` of the one process that works for it, once there is one.
+    fn worker(&self) -> std::path::PathBuf {
+        let parent = format!("PPid:\t{}\n", self.child.id());
+        eventually(|| {
+            let mut processes = fs::read_dir("/proc").unwrap().flatten().map(|entry| entry.path());
+            processes
+                .find(|path| fs::read_to_string(path.join("status")).is_ok_and(|text| text.contains(&parent)))
+        })
+    }
+}
+
+impl Drop for Served {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// The status and the lines of a response.
+fn response(mut stream: TcpStream) -> (u16, Vec<Value>) {
+    let mut text = String::new();
+    stream.read_to_string(&mut text).unwrap();
+    let (head, body) = text.split_once("\r\n\r\n").unwrap();
+    assert!(head.contains("default-src 'none'"), "{head}");
+    (head[9..12].parse().unwrap(), body.lines().map(|line| serde_json::from_str(line).unwrap()).collect())
+}
+
+fn eventually<T>(look: impl Fn() -> Option<T>) -> T {
+    let found = (0..30_000).find_map(|_| {
+        std::thread::sleep(Duration::from_millis(10));
+        look()
+    });
+    found.expect("it never came about")
+}
+
+fn about(name: &str, text: &str) -> String {
+    format!("{:#}", json!({ "model": { "name": name, "text": text } }))
+}
+
+fn signal(name: &str, process: &std::path::Path) {
+    let line = format!("kill -{name} {}", process.file_name().unwrap().display());
+    assert!(std::process::Command::new("sh").args(["-c", &line]).status().unwrap().success());
+}
+
+fn wait_for_end(process: &std::path::Path) {
+    let is_alive = || fs::read_to_string(process.join("status")).is_ok_and(|text| !text.contains("zombie"));
+    eventually(|| (!is_alive()).then_some(()));
+}
+
+#[test]
+fn verdicts_are_streamed() {
+    let served = Served::start(&["--time-limit", "3600"]);
+    let (status, events) = response(served.call("ask", &about("ring.rs", RING)));
+    let mut verdicts: Vec<_> =
+        events.iter().filter_map(|event| event["answer"]["verdict"].as_str()).collect();
+    verdicts.sort_unstable();
+    assert_eq!((status, verdicts), (200, vec!["proved", "proved", "violated"]));
+    assert_eq!(events.last().unwrap()["event"], "done");
+}
+
+#[test]
+fn strangers_and_bad_requests_are_refused() {
+    let served = Served::start(&[]);
+    let (path, host) = (format!("{}api/v1/gallery", served.home), format!("Host: {}", served.host));
+    for (stream, expected) in [
+        (served.send(&path, "Host: example.org", "{}"), 403),
+        (served.send(&path, &format!("{host}\r\nOrigin: http://example.org"), "{}"), 403),
+        (served.send("/api/v1/gallery", &host, "{}"), 403),
+        (served.call("--help", "{}"), 404),
+        (served.call("model", "{"), 422),
+        (served.call("model", &"[".repeat(100_000)), 422),
+        (served.call("model", &" ".repeat((16 << 20) + 1)), 413),
+    ] {
+        let (status, lines) = response(stream);
+        assert_eq!((status, &lines[0]["event"]), (expected, &json!("refusal")));
+    }
+}
+
+#[test]
+fn a_limit_leaves_the_question_open() {
+    for (limits, word) in [(["0.1", "100000"], "time"), (["3600", "40"], "memory")] {
+        let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
+        let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
+        let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["answer"];
+        assert_eq!(answer["verdict"], "unknown");
+        assert!(answer["summary"].as_str().unwrap().contains(word), "{answer}");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn work_ends_when_its_connection_closes() {
+    for call in ["ask", "report"] {
+        let served = Served::start(&[]);
+        let stream = served.call(call, &about("m.labs", ENDLESS));
+        let worker = served.worker();
+        // Once it runs by itself it is stopped, so that it can't end by itself.
+        eventually(|| {
+            fs::read_to_string(worker.join("cmdline")).unwrap().contains("--attached").then_some(())
+        });
+        signal("STOP", &worker);
+        drop(stream);
+        wait_for_end(&worker);
+    }
+}
+
+#[test]
+fn work_ends_when_the_server_is_gone() {
+    let run = super::run_with(&["api", "report", "--attached"], about("m.labs", ENDLESS).replace('\n', ""));
+    assert_eq!(run.output_of(130), "");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_worker_that_dies_is_a_refusal() {
+    let served = Served::start(&[]);
+    let stream = served.call("ask", &about("m.labs", ENDLESS));
+    signal("KILL", &served.worker());
+    assert_eq!(response(stream).1.last().unwrap()["event"], "refusal");
+    assert_eq!(response(served.call("gallery", "{}")).0, 200);
+}
+
+#[test]
+fn the_examples_in_the_program_are_those_of_the_folder() {
+    let models =
+        |arguments: &[&str]| response(Served::start(arguments).call("gallery", "{}")).1[0]["models"].take();
+    let built_in = models(&[]);
+    assert_eq!([&built_in[0]["topic"], &built_in[0]["path"]], ["Begin here", "ring.rs"]);
+    assert!(built_in == models(&["examples"]));
+}
+
+#[test]
+fn what_cannot_be_served_is_said_at_once() {
+    let served = Served::start(&[]);
+    let port = served.host.split_once(':').unwrap().1;
+    assert!(run(&["serve", "--port", port]).errors_of(2).contains("cannot listen on port"));
+    assert!(run(&["serve", "no-such.rs"]).errors_of(2).contains("no-such.rs"));
+    assert!(run(&["serve", "-"]).errors_of(2).contains("name a file or a folder"));
+    assert!(run(&["serve", &file(&folder("serve"), "m.rs", [0xff])]).errors_of(2).contains("UTF-8"));
+}
