@@ -43,6 +43,11 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
             format!("--output: `{}` is the name of a model; let it end in .html", files::name(path));
         return Err(Failure::misuse(ErrorKind::ValueValidation, message));
     }
+    if output.and_then(Path::extension).is_some_and(|ending| ending == "pdf") {
+        let message =
+            "--output: no PDF is written; write a file that ends in .html, and print it from a browser";
+        return Err(Failure::misuse(ErrorKind::ValueValidation, message));
+    }
     let is_markdown = output.and_then(Path::extension).is_some_and(|ending| ending == "md");
     let format =
         arguments.format.unwrap_or(if is_markdown { ReportFormat::Markdown } else { ReportFormat::Html });
@@ -89,8 +94,7 @@ impl Writer<'_> {
             for example in &mut gallery.models {
                 // Files of several folders may have one name.
                 if paths.len() > 1 {
-                    example.path =
-                        files::name(&if path.is_dir() { path.join(&example.path) } else { path.into() });
+                    example.path = located(path, example);
                 }
                 if example.model.language() == Language::Labs {
                     example.model.parameters = parameters.iter().map(|word| files::name(word)).collect();
@@ -113,9 +117,17 @@ impl Writer<'_> {
         Some((titles.into_iter().exactly_one().unwrap_or_else(|_| plural(examples.len(), "model")), examples))
     }
 
+    /// Where the caller finds the file of a model.
+    fn file_of(&self, example: &Example) -> String {
+        match self.arguments.files.iter().filter(|path| path.exists()).exactly_one() {
+            Ok(root) => located(root, example),
+            Err(_) => example.path.clone(),
+        }
+    }
+
     /// The answers about a model; what is wrong with it is reported.
     fn answer(&mut self, example: Example) -> Option<Reported> {
-        let source = SourceFile::new(&example.path, &example.model.text);
+        let source = SourceFile::new(self.file_of(&example), &example.model.text);
         let (subject, diagnostics) =
             Subject::load(&example.model).map_err(|refusal| self.problem(&refusal.message)).ok()?;
         self.console.diagnostics(&diagnostics, &source);
@@ -156,6 +168,11 @@ impl Writer<'_> {
         }
         files::replace(&folder.join(HOME), &html::of(&home)?)
     }
+}
+
+/// The file of a model that was found at `root`.
+fn located(root: &Path, example: &Example) -> String {
+    files::name(&if root.is_dir() { root.join(&example.path) } else { root.into() })
 }
 
 /// A name for the page of the model at `path`: harmless in a folder and in a link, and not `taken` before.

@@ -59,7 +59,7 @@ pub(crate) struct ReportArguments {
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::AnyPath)]
     pub files: Vec<PathBuf>,
 
-    /// Write to this file instead of standard output; a folder, or a new name without an ending, gets a site
+    /// Write to this file instead of standard output. In HTML, a folder or a new name without an ending gets a site
     #[arg(short, long, value_name = "PATH", value_hint = ValueHint::AnyPath)]
     pub output: Option<PathBuf>,
 

@@ -11,7 +11,7 @@ use super::{RING, file, folder, run};
 fn markdown_has_verdicts_and_evidence() {
     let models = ["examples/philosophers/alt-philo-sym.rs", "examples/ccs/2pc.ccs"];
     let run = run(&["report", models[0], models[1], "--format", "markdown", "--time-limit", "3600"]);
-    insta::assert_snapshot!(run.output_beside_warnings(0));
+    insta::assert_snapshot!(run.output_of(0));
 }
 
 #[test]

@@ -15,8 +15,8 @@ use super::{RING, command, file, folder, run};
 
 /// Three counters of 30,000 values each: no machine visits their states.
 const ENDLESS: &str = "system { spawn = A: 3 }
-agent A { interface = x: 0 Behaviour = x <- (x + 1 + id) % 30011; Behaviour }
-check { Never = always forall A a, x of a >= 0 }";
+agent A { interface = x: 0 Behavior = x <- (x + 1 + id) % 30011; Behavior }
+check { Never = always exists A a, x of a != 29999 }";
 
 struct Served {
     child: Child,
