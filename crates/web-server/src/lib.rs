@@ -121,6 +121,9 @@ fn router(shared: Arc<Shared>) -> Router {
     router
         .route(home.trim_end_matches('/'), get(axum::response::Redirect::temporary(&home)))
         .fallback(async || not_found())
+        .method_not_allowed_fallback(async || {
+            refusal(StatusCode::METHOD_NOT_ALLOWED, "this method is not served here", "a call is a POST")
+        })
         .layer(DefaultBodyLimit::max(MAX_BODY))
         .layer(middleware::from_fn_with_state(Arc::clone(&shared), guarded))
         .with_state(shared)

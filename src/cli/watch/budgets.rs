@@ -42,12 +42,18 @@ impl Budgets {
     /// A budget that begins now.
     pub(in crate::cli) fn fresh(&self) -> Budget {
         let budget = Budget { begin: Some(Instant::now()), ..Budget::for_duration(self.limits.time_limit) };
+        check_memory(Some(self.memory()), &budget, &mut None);
         *self.latest.lock().unwrap_or_else(PoisonError::into_inner) = (budget.clone(), None);
         budget
     }
 
+    /// The limit in bytes.
+    fn memory(&self) -> u64 {
+        self.limits.memory_limit.saturating_mul(1 << 20)
+    }
+
     fn stand_by(&self, title: Option<&str>, overrun: fn(Stop), done: &Signal) {
-        let memory = self.limits.memory_limit.saturating_mul(1 << 20);
+        let memory = self.memory();
         let (begin, mut next_draw) = (Instant::now(), FIRST_DRAW);
         while !done.wait(POLL) {
             let (budget, most) = &mut *self.latest.lock().unwrap_or_else(PoisonError::into_inner);

@@ -13,10 +13,10 @@ use serde_json::{Value, json};
 
 use super::{RING, command, file, folder, run};
 
-/// Three counters of 30,000 values each: no machine visits their states.
-const ENDLESS: &str = "system { spawn = A: 3 }
-agent A { interface = x: 0 Behavior = x <- (x + 1 + id) % 30011; Behavior }
-check { Never = always exists A a, x of a != 29999 }";
+/// More states than can be visited, and 12^4 sums to work out in each.
+const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
+agent A { interface = x: 0 Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior }
+check { Meet = always forall A a, forall A b, forall A c, forall A d, x of a + x of b + x of c + x of d != 1000 }";
 
 struct Served {
     child: Child,
@@ -125,7 +125,7 @@ fn strangers_and_bad_requests_are_refused() {
 
 #[test]
 fn a_limit_leaves_the_question_open() {
-    for (limits, word) in [(["0.1", "100000"], "time"), (["3600", "40"], "memory")] {
+    for (limits, word) in [(["0", "100000"], "time"), (["3600", "1"], "memory")] {
         let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
         let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
         let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["answer"];
