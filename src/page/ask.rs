@@ -14,7 +14,10 @@ use serde::{Deserialize, Serialize};
 use paramcheck_text::limits::Budget;
 
 use super::decided::Decided;
-use super::{Answer, Evidence, Model, ModelAnswer, Question, Refusal, Subject, about, evidence, question};
+use super::{
+    Answer, Candidate, Evidence, Model, ModelAnswer, Question, Refusal, Subject, about, evidence, question,
+    unknown,
+};
 
 /// What a turn is for.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -69,6 +72,13 @@ pub enum AskEvent {
         /// The verdict.
         answer: Answer,
     },
+    /// Follows the verdict on an open error. The evidence has it again, with advice.
+    Candidate {
+        /// The question.
+        id: String,
+        /// What could not be excluded.
+        candidate: Candidate,
+    },
     /// Comes some time after the verdict.
     Evidence {
         /// The question.
@@ -122,7 +132,7 @@ impl<'a> Queue<'a> {
     fn run(mut self, budget: &dyn Fn() -> Budget) -> Result<(), Refusal> {
         let mut outcome = Ok(());
         while let Some((place, decided)) = self.waiting.pop_first() {
-            outcome = outcome.and(self.work(place, decided, budget()));
+            outcome = outcome.and(self.work(place, decided, budget));
         }
         outcome
     }
@@ -132,23 +142,26 @@ impl<'a> Queue<'a> {
         &mut self,
         (turn, position): (usize, usize),
         decided: Option<Decided<'a>>,
-        budget: Budget,
+        fresh: &dyn Fn() -> Budget,
     ) -> Result<(), Refusal> {
         let (subject, emit, id) = (self.subject, self.emit, &self.questions[position].id);
         // Who is alone holds nobody up.
         let length = TURNS[turn].1.filter(|_| !self.waiting.is_empty()).map(Duration::from_millis);
         let tell = |text| emit(AskEvent::Progress { id: id.clone(), text });
         if let Some(decided) = decided {
-            match turn::take(budget, length, &|_| (), |budget| evidence::of(subject, &decided, budget)) {
+            match turn::take(fresh(), length, &|_| (), |budget| evidence::of(subject, &decided, budget)) {
                 Some(evidence) => emit(AskEvent::Evidence { id: id.clone(), evidence: evidence? }),
                 None => self.wait(turn, position, Some(decided)),
             }
         } else if let Some(decided) =
-            turn::take(budget, length, &tell, |budget| (self.decide)(position, budget))
+            turn::take(fresh(), length, &tell, |budget| (self.decide)(position, budget))
         {
             let decided = decided?;
             emit(AskEvent::Verdict { answer: decided.answer(id)? });
             if self.has_evidence {
+                if let Some(candidate) = unknown::early_candidate(&decided, &fresh()) {
+                    emit(AskEvent::Candidate { id: id.clone(), candidate });
+                }
                 self.wait(0, position, Some(decided));
             }
         } else {

@@ -44,10 +44,9 @@ fn section(model: &Reported) -> Vec<String> {
 fn evidence(evidence: &Evidence) -> Vec<String> {
     match evidence {
         Evidence::Proved { proof, checked, .. } => {
-            let sets = proof
-                .iter()
-                .flat_map(|proof| &proof.sets)
-                .map(|set| format!("{}: {}", set.kind, set.summary));
+            let sets = proof.iter().flat_map(|proof| &proof.sets).map(|set| {
+                format!("{}: {}", set.kind, [&set.summary].into_iter().chain(&set.alike).join("; likewise, "))
+            });
             vec![list(sets.chain(proof.iter().flat_map(|proof| proof.remarks.clone()))), prose(checked)]
         }
         Evidence::Violated { run: None } => Vec::new(),

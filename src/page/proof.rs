@@ -57,6 +57,8 @@ pub struct ProofSet {
     pub kind: String,
     /// What always holds, and of what.
     pub summary: String,
+    /// The same of the first few families like it, whose sets are among the members.
+    pub alike: Vec<String>,
     /// Why it always holds.
     pub because: String,
     /// The first of its sets in the instance.

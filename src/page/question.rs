@@ -30,6 +30,8 @@ pub struct Question {
     pub kind: &'static str,
     /// Its definition.
     pub formula: String,
+    /// What holds if it is proved, with formulas between backquotes. Of an error: that it never happens.
+    pub claim: String,
     /// Where it is defined, from 1.
     pub line: Option<usize>,
 }
@@ -39,13 +41,20 @@ pub(super) fn all(subject: &Subject) -> Vec<Question> {
     let text = &subject.source().text;
     let breaks: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
     let (mut questions, mut ids) = (Vec::new(), FxHashSet::default());
-    let mut add = |kind, name: &str, formula, span: Option<Span>| {
+    let mut add = |kind, name: &str, formula: String, span: Option<Span>| {
         let mut id = name.to_owned();
         while !ids.insert(id.clone()) {
             id.push('\'');
         }
         let line = span.map(|span| breaks.partition_point(|&at| at < span.start) + 1);
-        questions.push(Question { id, name: name.to_owned(), kind, formula, line });
+        questions.push(Question {
+            id,
+            name: name.to_owned(),
+            kind,
+            claim: claim(kind, &formula),
+            formula,
+            line,
+        });
     };
     match subject {
         Subject::Rewriting { system, .. } => {
@@ -80,6 +89,17 @@ pub(super) fn all(subject: &Subject) -> Vec<Question> {
         }
     }
     questions
+}
+
+/// "Proved" beside the bare formula of an error would read as the opposite of the truth.
+fn claim(kind: &str, formula: &str) -> String {
+    match (kind, formula) {
+        ("error" | "check", "deadlock") => "never stuck".to_owned(),
+        ("error", "pattern forbidden") => "never what a rule forbids".to_owned(),
+        ("error", _) => format!("never `{formula}`"),
+        ("check", NO_FAULT) => formula.to_owned(),
+        _ => format!("`{formula}`"),
+    }
 }
 
 /// The errors that are asked about.

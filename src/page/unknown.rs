@@ -12,13 +12,16 @@ use paramcheck_verdict::live::{LiveUnknown, LiveVerdict};
 use paramcheck_verdict::{self as verdict, Status, Verdict};
 
 use super::common::sentence;
-use super::decided::options;
+use super::decided::{Decided, options};
 use super::{Evidence, Picture, PictureKind, drawing};
 use crate::picture::{self, View};
 use crate::report::advice::{self, Call};
 use crate::report::live::LiveQuestion;
 use crate::report::text::plural;
 use crate::report::{Explored, Question, Reason, build};
+
+/// The work for an early candidate, in looks at the budget. The nearest marking is searched first.
+const MAX_EARLY_WORK: u64 = 200;
 
 const MORE_TIME: &str = "give it more time, or try a simpler model: it may show the same";
 const MORE_MEMORY: &str = "give it more memory, or try a simpler model: it may show the same";
@@ -78,7 +81,17 @@ pub(super) fn of_error(file: &str, system: &System, verdict: &Verdict, budget: &
     }
 }
 
-/// The same for a live property.
+/// The candidate of an open error, at once: advice may take many times as long as the verdict.
+pub(super) fn early_candidate(decided: &Decided<'_>, budget: &Budget) -> Option<Candidate> {
+    let Decided::Error(system, verdict) = decided else { return None };
+    let Status::Unknown(_) = verdict.status else { return None };
+    match of_error("", system, verdict, &budget.with_work(MAX_EARLY_WORK)) {
+        Evidence::Unknown { candidate, .. } => candidate,
+        _ => None,
+    }
+}
+
+/// As [`of_error`], for a live property.
 pub(super) fn of_live(file: &str, system: &System, verdict: &LiveVerdict) -> Evidence {
     let mut report = LiveQuestion::new(system, verdict);
     advice::live::add(&mut report, system, &call(file), false);

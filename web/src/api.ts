@@ -52,6 +52,8 @@ export interface Question {
   /** As the language calls it: `error`, `live`, `check`, `property`, `spec`. */
   kind: string;
   formula: string;
+  /** What holds if it is proved, with formulas between backquotes. Of an error: that it never happens. */
+  claim: string;
   /** Where it stands, from 1. */
   line: number | null;
 }
@@ -89,6 +91,7 @@ export interface Value {
 }
 
 export interface Step {
+  /** What is done; after ` — `, if that is there, what comes of it. */
   text: string;
   /** What it lights: the interaction and its participants, edges of automata. */
   keys: string[];
@@ -120,11 +123,11 @@ export interface Run {
   frames: Frame[];
   /** Of a lasso: the last step leads back to where this many steps led. */
   loop_start: number | null;
-  /** The keys of the components that make the error true at the end. */
+  /** The keys of the components that make the error true at the end; in a lasso, who waits in vain. */
   culprits: string[];
   /** The `choices` of `step` that take these steps, one for each frame; null where the simulator can't. */
   choices: number[] | null;
-  /** The file for `paramcheck replay`. */
+  /** The file for `paramcheck replay`; of a process, for `paramcheck draw --trace`. */
   trace: Document | null;
 }
 
@@ -135,13 +138,15 @@ export interface Proof {
   sets: {
     kind: string;
     summary: string;
+    /** The same of the first few families like it, whose sets are among the members. */
+    alike: string[];
     because: string;
     /** Its members in this instance, the first few: the places in words, and coloured in. */
     members: { places: string[]; picture: Picture }[];
   }[];
   /** What else it rests on, and why this excludes the error: a sentence each. */
   remarks: string[];
-  /** Of a live property: its limit. */
+  /** Where there are no sets, as for a live property: the instance that the remarks speak of. */
   pictures: Picture[];
 }
 
@@ -180,6 +185,7 @@ export type AskEvent =
   | { event: "model"; model: ModelAnswer }
   | { event: "progress"; id: string; text: string }
   | { event: "verdict"; answer: Answer }
+  | { event: "candidate"; id: string; candidate: Candidate }
   | { event: "evidence"; id: string; evidence: Evidence }
   | { event: "done" }
   | Refusal;

@@ -2,6 +2,7 @@
 import { render } from "preact";
 import type { Report } from "./api";
 import { Failure } from "./parts/Loaded";
+import { restoreTheme } from "./util/theme";
 import { ReportView } from "./written/ReportView";
 import "./style/shared.css";
 import "./style/print.css";
@@ -11,6 +12,7 @@ async function unpack(base64: string): Promise<Report> {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json();
 }
 
+restoreTheme();
 const app = document.getElementById("app")!;
 unpack(document.getElementById("data")?.textContent ?? "").then(
   (report) => render(<ReportView report={report} />, app),

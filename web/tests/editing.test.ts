@@ -27,6 +27,12 @@ scenario("a diagnostic is fixed by typing", async (page) => {
   assert.equal(await page.locator(".cm-lintRange-error").innerText(), "usy");
   assert.equal(await count(page, "[data-verdict]"), 0);
   await settled(page);
+  const bottom = (selector: string) =>
+    page
+      .locator(selector)
+      .boundingBox()
+      .then((box) => box!.y + box!.height);
+  await until(async () => (await bottom(".cm-lintRange-error")) <= (await bottom(".editor")));
   await audit(page, "diagnostic");
   await page.locator(".diagnostics button").click();
   await page.keyboard.type("b");
@@ -49,8 +55,8 @@ scenario("a verdict is stale from the key on, before any answer comes", async (p
 });
 
 scenario("stopping, and closing the page, end the search", async (page) => {
-  // No limit of time may end it instead.
-  const patient = await serve("examples/ring.rs", "--time-limit", "3600");
+  // Its own server, so that all children are of this page.
+  const patient = await serve("examples/ring.rs");
   try {
     await page.goto(`${patient.address}#gallery`);
     await upload(page, "Open a file", "endless.labs", ENDLESS);
@@ -87,6 +93,19 @@ scenario("two pages keep their own edits over a reload, until they revert", asyn
   assert.equal(await count(page, ".cm-line:has-text('mine')"), 0);
   await page.reload();
   assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
+});
+
+scenario("the choice of light or dark outlasts a reload", async (page) => {
+  const ground = () => page.evaluate("getComputedStyle(document.body).backgroundColor");
+  await visit(page, "ring.rs");
+  const light = await ground();
+  await press(page, "Light or dark");
+  const dark = await ground();
+  assert.notEqual(dark, light);
+  await page.reload();
+  assert.equal(await ground(), dark);
+  await press(page, "Light or dark");
+  assert.equal(await ground(), light);
 });
 
 scenario("parameters and the schedule change verdicts", async (page) => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { count, question, saved, see, settled, shoot, show } from "./support/actions";
-import { read, run, SCRATCH, serve } from "./support/program";
+import { read, run, SCRATCH, serve, UNHURRIED } from "./support/program";
 import { scenario, server, visit } from "./support/session";
 
 const NAME = `"'><img class=evil src=x onerror=alert(1)>{{script}}#%&.rws`;
@@ -39,21 +39,27 @@ scenario("a hostile name and text stay text: on the page, in a report, in a site
   await show(page, "Source");
   await see(page, ".listing", COMMENT);
   await isHarmless();
-  run("report", folder, "--output", join(SCRATCH, "site"));
+  run("report", ...UNHURRIED, folder, "--output", join(SCRATCH, "site"));
   await enter(pathToFileURL(join(SCRATCH, "site/index.html")).href);
 });
 
-scenario("of a hostile picture only shapes are left", async (page) => {
-  const svg = `<svg viewBox="0 0 9 9" onload="alert(1)"><script>alert(2)</script><style>*{display:none}</style>
+// Without the content security policy, so that the page alone must keep it from running.
+scenario(
+  "of a hostile picture only shapes are left",
+  async (page) => {
+    const svg = `<svg viewBox="0 0 9 9" onload="alert(1)"><script>alert(2)</script><style>*{display:none}</style>
     <a href="javascript:alert(3)"><rect width="9" height="9" onclick="alert(4)"/></a>
     <foreignObject><p>alert</p></foreignObject></svg>`;
-  const pictures = [{ kind: "architecture", title: "hostile", svg, missing: null }];
-  await page.route("**/draw", (route) => route.fulfill({ json: { instance: null, size: null, pictures } }));
-  await visit(page, "ring.rs");
-  await show(page, "Pictures");
-  assert.equal(await count(page, ".paper svg *"), 1);
-  assert.doesNotMatch(await page.locator(".paper").innerHTML(), /alert/);
-});
+    const pictures = [{ kind: "architecture", title: "hostile", svg, missing: null }];
+    await page.route("**/draw", (route) => route.fulfill({ json: { instance: null, size: null, pictures } }));
+    await visit(page, "ring.rs");
+    await show(page, "Pictures");
+    assert.equal(await count(page, ".paper svg *"), 1);
+    assert.doesNotMatch(await page.locator(".paper").innerHTML(), /alert/);
+    await page.locator(".paper rect").click();
+  },
+  { bypassCSP: true },
+);
 
 scenario("the browser is refused under a foreign name for this machine", async (page) => {
   const response = await page.goto(server.address.replace("127.0.0.1", "evil.localhost"));

@@ -31,7 +31,11 @@ for (const { language, path, proved, violated } of MODELS) {
     assert.ok(await count(page, ".of-automata .is-here"), "the current locations");
     await look("violated");
     assert.match(read(await saved(page, "Download picture")), /^<svg[^>]* xmlns=/);
-    assert.match(run("replay", `examples/${path}`, await saved(page, "Download trace")), /step/);
+    const trace = await saved(page, "Download trace");
+    assert.match(run("draw", `examples/${path}`, "--trace", trace), /<svg/);
+    // Processes have no `replay`.
+    if (language !== "ccs" && language !== "choreography")
+      assert.match(run("replay", `examples/${path}`, trace), /step/);
 
     await press(page, "Open in simulator");
     assert.equal(await state(), end);

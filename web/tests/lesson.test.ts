@@ -52,6 +52,41 @@ scenario("a proof grows to 12 components, and is certified", async (page) => {
   assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /exclusion/);
 });
 
+scenario("the edits of the lesson in docs/web.md break the ring and mend the table", async (page) => {
+  async function edit(path: string, from: string, to: string) {
+    await editor(page).press("Control+a");
+    await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));
+  }
+  await visit(page, "ring.rs");
+  await see(page, "[data-verdict=proved] .claim", "never #Node.busy >= 2");
+  await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
+  await question(page, "exclusion", "violated").waitFor();
+
+  const table = "philosophers/alt-philo-sym.rs";
+  await visit(page, table);
+  await question(page, "forbidden", "proved").waitFor();
+  await open(page, "deadlock", "violated");
+  await slider(page, "Step").press("End");
+  await see(page, ".wrong", "deadlock");
+  await page.setViewportSize({ width: 1680, height: 940 });
+  await page.evaluate("document.activeElement.blur(); document.querySelector('.answers').scrollTo(0, 0)");
+  // This is docs/pictures/page.png.
+  await shoot(page, "page");
+  await edit(table, "seat(r, z, l)", "seat(l, z, r)");
+  await question(page, "deadlock", "proved").waitFor();
+});
+
+scenario("a lasso names and marks who starves", async (page) => {
+  const text = read("examples/philosophers/everybody-eats.rs").replaceAll("fair strong", "fair weak");
+  await page.goto(server.address);
+  await upload(page, "Open a file", "weak.rs", text);
+  await page.locator("[data-verdict=violated] h2 button").first().click();
+  await see(page, ".looping", /Phil#\d waits in vain/);
+  await slider(page, "Step").press("End");
+  await press(page, "Previous step");
+  assert.equal(await count(page, ".of-architecture .is-culprit"), 1);
+});
+
 scenario("a lasso goes round, and can be printed", async (page) => {
   await visit(page, "philosophers/polite.rs");
   await open(page, "meal", "violated");
@@ -117,7 +152,10 @@ scenario("a comparison names the verdict that changed", async (page) => {
   for (const _ of "2;\n") await page.keyboard.press("Backspace");
   await append(page, "1;\n");
   await show(page, "Compare");
-  assert.match(await page.locator("tr.changed").innerText(), /exclusion.*proved.*violated/s);
+  assert.match(
+    await page.locator("tr.changed").innerText(),
+    /exclusion.*differs.*proved.*>= 2.*violated.*>= 1/s,
+  );
   await audit(page, "compare");
   await press(page, "Keep this version");
   await see(page, "[role=status]", "0 verdicts changed.");

@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { audit, count, open, question, saved, see, settled, shoot, show, slider } from "./support/actions";
 import { MODELS } from "./support/models";
-import { read, run, SCRATCH } from "./support/program";
+import { read, run, SCRATCH, UNHURRIED } from "./support/program";
 import { scenario } from "./support/session";
 
 async function openReport(page: Page, paths: string[], output: string, first = "") {
-  run("report", ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
+  run("report", ...UNHURRIED, ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
   const file = join(SCRATCH, output, first);
   assert.ok(statSync(file).size < 1e6);
   await page.context().setOffline(true);

@@ -62,6 +62,15 @@ test("the gallery, a growth, proofs, certificates and a report", async () => {
   fits("Report", JSON.parse(gunzipSync(Buffer.from(data, "base64")).toString()));
 });
 
+test("the candidate of an open error comes before its advice", async () => {
+  const all = await call("ask", { model: example("unknown/votes.rs"), questions: ["mixed"] });
+  const [early, late] = all.slice(-3);
+  assert.ok(
+    early?.event === "candidate" && late?.event === "evidence" && late.evidence.verdict === "unknown",
+  );
+  assert.deepEqual(early.candidate, late.evidence.candidate);
+});
+
 test("a refusal", async () => {
   const response = await post("step", { model: example("ring.rs"), choices: [99] });
   assert.ok(!response.ok);

@@ -28,8 +28,7 @@ const FORMULA: &str = "the formula is too large for the plain rules";
 const FAULTY: &str = "a run leads to a fault";
 
 fn decided(holds: bool, states: usize) -> Cell {
-    let (verdict, word) = if holds { (Verdict::Proved, "holds") } else { (Verdict::Violated, "violated") };
-    Cell::new(verdict, format!("{word}, {}", plural(states, "state")))
+    Cell::new(if holds { Verdict::Proved } else { Verdict::Violated }, plural(states, "state"))
 }
 
 /// A check of a process.

@@ -88,7 +88,7 @@ fn cell(report: &Crosscheck, question: &Compared, size: usize) -> Cell {
             match total.reached.get(name) {
                 Some(Some(true)) => Cell::new(Verdict::Violated, "reached"),
                 Some(Some(false)) if total.complete => {
-                    Cell::new(Verdict::Proved, format!("not in {}", plural(total.states, "state")))
+                    Cell::new(Verdict::Proved, format!("not reached, {}", plural(total.states, "state")))
                 }
                 _ => open(),
             }

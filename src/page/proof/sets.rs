@@ -82,9 +82,11 @@ pub(super) fn shown(
             let nth = if all.len() > 1 { format!(".{nth}") } else { String::new() };
             member(system, instance, weights, format!("Set {number}{nth} ({})", set.kind))
         });
+        let alike = set.alike_summaries.iter().filter(|other| **other != set.summary).unique();
         Ok(ProofSet {
             kind: set.kind.clone(),
             summary: summary(set),
+            alike: alike.take(MAX_MEMBERS).cloned().collect(),
             because: with_list(&set.because, &set.steps),
             members: members.collect(),
         })
@@ -92,18 +94,16 @@ pub(super) fn shown(
     families(&explained.explanation).into_iter().zip(1..=MAX_FAMILIES).map(show).collect()
 }
 
-/// What always holds of a family, and of those like it.
+/// What always holds of a family.
 fn summary(set: &ShownSet) -> String {
-    let own = if set.nodes.is_empty() {
+    if set.nodes.is_empty() {
         with_list(&set.says, &set.places)
     } else if set.kind.parse().is_ok_and(InvariantKind::is_weighted) {
         // A picture does not show what is added up.
         format!("{} ({})", set.summary, set.nodes.iter().chain(&set.places).join("; "))
     } else {
         set.summary.clone()
-    };
-    let alike = set.alike_summaries.iter().filter(|other| **other != set.summary).unique();
-    [&own].into_iter().chain(alike.take(MAX_MEMBERS)).join("; likewise, ")
+    }
 }
 
 fn with_list(head: &str, items: &[String]) -> String {

@@ -7,7 +7,7 @@ import { Diagnostics, diagnosticsOf } from "../parts/Diagnostics";
 import { highlighting, offset, reading, underlines, writing } from "./setup";
 
 const language = new Compartment();
-/** Off at first: many models have drawings in their comments. */
+/** Can be switched off: many models have drawings in their comments. */
 const wrapping = new Compartment();
 
 /** The text of a model, with its diagnostics in it and below it. */
@@ -32,7 +32,13 @@ export function Editor({
     });
     return new EditorView({
       doc: model.text,
-      extensions: [reading("Model"), writing, language.of([]), wrapping.of([]), listener],
+      extensions: [
+        reading("Model"),
+        writing,
+        language.of([]),
+        wrapping.of(EditorView.lineWrapping),
+        listener,
+      ],
     });
   }, []);
 
@@ -54,6 +60,8 @@ export function Editor({
   useLayoutEffect(() => {
     const own = diagnosticsOf(about).filter(({ source }) => source === model.name);
     view.dispatch(setDiagnostics(view.state, underlines(view.state.doc, own)));
+    // Their list takes room from the text, and must not hide the line that is being typed.
+    if (own.length > 0 && view.hasFocus) view.dispatch({ scrollIntoView: true });
   }, [about]);
 
   function wrap(isOn: boolean) {
@@ -70,7 +78,7 @@ export function Editor({
         <Diagnostics about={about} onPlace={goTo} />
       </div>
       <label class="wrapping row tight faint small">
-        <input type="checkbox" onChange={(event) => wrap(event.currentTarget.checked)} />
+        <input type="checkbox" defaultChecked onChange={(event) => wrap(event.currentTarget.checked)} />
         Wrap long lines
       </label>
     </>

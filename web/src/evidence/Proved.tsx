@@ -7,7 +7,7 @@ import { Prose } from "../parts/Prose";
 import { Figure, Figures } from "../picture/Figure";
 import { download } from "../util/download";
 import { useLoad, useStateOf } from "../util/hooks";
-import { capitalised } from "../util/words";
+import { capitalised, sentence } from "../util/words";
 import type { Source } from "./source";
 
 export function ProofView({ proof, source }: { proof: Proof; source: Source }) {
@@ -47,10 +47,10 @@ function SetView({ set, number }: { set: Proof["sets"][number]; number: number }
           Set {number}: {set.kind}
         </h3>
         <p class="lead">
-          <Prose text={set.summary} />
+          <Prose text={sentence(set.summary)} />
         </p>
         <p class="faint">
-          <Prose text={set.because} />
+          <Prose text={sentence(set.because)} />
         </p>
         {set.members.length > 1 && (
           <div class="row tight controls" role="group" aria-label={`Examples of set ${number}`}>
@@ -68,6 +68,18 @@ function SetView({ set, number }: { set: Proof["sets"][number]; number: number }
               <li>{place}</li>
             ))}
           </ul>
+        )}
+        {set.alike.length > 0 && (
+          <details>
+            <summary>Sets like it</summary>
+            <ul class="advice small">
+              {set.alike.map((text) => (
+                <li>
+                  <Prose text={sentence(text)} />
+                </li>
+              ))}
+            </ul>
+          </details>
         )}
       </div>
     </div>

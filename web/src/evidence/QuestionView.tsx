@@ -11,7 +11,7 @@ import { Unknown } from "./Unknown";
 import { Violated } from "./Violated";
 
 interface Props {
-  question: Pick<Question, "name" | "formula">;
+  question: Pick<Question, "name" | "claim">;
   answer?: Answer;
   evidence?: Evidence;
   /** Whether answer and evidence are about an earlier text. */
@@ -47,7 +47,10 @@ export function QuestionView({
         <button aria-expanded={isOpen} onClick={onToggle}>
           {current ? <Badge verdict={current.verdict} /> : <span class="badge stale">{without}</span>}
           <span class="about">
-            <b>{question.name}</b> {question.formula !== question.name && <code>{question.formula}</code>}
+            <b>{question.name}</b>{" "}
+            <span class="claim">
+              <Prose text={question.claim} />
+            </span>
             <span class="faint">
               <Prose text={current?.summary ?? progress ?? "not answered for this text"} />
             </span>
@@ -60,7 +63,10 @@ export function QuestionView({
           {evidence ? (
             <EvidenceView evidence={evidence} source={source} />
           ) : (
-            progress && <Waiting text="Working" />
+            progress && <Waiting text={answer ? "Working out the evidence" : "Asking"} />
+          )}
+          {progress && evidence?.verdict === "unknown" && evidence.advice.length === 0 && (
+            <Waiting text="Looking for what to try next" />
           )}
           {answer && (
             <details open={evidence ? isBare(evidence) : !progress}>

@@ -42,7 +42,7 @@ export function Topics<T extends Entry>({
             {count(found.length, "model")}
           </span>
         </div>
-        <div class="row tight chips" role="group" aria-label="Topics">
+        <div class="row tight chips" role="group" aria-label="Topics" hidden={topicsOf(entries).length < 2}>
           {topicsOf(entries).map((topic) => (
             <button aria-pressed={topic === only} onClick={() => setOnly(topic === only ? null : topic)}>
               {heading(topic)}

@@ -78,6 +78,10 @@ function learn(known: Known, news: News, model: Model): Known {
       return change(news.id, { progress: news.text });
     case "verdict":
       return change(news.answer.id, { of: model, answer: news.answer, evidence: undefined });
+    case "candidate":
+      return change(news.id, {
+        evidence: { verdict: "unknown", candidate: news.candidate, pictures: [], advice: [] },
+      });
     case "evidence":
       return change(news.id, { evidence: news.evidence });
   }

@@ -2,6 +2,9 @@ import type { CrosscheckAnswer } from "../api";
 import { Badge } from "./Badge";
 import { Table } from "./Table";
 
+/** "Proved" is kept for the verdict: a cell may speak of one size only. */
+const WORDS = { proved: "holds", violated: "violated", unknown: "unknown" };
+
 /** Each verdict beside what other ways to decide it have found. */
 export function CrosscheckTable({ answer: { columns, rows } }: { answer: CrosscheckAnswer }) {
   const disputed = rows.filter((row) => !row.agrees).map((row) => row.name);
@@ -21,8 +24,8 @@ export function CrosscheckTable({ answer: { columns, rows } }: { answer: Crossch
             </td>
             {row.cells.map(({ verdict, text }) => (
               <td>
-                {verdict && <Badge verdict={verdict} />}
-                {text !== verdict && <p class="faint small">{text}</p>}
+                {verdict && <Badge verdict={verdict} text={WORDS[verdict]} />}
+                {text !== (verdict && WORDS[verdict]) && <p class="faint small">{text}</p>}
               </td>
             ))}
           </tr>

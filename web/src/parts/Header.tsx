@@ -1,15 +1,7 @@
 /** The bar on top of every page, with the switch between light and dark. */
 import type { ComponentChildren } from "preact";
+import { switchTheme } from "../util/theme";
 import { Button } from "./controls";
-
-function switchTheme() {
-  const { style } = document.documentElement;
-  const isDark = style.colorScheme
-    ? style.colorScheme === "dark"
-    : matchMedia("(prefers-color-scheme: dark)").matches;
-  style.colorScheme = isDark ? "light" : "dark";
-  style.setProperty("--picture-filter", isDark ? "none" : "var(--darkened)");
-}
 
 export function Header({
   title,

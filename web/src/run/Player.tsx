@@ -58,14 +58,17 @@ export function Player({ run, position, onPosition }: Positioned) {
   );
 }
 
-/** Says which steps repeat. */
+/** Says which steps repeat, and who suffers from it. */
 export function LoopNote({ run }: { run: Run }) {
   if (run.loop_start === null) return null;
-  if (!isLasso(run)) return <p class="looping">The run stays in its last state for ever.</p>;
+  const waiting = run.cells
+    .filter(({ key }) => key && run.culprits.includes(key))
+    .map(({ owner }) => ` ${owner} waits in vain.`);
+  if (!isLasso(run)) return <p class="looping">The run stays in its last state for ever.{waiting}</p>;
   const [first, last] = [run.loop_start + 1, run.frames.length];
   return (
     <p class="looping">
-      ↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} for ever.
+      ↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} for ever.{waiting}
     </p>
   );
 }

@@ -7,7 +7,7 @@ import { Table } from "../parts/Table";
 import { Figure, Figures } from "../picture/Figure";
 import type { Marks } from "../picture/svg";
 import { download } from "../util/download";
-import { momentOf, nameOf, type Moment } from "./moment";
+import { momentOf, nameOf, partsOf, type Moment } from "./moment";
 import { LoopNote, Player, type Positioned } from "./Player";
 import { StepList } from "./StepList";
 
@@ -60,10 +60,11 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
 
 /** The last step and what it changed, in words. */
 function Happening({ moment: { step, rows, wrong } }: { moment: Moment }) {
+  const [deed] = partsOf(step?.text ?? "At the start");
   return (
     <div class="happening" role="status">
-      <b>{step?.text ?? "At the start"}</b>
-      {step?.line && <span class="faint"> line&nbsp;{step.line}</span>}
+      <b>{deed}</b>
+      {step?.line && !deed.includes(`line ${step.line}`) && <span class="faint"> line&nbsp;{step.line}</span>}
       {rows.map(
         ({ cell, value, before }) =>
           before !== undefined && (

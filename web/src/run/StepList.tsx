@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { reveal } from "../util/scroll";
-import { isInLoop } from "./moment";
+import { isInLoop, partsOf } from "./moment";
 import type { Positioned } from "./Player";
 
 /** Of a very long run, only so many steps before and after the current one are listed. */
@@ -31,10 +31,19 @@ export function StepList({ run, position, onPosition }: Positioned) {
             tabIndex={index === position ? 0 : -1}
             onClick={() => onPosition(index)}
           >
-            <span class="faint">{index}</span> {text}
+            <span class="faint">{index}</span> <StepText text={text} />
           </button>
         </li>
       ))}
     </ol>
+  );
+}
+
+export function StepText({ text }: { text: string }) {
+  const [deed, effect] = partsOf(text);
+  return (
+    <span>
+      {deed} {effect && <span class="faint effect">{effect}</span>}
+    </span>
   );
 }

@@ -31,13 +31,20 @@ export function momentOf(run: Run, position: number): Moment {
     marks: {
       lit: frame?.step.keys,
       here: values.flatMap((value) => value.locations),
-      culprit: position === run.frames.length ? run.culprits : [],
+      culprit: position >= (run.loop_start ?? run.frames.length) ? run.culprits : [],
     },
     paints: rows.flatMap(({ cell: { key, owner }, value }) => (key ? [{ key, owner, ...value }] : [])),
   };
 }
 
-export const nameOf = ({ owner, variable }: Cell) => [owner, variable].filter(Boolean).join(".");
+export const nameOf = ({ owner, variable }: Cell) =>
+  [owner, variable].filter(Boolean).join(variable?.includes(" ") ? ", " : ".");
+
+/** What a step does, and what comes of it. */
+export function partsOf(text: string): [string, string] {
+  const [deed = "", ...effects] = text.split(" — ");
+  return [deed, effects.join(" — ").replaceAll(" -> ", " → ")];
+}
 
 /** The position after this one. At the end of a lasso it goes round again. */
 export function next(run: Run, position: number): number | null {

@@ -59,7 +59,7 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
       {earlier.about?.system === null ? (
         <Diagnostics about={earlier.about} />
       ) : (
-        <Changes sides={[earlier, answers]} />
+        <Changes other={before.label} sides={[earlier, answers]} />
       )}
       {before.model.text === model.text ? (
         <p class="faint">The texts are the same. Edit the model to see what changes.</p>
@@ -70,13 +70,19 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
   );
 }
 
-function Changes({ sides }: { sides: [Answers, Answers] }) {
+function Changes({ other, sides }: { other: string; sides: [Answers, Answers] }) {
   const names = new Map(
     sides.flatMap((side) => side.rows.map(({ question }) => [question.id, question.name])),
   );
   const rows = [...names].map(([id, name]) => {
     const [before, now] = [cellOf(sides[0], id), cellOf(sides[1], id)];
-    return { name, cells: [before, now], isChanged: before && now && before.verdict !== now.verdict };
+    const [was, is] = sides.map((side) => side.rows.find((row) => row.question.id === id)?.question.claim);
+    return {
+      name,
+      claims: was && is && was !== is ? [was, is] : null,
+      cells: [before, now],
+      isChanged: before && now && before.verdict !== now.verdict,
+    };
   });
   const changed = count(rows.filter((row) => row.isChanged).length, "verdict");
   const isWhole = sides.every((side) => side.status === "done");
@@ -91,16 +97,17 @@ function Changes({ sides }: { sides: [Answers, Answers] }) {
           </b>
         </p>
       )}
-      <Table label="Comparison" columns={["Question", "Before", "Now"]}>
-        {rows.map(({ name, cells, isChanged }) => (
+      <Table label="Comparison" columns={["Question", `In ${other}`, "In the editor"]}>
+        {rows.map(({ name, claims, cells, isChanged }) => (
           <tr class={isChanged ? "changed" : ""}>
             <th scope="row">
               {name}
               {isChanged && <p class="faint small">changed</p>}
+              {claims && <p class="faint small">the question differs</p>}
             </th>
-            {cells.map((cell) => (
+            {cells.map((cell, side) => (
               <td>
-                {cell?.verdict && <Badge verdict={cell.verdict} />}
+                {cell?.verdict && <Badge verdict={cell.verdict} />} {claims && <Prose text={claims[side]!} />}
                 <p class="faint small">
                   <Prose text={cell?.summary ?? "no answer yet"} />
                 </p>

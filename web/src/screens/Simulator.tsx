@@ -4,6 +4,7 @@ import type { Model, Step, StepAnswer } from "../api";
 import { Button, FileButton, SizeControl } from "../parts/controls";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
+import { StepText } from "../run/StepList";
 import { useStateOf } from "../util/hooks";
 import { stem } from "../util/words";
 import { START, useWalk, walkOf, type Walk } from "./useWalk";
@@ -128,7 +129,7 @@ function Choices({ answer: { enabled, enabled_count }, among, onTake, onPoint, o
                   onFocus={() => onPoint(step)}
                   onBlur={() => onPoint(null)}
                 >
-                  {step.text}
+                  <StepText text={step.text} />
                 </button>
               </li>
             ),

@@ -4,6 +4,8 @@ export const count = (number: number, noun: string) => `${number} ${noun}${numbe
 
 export const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
+export const sentence = (text: string) => capitalised(text).replace(/\.?$/, ".");
+
 export const duration = (ms: number) =>
   ms < 1 ? "< 1 ms" : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 

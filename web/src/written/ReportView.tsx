@@ -63,7 +63,7 @@ function ModelView({ example, about, answers, crosscheck }: Reported) {
             const { id } = one.answer;
             const question = about.questions.find((question) => question.id === id) ?? {
               name: id,
-              formula: "",
+              claim: "",
             };
             return (
               <QuestionView

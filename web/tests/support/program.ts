@@ -14,6 +14,9 @@ const PROGRAM = resolve(ROOT, process.env.PARAMCHECK ?? "target/debug/paramcheck
 export const SCRATCH = mkdtempSync(join(tmpdir(), "paramcheck-web-"));
 process.on("exit", () => rmSync(SCRATCH, { recursive: true, force: true }));
 
+/** No verdict may depend on the speed of the machine, and no search may end by itself. */
+export const UNHURRIED = ["--time-limit", "3600"];
+
 export const read = (path: string) => readFileSync(resolve(ROOT, path), "utf8");
 
 /** Runs a command; a verdict may be any, but a refusal is thrown. */
@@ -24,7 +27,7 @@ export function run(...words: string[]): string {
 }
 
 export async function serve(...words: string[]) {
-  const child = spawn(PROGRAM, ["serve", "--port", "0", ...words], {
+  const child = spawn(PROGRAM, ["serve", "--port", "0", ...UNHURRIED, ...words], {
     cwd: ROOT,
     stdio: ["ignore", "pipe", "pipe"],
   });
@@ -36,9 +39,11 @@ export async function serve(...words: string[]) {
   if (typeof address !== "string") throw new Error(`the server did not start: ${said}`);
   return {
     address,
-    /** How many processes are at work for it. */
+    /** How many processes are at work for it. One that is dead and not yet reaped is not. */
     children(): number {
-      const { stdout, error } = spawnSync("pgrep", ["-P", String(child.pid)], { encoding: "utf8" });
+      const { stdout, error } = spawnSync("pgrep", ["--runstates", "D,R,S,T", "-P", String(child.pid)], {
+        encoding: "utf8",
+      });
       if (error) throw error;
       return stdout.split("\n").filter(Boolean).length;
     },

@@ -1,7 +1,7 @@
 /** A server and a browser for the tests of one file. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import type { Page } from "playwright-core";
+import type { BrowserContextOptions, Page } from "playwright-core";
 import { PATIENCE_MS, shoot } from "./actions";
 import { launch } from "./chromium";
 import { serve } from "./program";
@@ -13,11 +13,16 @@ after(() => Promise.all([browser.close(), server.stop()]));
 export const visit = (page: Page, path: string) => page.goto(`${server.address}#model=${path}`);
 
 /** A test in a fresh tab. It also fails on an exception, a dialog, or a request that leaves the origin. */
-export function scenario(name: string, body: (page: Page) => Promise<void>): void {
+export function scenario(
+  name: string,
+  body: (page: Page) => Promise<void>,
+  options: BrowserContextOptions = {},
+): void {
   test(name, async () => {
     const context = await browser.newContext({
       viewport: { width: 1440, height: 900 },
       reducedMotion: "reduce",
+      ...options,
     });
     context.setDefaultTimeout(PATIENCE_MS);
     const faults: string[] = [];
