@@ -85,6 +85,6 @@ impl Scene<Processes<'_, '_>> for Behaviours<'_> {
             let (atlas, before) = (self.atlases[agent as usize]?, world.behaviours()[agent as usize]);
             Some(atlas.edges(&mut world.interpreter.borrow_mut(), [before, after], &action))
         });
-        Step::along(edges.flatten().unique().collect(), world.line(step), None)
+        Step::along(edges.flatten().unique().collect(), world.line(step).replacen(": ", " — ", 1), None)
     }
 }
