@@ -27,7 +27,7 @@ fn section(model: &Reported) -> Vec<String> {
     for (name, answered) in model.named() {
         blocks.push(format!("### {}: {}", plain(name), answered.answer.verdict.word()));
         let question = model.about.questions.iter().find(|question| question.id == answered.answer.id);
-        blocks.extend(question.map(|question| match &*question.kind {
+        blocks.extend(question.map(|question| match question.kind {
             "error" => prose(&format!("What must never happen: `{}`", question.formula)),
             _ => prose(&format!(
                 "The {}: `{}`",
