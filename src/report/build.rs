@@ -13,7 +13,6 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net, NetTransition};
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_text::limits::Stop;
 use paramcheck_verdict::{Status, Verdict};
 
 mod vacuous;
@@ -213,11 +212,7 @@ pub(super) fn reason(reason: &paramcheck_verdict::Reason) -> Reason {
                 .to_owned(),
         ),
         paramcheck_verdict::Reason::Stopped(stop) => {
-            let code = match stop {
-                Stop::Time | Stop::Work => "time-limit",
-                Stop::Memory => "memory-limit",
-                Stop::Interrupted => "interrupted",
-            };
+            let code = stop.word();
             (code, stop.to_string())
         }
         paramcheck_verdict::Reason::MonaFailed { what, at } => {

@@ -25,7 +25,6 @@ use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::columns;
-use paramcheck_text::limits::Stop;
 use paramcheck_verdict::process::InstanceRun;
 
 pub use live::LiveReport;
@@ -197,9 +196,7 @@ pub fn end_word(end: End) -> &'static str {
         End::Exhausted | End::Reached | End::Undecided => "complete",
         End::StateLimit => "state-limit",
         End::TooLarge => "too-large",
-        End::Stopped(Stop::Time | Stop::Work) => "time-limit",
-        End::Stopped(Stop::Memory) => "memory-limit",
-        End::Stopped(Stop::Interrupted) => "interrupted",
+        End::Stopped(stop) => stop.word(),
     }
 }
 

@@ -232,7 +232,7 @@ fn compare_refined(net: &Net, plain: &Plain, name: &str) {
     });
     let goals: Vec<_> = goals.collect();
     let found = explore(&system, &goals, &SearchOptions::default(), &unlimited);
-    assert_eq!((found.end, found.visited.len()), (End::Exhausted, plain.distances.len()), "{name}");
+    assert_eq!((found.end, found.states()), (End::Exhausted, plain.distances.len()), "{name}");
     assert_eq!(found.transitions, plain.transitions, "{name}");
     for (goal, (marking, distance)) in found.goals.iter().zip(some) {
         let level = goal.first.as_ref().map(|(level, _)| level);

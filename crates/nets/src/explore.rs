@@ -2,7 +2,7 @@
 //!
 //! [`system`] defines what can be explored: anything with packed states and numbered actions. [`engine`]
 //! explores it, breadth first, by several threads. [`pack`] packs states into words. None of the three knows
-//! nets.
+//! nets. With a [`cluster`] the engine explores by several processes.
 //!
 //! [`petri`] makes a transition system of an instance's net (`redundant` finds those of its transitions that
 //! need not be fired), [`goal`] makes goals of error formulas. [`search`] puts these together with the
@@ -11,6 +11,7 @@
 //! [`trace`] holds firing sequences and replays them by the plain semantics. [`fair`] decides live properties.
 //! Exploration alone never proves anything about all sizes.
 
+pub mod cluster;
 mod directed;
 pub mod engine;
 pub mod fair;

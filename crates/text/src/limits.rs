@@ -21,6 +21,31 @@ pub enum Stop {
     Interrupted,
     /// The work is done that a part of the run may do.
     Work,
+    /// Several processes work together, and one of them can't go on.
+    Lost,
+}
+
+impl Stop {
+    /// A number that is not 0, for other threads and processes.
+    pub fn code(self) -> u8 {
+        self as u8 + 1
+    }
+
+    /// The reason with this [`code`](Stop::code); `None` for 0.
+    pub fn of_code(code: u8) -> Option<Stop> {
+        let all = [Stop::Time, Stop::Memory, Stop::Interrupted, Stop::Work, Stop::Lost];
+        all.get(usize::from(code.checked_sub(1)?)).copied()
+    }
+
+    /// The word for it in documents.
+    pub fn word(self) -> &'static str {
+        match self {
+            Stop::Time | Stop::Work => "time-limit",
+            Stop::Memory => "memory-limit",
+            Stop::Interrupted => "interrupted",
+            Stop::Lost => "process-lost",
+        }
+    }
 }
 
 impl std::fmt::Display for Stop {
@@ -30,6 +55,7 @@ impl std::fmt::Display for Stop {
             Stop::Memory => "the memory limit was reached",
             Stop::Interrupted => "interrupted",
             Stop::Work => "as much was tried as is allowed",
+            Stop::Lost => "a process of the run was lost",
         })
     }
 }
@@ -41,24 +67,12 @@ pub struct StopSwitch(Arc<AtomicU8>);
 impl StopSwitch {
     /// Ends every run whose budget watches this switch.
     pub fn stop(&self, reason: Stop) {
-        let code = match reason {
-            Stop::Time => 1,
-            Stop::Memory => 2,
-            Stop::Interrupted => 3,
-            Stop::Work => 4,
-        };
-        let _ = self.0.compare_exchange(0, code, Ordering::Relaxed, Ordering::Relaxed);
+        let _ = self.0.compare_exchange(0, reason.code(), Ordering::Relaxed, Ordering::Relaxed);
     }
 
     /// The reason given, if the switch was flipped.
     pub(crate) fn reason(&self) -> Option<Stop> {
-        match self.0.load(Ordering::Relaxed) {
-            0 => None,
-            1 => Some(Stop::Time),
-            2 => Some(Stop::Memory),
-            3 => Some(Stop::Interrupted),
-            _ => Some(Stop::Work),
-        }
+        Stop::of_code(self.0.load(Ordering::Relaxed))
     }
 }
 

@@ -145,9 +145,7 @@ impl NoAnswer {
     pub fn code(self) -> &'static str {
         match self {
             NoAnswer::States(_) => "state-limit",
-            NoAnswer::Stopped(Stop::Time | Stop::Work) => "time-limit",
-            NoAnswer::Stopped(Stop::Memory) => "memory-limit",
-            NoAnswer::Stopped(Stop::Interrupted) => "interrupted",
+            NoAnswer::Stopped(stop) => stop.word(),
             NoAnswer::Formula | NoAnswer::Receivers => "too-large",
             NoAnswer::NoValue => "no-value",
             NoAnswer::Fault => "fault",

@@ -201,7 +201,7 @@ impl<'a> Engine<'a> {
         let mut stuck = evidence::Stores::new(&self.machine);
         let has_stuck = found.goals[0].first.is_some();
         let mut scratch = super::step::Scratch::default();
-        for state in found.visited.iter() {
+        for state in found.own_states() {
             if let Some(fault) = self.machine.layout.fault(state) {
                 counts.fault.get_or_insert(fault);
                 continue;
@@ -417,7 +417,7 @@ impl<'a> Engine<'a> {
         let layout = &space.machine.layout;
         let mut states = 0;
         let mut fault = None;
-        for state in found.visited.iter() {
+        for state in found.own_states() {
             fault = fault.or(layout.fault(state));
             states += 1;
         }
@@ -443,7 +443,7 @@ impl<'a> Engine<'a> {
         Ok(match (fault, reason(found.end)) {
             (Some(fault), _) => Outcome::Fault(fault, Evidence::of_run(space, &steps, Ending::Open)?),
             (None, Some(reason)) => Outcome::Unknown(reason),
-            (None, None) => of_all(space, Outcome::Holds(found.visited.len() as u64)),
+            (None, None) => of_all(space, Outcome::Holds(found.states() as u64)),
         })
     }
 }

@@ -22,14 +22,17 @@
 use crate::explore::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
 
+mod backwards;
 mod direct;
 mod parallel;
+mod partitioned;
 mod table;
 #[cfg(test)]
 mod tests;
 mod visited;
 
 pub(super) use direct::WORTH_SHARING;
+pub use partitioned::explore_on;
 pub(crate) use visited::Visited;
 use visited::{Bucket, Coming, Part};
 
@@ -93,8 +96,10 @@ pub struct Exploration<S> {
     pub(crate) levels: usize,
     /// The goals, in the order of the call.
     pub goals: Vec<GoalFound<S>>,
-    /// The states.
-    pub visited: Visited<S>,
+    /// The states, where one process explored.
+    visited: Visited<S>,
+    /// What this process has, where several did.
+    share: Option<partitioned::Share<S>>,
     /// The most bytes that states, tables and what was on its way there used.
     pub(crate) peak_bytes: usize,
 }
@@ -202,6 +207,7 @@ where
             levels: 0,
             goals: goals.iter().map(|_| GoalFound { count: 0, undecided: 0, first: None }).collect(),
             visited: Visited::new(),
+            share: None,
             peak_bytes: 0,
         },
     };
@@ -546,68 +552,15 @@ impl<S: State> Exploration<S> {
         }
     }
 
-    /// The trace to the state that the goal with this number was first reached in, if it was.
-    pub fn trace_to_goal<T>(&self, system: &T, goal: usize, threads: usize) -> Option<Vec<Step<S>>>
-    where
-        T: TransitionSystem<State = S>,
-    {
-        let (level, state) = self.goals.get(goal)?.first.as_ref()?;
-        Some(self.trace(system, *level, state, threads))
+    /// How many states were found.
+    pub fn states(&self) -> usize {
+        self.share.as_ref().map_or_else(|| self.visited.len(), |share| share.states)
     }
 
-    /// The trace to a state of a level, from an initial state: through the greatest predecessor each time.
-    fn trace<T>(&self, system: &T, level: usize, state: &S, threads: usize) -> Vec<Step<S>>
-    where
-        T: TransitionSystem<State = S>,
-    {
-        let mut steps = Vec::with_capacity(level + 1);
-        let mut target = state.clone();
-        for before in (0..level).rev() {
-            let Some((state, action)) = self.predecessor(system, before, &target, threads) else { break };
-            steps.push((Some(action), std::mem::replace(&mut target, state)));
-        }
-        steps.push((None, target));
-        steps.reverse();
-        steps
-    }
-
-    /// The greatest state of a level of which `target` is a successor, with the first action that leads
-    /// there.
-    fn predecessor<T>(&self, system: &T, level: usize, target: &S, threads: usize) -> Option<(S, u32)>
-    where
-        T: TransitionSystem<State = S>,
-    {
-        let action = |state: &S, scratch: &mut T::Scratch| {
-            let mut found = None;
-            system.successors(state, None, scratch, &mut |action, next| {
-                if found.is_none() && next == *target {
-                    found = Some(action);
-                }
-            });
-            found
-        };
-        if let Some(mut possible) = system.possible_predecessors(target) {
-            possible.sort_unstable();
-            possible.reverse();
-            let mut scratch = T::Scratch::default();
-            return possible
-                .into_iter()
-                .filter(|state| self.visited.is_in_level(state, level))
-                .find_map(|state| action(&state, &mut scratch).map(|action| (state, action)));
-        }
-        let parts = self.visited.parts(level, 1 << 12);
-        let threads = if parts.len() > 4 { threads } else { 1 };
-        let mut jobs: Vec<_> = parts.into_iter().map(|part| (part, None)).collect();
-        parallel::each(threads, &mut jobs, |(part, greatest)| {
-            let mut scratch = T::Scratch::default();
-            for state in self.visited.states_of(part) {
-                if greatest.as_ref().is_none_or(|(greatest, _)| state > greatest)
-                    && let Some(action) = action(state, &mut scratch)
-                {
-                    *greatest = Some((state.clone(), action));
-                }
-            }
-        });
-        jobs.into_iter().filter_map(|(_, greatest)| greatest).max()
+    /// The states that this process keeps: all, unless it explored with others.
+    pub fn own_states(&self) -> impl Iterator<Item = &S> {
+        let partitions =
+            self.share.as_ref().map_or(std::slice::from_ref(&self.visited), |share| &share.partitions);
+        partitions.iter().flat_map(Visited::iter)
     }
 }

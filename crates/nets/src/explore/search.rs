@@ -209,7 +209,7 @@ fn of_net<S: State>(
     });
     NetExploration {
         end: found.end,
-        states: found.visited.len(),
+        states: found.states(),
         transitions: found.transitions,
         dead: found.dead,
         terminated: found.goals.get(errors).map_or(0, |goal| goal.count),
@@ -351,6 +351,6 @@ pub fn reachable(net: &Net, max_states: usize, budget: &Budget, mut each: impl F
     if let End::Stopped(_) = found.end {
         return false;
     }
-    found.visited.iter().for_each(|state| each(&layout.unpack(state)));
+    found.own_states().for_each(|state| each(&layout.unpack(state)));
     found.end == End::Exhausted
 }

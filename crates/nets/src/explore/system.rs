@@ -18,6 +18,14 @@ pub trait State: Clone + Eq + Ord + Send + Sync {
     /// The state whose `words` words (at most as many as the type has, if that is fixed) are all zero.
     fn zero(words: usize) -> Self;
 
+    /// The state with these [`words`](State::words).
+    #[inline]
+    fn from_words(words: &[u64]) -> Self {
+        let mut state = Self::zero(words.len());
+        state.words_mut().iter_mut().zip(words).for_each(|(own, word)| *own = *word);
+        state
+    }
+
     /// Its words.
     fn words(&self) -> &[u64];
 

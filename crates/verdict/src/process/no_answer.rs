@@ -41,11 +41,7 @@ pub enum NoAnswer {
 impl NoAnswer {
     /// The code of the reason in documents, which never changes.
     pub fn code(&self) -> &'static str {
-        let stopped = |stop: &Stop| match stop {
-            Stop::Time | Stop::Work => "time-limit",
-            Stop::Memory => "memory-limit",
-            Stop::Interrupted => "interrupted",
-        };
+        let stopped = |stop: &Stop| stop.word();
         match self {
             NoAnswer::Incomplete(Incomplete::Stopped(stop))
             | NoAnswer::NotEncoded(NotEncoded::Stopped(stop)) => stopped(stop),

@@ -173,7 +173,7 @@ impl Work<'_> {
         if incomplete.is_none() && runs.iter().any(Option::is_none) {
             let never = self.conditions.iter().zip(&runs).filter(|(_, run)| run.is_none());
             let never: Vec<&Condition> = never.map(|(condition, _)| *condition).collect();
-            let states: Vec<&S> = found.visited.iter().collect();
+            let states: Vec<&S> = found.own_states().collect();
             self.budget.progress.enter(Phase::Certifying);
             recheck = inductive::check_set(
                 self.structure,
@@ -186,10 +186,10 @@ impl Work<'_> {
         }
         let label = |action| self.structure.triples.get(self.packed.triple(action)?)?.label();
         let is_looked_through =
-            incomplete.is_none() && unseen.look_at(&system, found.visited.iter(), label, self.budget).is_ok();
+            incomplete.is_none() && unseen.look_at(&system, found.own_states(), label, self.budget).is_ok();
         Search {
             unseen: is_looked_through.then_some(unseen),
-            states: found.visited.len(),
+            states: found.states(),
             transitions: usize::try_from(found.transitions).unwrap_or(usize::MAX),
             incomplete,
             runs,

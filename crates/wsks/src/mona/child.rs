@@ -48,7 +48,7 @@ pub(crate) fn query<T>(
     let stopped = |stop| match stop {
         Stop::Time | Stop::Work => MonaFailure::Time,
         Stop::Memory => MonaFailure::Memory,
-        Stop::Interrupted => MonaFailure::Interrupted,
+        Stop::Interrupted | Stop::Lost => MonaFailure::Interrupted,
     };
     budget.check().map_err(stopped)?;
     let line = serde_json::to_string(request).map_err(|error| MonaFailure::NoChild(error.to_string()))?;

@@ -87,7 +87,7 @@ impl Engine<'_> {
         }
         // A scope that stays open without what is to be there: a run that owes for ever, or ends owing.
         let kind = |state: &S| if place(state) == OWING { Kind::Inside } else { Kind::Outside };
-        let owing = found.visited.iter().filter(|state| kind(state) == Kind::Inside).cloned();
+        let owing = found.own_states().filter(|state| kind(state) == Kind::Inside).cloned();
         let starts = space.initial.as_slice();
         let run = Run { space: &space, starts, kind: &|_: &S| Kind::Inside, options, budget };
         let found = staying(&space, owing, kind, options, budget);

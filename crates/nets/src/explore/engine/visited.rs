@@ -30,9 +30,9 @@ const SHARDS: [(usize, u32); 3] = [(0, 0), (1 << 18, 4), (1 << 25, 10)];
 const CROWDED: usize = 4;
 
 /// An action that leads to a state, plus 1, if it is small enough; else 0.
-type Last = u16;
+pub(super) type Last = u16;
 
-fn last(action: u32) -> Last {
+pub(super) fn last(action: u32) -> Last {
     // A greatest action that is too large to be kept is as good as none: it must only be one that is true.
     Last::try_from(action.saturating_add(1)).unwrap_or(0)
 }
@@ -261,7 +261,7 @@ fn grown_states(capacity: usize) -> usize {
 
 /// The states found.
 #[derive(Clone, Debug)]
-pub struct Visited<S> {
+pub(crate) struct Visited<S> {
     shards: Vec<Shard<S>>,
     shard_bits: u32,
     /// Levels begun.
@@ -297,12 +297,12 @@ impl<S: State> Visited<S> {
     }
 
     /// The number of states.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.shards.iter().map(|shard| shard.states.len()).sum()
     }
 
     /// The states, those of one shard after those of the other.
-    pub fn iter(&self) -> impl Iterator<Item = &S> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &S> {
         self.shards.iter().flat_map(|shard| &shard.states)
     }
 

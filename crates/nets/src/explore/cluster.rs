@@ -1,0 +1,192 @@
+//! Several processes that explore together: what a search needs of them.
+//!
+//! Every process runs the same call on the same model. They meet in *rounds*, in each of which every worker sends
+//! one parcel to every worker. A [`Cluster`] carries the parcels, and [`Checkpoints`] keep finished levels; sockets
+//! and files are the crate `distributed`'s. A [`Job`] is one piece of work that all do together, such as the search
+//! of [`explore_on`](super::engine::explore_on).
+//!
+//! Invariant: parcels meet only if their [`Stamp`]s are equal. Processes that have gone different ways, because
+//! a limit ended something in one of them, get no answer rather than half of another question's.
+
+use std::fmt::Debug;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::system::State;
+
+/// How many words a process deals out in one round, about.
+const DEALT_AT_ONCE: usize = 1 << 18;
+
+/// What one worker sends to another in a round.
+pub type Parcel = Vec<u64>;
+
+/// Who takes part. Worker `w` of process `p` is the *peer* `p * workers + w`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shape {
+    /// Which process this is, from 0.
+    pub process: usize,
+    /// How many there are.
+    pub processes: usize,
+    /// How many workers each has.
+    pub workers: usize,
+}
+
+impl Shape {
+    /// How many workers there are in all.
+    pub fn peers(self) -> usize {
+        self.processes * self.workers
+    }
+
+    /// The peer that keeps a state.
+    #[inline]
+    pub fn owner(self, state: &impl State) -> usize {
+        // Mixed once more: a partition's tables use the same hash, and need all its bits to vary.
+        (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * self.peers() as u64) >> 32) as usize
+    }
+}
+
+/// What a round belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stamp {
+    /// A hash of what the work is.
+    pub job: u64,
+    /// The level that a search goes through; `None` in rounds before and after that.
+    pub level: Option<usize>,
+}
+
+/// The processes of a run.
+pub trait Cluster: Debug + Sync {
+    /// Who takes part.
+    fn shape(&self) -> Shape;
+
+    /// One round. `parcels[w][p]` goes from this process's worker `w` to the peer `p`; in the result, `[w][p]`
+    /// is what `w` got from `p`. Where `budget` has ended, the others are still waited for a while.
+    ///
+    /// # Errors
+    /// [`Stop::Lost`]: a process is gone, or came with another stamp; or why the wait was given up. Every later
+    /// round fails too.
+    fn exchange(
+        &self,
+        stamp: Stamp,
+        parcels: Vec<Vec<Parcel>>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<Parcel>>, Stop>;
+
+    /// Where this process keeps finished levels, if it does.
+    fn checkpoints(&self) -> Option<&dyn Checkpoints>;
+}
+
+/// Finished levels of the searches of one process, by job, level, and worker of this process.
+pub trait Checkpoints: Sync {
+    /// How many levels, from 0 on without a gap, every worker has kept.
+    fn levels(&self, job: u64) -> usize;
+
+    /// Keeps all of `words`, or nothing.
+    ///
+    /// # Errors
+    /// They can't be kept.
+    fn save(
+        &self,
+        job: u64,
+        level: usize,
+        worker: usize,
+        words: &mut dyn Iterator<Item = &[u64]>,
+    ) -> Result<(), Stop>;
+
+    /// Exactly what was kept.
+    ///
+    /// # Errors
+    /// It is gone or damaged.
+    fn load(&self, job: u64, level: usize, worker: usize) -> Result<Vec<u64>, Stop>;
+}
+
+/// A piece of work that all processes do together. Each calls the same methods in the same order.
+#[derive(Clone, Copy, Debug)]
+pub struct Job<'a> {
+    pub(super) cluster: &'a dyn Cluster,
+    pub(super) name: u64,
+}
+
+impl<'a> Job<'a> {
+    /// The whole run.
+    pub fn of(cluster: &'a dyn Cluster) -> Self {
+        Job { cluster, name: 0 }
+    }
+
+    /// A part of this job. `name` must be the same in every process and every run, and tell the part from all
+    /// others: checkpoints are found by it.
+    #[must_use]
+    pub fn part(self, name: impl Hash) -> Self {
+        Job { name: BuildHasherDefault::<DefaultHasher>::new().hash_one((self.name, name)), ..self }
+    }
+
+    /// Who takes part.
+    pub fn shape(self) -> Shape {
+        self.cluster.shape()
+    }
+
+    /// What each process found, in their order; `own` is what this one found.
+    ///
+    /// # Errors
+    /// The first error among these, or as [`Cluster::exchange`].
+    pub fn gather(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
+        self.part("gather").scatter(None, own.map(|words| vec![words; self.shape().processes]), budget)
+    }
+
+    /// Brings each of `states`, which have one width, to the process that would keep it. `take` gets those that
+    /// come here. Only a few are under way at a time.
+    ///
+    /// # Errors
+    /// The budget ended in some process, or as [`Cluster::exchange`].
+    pub fn deal<S: State>(
+        self,
+        states: impl IntoIterator<Item = S>,
+        mut take: impl FnMut(S),
+        budget: &Budget,
+    ) -> Result<(), Stop> {
+        let (shape, mut states) = (self.shape(), states.into_iter().peekable());
+        loop {
+            // Each parcel ends with the width, which is 0 from who has nothing left.
+            let width = states.peek().map_or(0, |state| state.words().len());
+            let mut parcels = vec![Parcel::new(); shape.processes];
+            for state in states.by_ref().take(DEALT_AT_ONCE.div_ceil(width.max(1))) {
+                parcels[shape.owner(&state) / shape.workers].extend_from_slice(state.words());
+            }
+            parcels.iter_mut().for_each(|parcel| parcel.push(width as u64));
+            let mut is_over = true;
+            for parcel in self.part("deal").scatter(None, budget.check().map(|()| parcels), budget)? {
+                if let [words @ .., width @ 1..=u64::MAX] = &parcel[..] {
+                    is_over = false;
+                    words.chunks_exact(*width as usize).map(S::from_words).for_each(&mut take);
+                }
+            }
+            if is_over {
+                return Ok(());
+            }
+        }
+    }
+
+    /// A round among the first workers: a parcel to each process, or why there is none.
+    pub(super) fn scatter(
+        self,
+        level: Option<usize>,
+        own: Result<Vec<Parcel>, Stop>,
+        budget: &Budget,
+    ) -> Result<Vec<Parcel>, Stop> {
+        let shape = self.shape();
+        let code = own.as_ref().err().map_or(0, |stop| stop.code());
+        let mut own = own.unwrap_or_default().into_iter();
+        let mut parcels = vec![vec![Parcel::new(); shape.peers()]; shape.workers];
+        for parcel in parcels[0].iter_mut().step_by(shape.workers) {
+            *parcel = own.next().unwrap_or_default();
+            parcel.push(code.into());
+        }
+        let got = self.cluster.exchange(Stamp { job: self.name, level }, parcels, budget)?.swap_remove(0);
+        let opened = got.into_iter().step_by(shape.workers).map(|mut parcel| {
+            let code = parcel.pop().ok_or(Stop::Lost)?;
+            Stop::of_code(code as u8).map_or(Ok(parcel), Err)
+        });
+        opened.collect()
+    }
+}

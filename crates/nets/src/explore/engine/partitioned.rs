@@ -1,0 +1,239 @@
+//! The search by several processes: each worker keeps the states whose hash it owns (Stern and Dill,
+//! *Parallelizing the Murφ verifier*, CAV 1997), and all go through the levels together.
+//!
+//! A level takes rounds: each [`Partition`] sends some successors to their owners, and takes in what it gets. So a
+//! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
+//! A checkpoint is a whole level with the tally of those before it.
+//!
+//! A search that sees everything finds the same numbers and traces as [`explore`]. One that ends early evaluates
+//! whole levels where [`explore`] may go part of a level further.
+
+use super::backwards::predecessor;
+use super::{End, Exploration, GoalFound, SearchOptions, Seen, Step, Visited, explore, parallel};
+use crate::explore::cluster::{Checkpoints, Job, Stamp};
+use crate::explore::system::{Goal, State, TransitionSystem};
+use paramcheck_text::limits::{Budget, Stop};
+
+mod partition;
+mod tally;
+
+use partition::Partition;
+use tally::Tally;
+
+/// From how many states of a level on the workers of a process get threads of their own.
+const WORTH_THREADS: usize = 1 << 9;
+
+/// What a search by several processes leaves in one of them.
+#[derive(Clone, Debug)]
+pub(super) struct Share<S> {
+    /// The states of its workers.
+    pub(super) partitions: Vec<Visited<S>>,
+    /// How many all processes found.
+    pub(super) states: usize,
+    /// Per goal.
+    pub(super) traces: Vec<Option<Vec<Step<S>>>>,
+}
+
+/// As [`explore`], together with the other processes of `job` where there is one. Each gets the same result, but
+/// for [`Exploration::own_states`]. `options.memory` is divided among the workers of this process.
+///
+/// The name of `job` must determine `system` and `goals`, and states must be packed alike everywhere. A system
+/// that gives too few successors, for any reason but the end of `budget`, must say so by
+/// [`is_cut`](TransitionSystem::is_cut). Nothing else that it notes by the way reaches other processes, or a run
+/// that resumes.
+pub fn explore_on<T: TransitionSystem>(
+    job: Option<Job<'_>>,
+    system: &T,
+    goals: &[Goal<'_, T::State>],
+    options: &SearchOptions,
+    budget: &Budget,
+) -> Exploration<T::State>
+where
+    T::Scratch: Send,
+{
+    let Some(job) = job else { return explore(system, goals, options, budget) };
+    let initial = system.initial();
+    let width = initial.first().map_or(1, |state| state.words().len());
+    let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
+    let job = job.part((width, hash, goals.len(), options.stops_at_goals));
+    let shape = job.shape();
+    let memory = options.memory.map(|bytes| bytes / shape.workers);
+    let partitions =
+        (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();
+    let tally = Tally::new(goals.len());
+    let mut search =
+        Search { job, system, goals, options, budget, partitions, level: 0, tally, evaluated: 0 };
+    let end = search.run(initial).unwrap_or_else(End::Stopped);
+    search.finish(end)
+}
+
+struct Search<'a, T: TransitionSystem> {
+    job: Job<'a>,
+    system: &'a T,
+    goals: &'a [Goal<'a, T::State>],
+    options: &'a SearchOptions,
+    budget: &'a Budget,
+    partitions: Vec<Partition<T::State>>,
+    /// The level gone through.
+    level: usize,
+    /// Of all processes.
+    tally: Tally,
+    /// How many states there are up to that level.
+    evaluated: usize,
+}
+
+impl<T: TransitionSystem> Search<'_, T> {
+    fn run(&mut self, initial: Vec<T::State>) -> Result<End, Stop> {
+        let checkpoints = self.job.cluster.checkpoints();
+        // One that was killed may have kept a level less than the others.
+        let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
+        let kept = self.job.gather(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
+        let kept = kept.unwrap_or(0) as usize;
+        match checkpoints.filter(|_| kept > 0) {
+            Some(checkpoints) => self.resume(checkpoints, kept)?,
+            None => self.partitions.iter_mut().for_each(|one| one.start(&initial, self.job.shape())),
+        }
+        drop(initial);
+        self.add_up()?;
+        while self.tally.stop.is_none() {
+            if let Some(checkpoints) = checkpoints.filter(|_| self.level >= kept && !self.tally.is_cut) {
+                let (job, level, tally) = (self.job.name, self.level, self.tally.to_words());
+                parallel::each(self.threads(), &mut self.partitions, |one| {
+                    one.save(checkpoints, job, level, &tally)
+                });
+            }
+            self.evaluated = self.tally.states;
+            self.go_through_level()?;
+            self.add_up()?;
+            if let Some(end) = self.conclusion() {
+                return Ok(end);
+            }
+            self.level += 1;
+        }
+        Err(self.tally.stop.unwrap_or(Stop::Lost))
+    }
+
+    /// Reads so many levels; the last of them is still to be gone through.
+    fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
+        let (job, budget) = (self.job.name, self.budget);
+        let mut read: Vec<_> = self.partitions.iter_mut().map(|one| (one, Ok(Vec::new()))).collect();
+        parallel::each(read.len(), &mut read, |(one, tally)| {
+            *tally = one.load(checkpoints, job, levels, budget)
+        });
+        let own = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
+        self.tally = Tally::of_words(&self.job.part("resume").gather(own, budget)?[0]).ok_or(Stop::Lost)?;
+        self.level = levels - 1;
+        Ok(())
+    }
+
+    fn threads(&self) -> usize {
+        let is_small =
+            self.partitions[0].visited.level_len(self.level) * self.system.weight() < WORTH_THREADS;
+        if is_small { 1 } else { self.partitions.len() }
+    }
+
+    /// Evaluates the states of the level and finds those of the next, until one process must stop.
+    fn go_through_level(&mut self) -> Result<(), Stop> {
+        let Search { job, system, goals, budget, level, .. } = *self;
+        self.partitions.iter_mut().for_each(|one| one.visited.begin_level());
+        system.expect_more(self.tally.states);
+        let (threads, mut states) = (self.threads(), self.tally.states);
+        loop {
+            let keeps = states <= self.options.max_states;
+            parallel::each(threads, &mut self.partitions, |one| {
+                one.expand((system, goals), level, job.shape(), keeps, budget);
+            });
+            let sent = self.partitions.iter_mut().map(|one| std::mem::take(&mut one.parcels)).collect();
+            let got = job.cluster.exchange(Stamp { job: job.name, level: Some(level) }, sent, budget)?;
+            let news = partition::News::of(&got[0]).ok_or(Stop::Lost)?;
+            if news.is_stopped {
+                return Ok(());
+            }
+            self.partitions.iter_mut().zip(got).for_each(|(one, parcels)| one.parcels = parcels);
+            parallel::each(threads, &mut self.partitions, Partition::take_in);
+            states = news.states;
+            budget.progress.set(states as u64);
+            if news.left == 0 {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Adds what all have seen since the last time.
+    fn add_up(&mut self) -> Result<(), Stop> {
+        // Asked after the work: a system may give too few successors once the budget has ended.
+        let (stop, is_cut) = (self.budget.check().err(), self.system.is_cut());
+        let mut own = Tally { stop, is_cut, ..Tally::new(self.goals.len()) };
+        self.partitions.iter_mut().for_each(|one| own.add(one.tally(self.level)));
+        let own = vec![own.to_words(); self.job.shape().processes];
+        let all = self.job.part("tally").scatter(Some(self.level), Ok(own), self.budget)?;
+        (self.tally.states, self.tally.peak_bytes) = (0, 0);
+        for words in all {
+            self.tally.add(Tally::of_words(&words).ok_or(Stop::Lost)?);
+        }
+        Ok(())
+    }
+
+    /// Why the search ends after a level, if it does.
+    fn conclusion(&self) -> Option<End> {
+        let Tally { stop, is_cut, states, ref goals, .. } = self.tally;
+        let ending = if self.options.stops_at_goals { &goals[..] } else { &[] };
+        if !ending.is_empty() && ending.iter().all(|goal| goal.first.is_some()) {
+            Some(End::Reached)
+        } else if let Some(stop) = stop {
+            Some(End::Stopped(stop))
+        } else if ending.iter().any(|goal| goal.first.is_none() && goal.undecided > 0) {
+            Some(End::Undecided)
+        } else if is_cut || states > self.options.max_states {
+            Some(End::StateLimit)
+        } else {
+            (states == self.evaluated).then_some(End::Exhausted)
+        }
+    }
+
+    fn finish(self, end: End) -> Exploration<T::State> {
+        let unpacked = self.tally.goals.iter().map(|&GoalFound { count, undecided, ref first }| {
+            let first = first.as_ref().map(|(level, words)| (*level, T::State::from_words(words)));
+            GoalFound { count, undecided, first }
+        });
+        let mut goals: Vec<_> = unpacked.collect();
+        let traces = goals.iter().map(|goal| goal.first.clone().map(|first| self.trace(first)).transpose());
+        let (end, traces) =
+            match if end == End::Stopped(Stop::Lost) { Err(Stop::Lost) } else { traces.collect() } {
+                Ok(traces) => (end, traces),
+                // What is reached without a trace is no answer.
+                Err(stop) => {
+                    for goal in &mut goals {
+                        *goal = GoalFound { count: 0, undecided: goal.undecided + goal.count, first: None };
+                    }
+                    (End::Stopped(stop), Vec::new())
+                }
+            };
+        let Tally { transitions, dead, peak_bytes, states, .. } = self.tally;
+        let partitions = self.partitions.into_iter().map(|one| one.visited).collect();
+        let levels = self.level + usize::from(states > 0);
+        let share = Some(Share { partitions, states: states.min(self.options.max_states), traces });
+        Exploration { end, transitions, dead, levels, goals, visited: Visited::new(), peak_bytes, share }
+    }
+
+    /// Backwards, level by level: each process names its greatest predecessor, and the greatest of these is taken.
+    fn trace(&self, (level, mut target): (usize, T::State)) -> Result<Vec<Step<T::State>>, Stop> {
+        let (mut steps, threads) = (Vec::new(), self.partitions.len());
+        for before in (0..level).rev() {
+            let own = self
+                .partitions
+                .iter()
+                .filter_map(|one| predecessor(&one.visited, self.system, before, &target, threads));
+            let own =
+                own.max().map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
+            let all = self.job.part((before, target.words())).gather(Ok(own), self.budget)?;
+            let greatest = all.iter().max().and_then(|words| words.split_last());
+            // There is one, unless the system has stopped giving successors.
+            let (action, words) = greatest.ok_or_else(|| self.budget.check().err().unwrap_or(Stop::Work))?;
+            steps.push((Some(*action as u32), std::mem::replace(&mut target, T::State::from_words(words))));
+        }
+        steps.push((None, target));
+        steps.reverse();
+        Ok(steps)
+    }
+}
