@@ -11,6 +11,7 @@ mod bug;
 mod candidate;
 mod certify;
 mod check;
+mod cluster;
 mod command;
 mod completions;
 mod console;
@@ -115,10 +116,12 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
             Some(Command::Emit(arguments)) => emit::run(&arguments, &mut console),
             Some(Command::Explore(explore)) => {
                 let file = std::slice::from_ref(&explore.file);
-                rerun::run(explore.watch, file, &mut console, |console| explore::run(&explore, console))
+                rerun::run(explore.watch, file, &mut console, |console| {
+                    cluster::Command::Explore(&explore).run(console)
+                })
             }
             Some(Command::Instances(arguments)) => instances::run(&arguments, &mut console),
-            Some(Command::Verify(arguments)) => verify::run(&arguments, &mut console),
+            Some(Command::Verify(arguments)) => cluster::Command::Verify(&arguments).run(&mut console),
             Some(Command::Labs(arguments)) => labs::command::run(&arguments, &mut console),
             Some(Command::Emulate(arguments)) => emulate::run(&arguments, &mut console),
             Some(Command::Crosscheck(arguments)) => crosscheck::run(&arguments, &mut console),

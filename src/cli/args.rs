@@ -17,6 +17,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_verdict::InvariantChoice;
 
 pub(super) mod agents;
+pub(super) mod cluster;
 pub(super) mod crosscheck;
 mod deny;
 mod draw;
@@ -167,7 +168,7 @@ pub(super) enum Command {
     /// Count and list the instances of a system
     Instances(instances::InstancesArguments),
     /// Answer the checks of a process or choreography, or the errors of one instance
-    Verify(verify::VerifyArguments),
+    Verify(Box<verify::VerifyArguments>),
     /// Answer the properties of agents, with the options of SLiVER
     Labs(Box<agents::LabsArguments>),
     /// Print what a process, choreography or instance does: its triples, states, peers

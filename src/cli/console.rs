@@ -8,6 +8,7 @@ use std::io::{self, IsTerminal, Write};
 
 use anstream::{AutoStream, ColorChoice};
 
+use paramcheck::report::document::ClusterReport;
 use paramcheck::report::json::{self, DiagnosticReport};
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity, render};
 use paramcheck_text::source::SourceFile;
@@ -28,6 +29,8 @@ pub(super) struct Console {
     /// Whether there were any, and how many were printed.
     has_denied: bool,
     denied_count: usize,
+    /// Asked when a document is printed.
+    cluster: Box<dyn Fn() -> Option<ClusterReport> + Send + Sync>,
 }
 
 impl Console {
@@ -48,12 +51,27 @@ impl Console {
             denied: Vec::new(),
             has_denied: false,
             denied_count: 0,
+            cluster: Box::new(|| None),
         }
     }
 
     /// From now on, these warnings are errors.
     pub(super) fn deny(&mut self, denied: Vec<Denied>) {
         self.denied = denied;
+    }
+
+    /// From now on, documents say what `report` gives when they are printed.
+    #[cfg(feature = "distributed")]
+    pub(super) fn report_cluster(
+        &mut self,
+        report: impl Fn() -> Option<ClusterReport> + Send + Sync + 'static,
+    ) {
+        self.cluster = Box::new(report);
+    }
+
+    /// How far the cluster has come, if the call has one.
+    pub(super) fn cluster(&self) -> Option<ClusterReport> {
+        (self.cluster)()
     }
 
     /// How bad the call takes a diagnostic of this kind to be.

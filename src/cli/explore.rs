@@ -17,6 +17,7 @@ use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::Reach;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::fair::Outcome;
 use paramcheck_nets::explore::search::{NetExploration, Reduction, find_marking};
@@ -52,7 +53,11 @@ const LIVE_STATES: usize = 5_000_000;
 const LIVE_WEIGHT: usize = 20;
 
 /// Runs the command.
-pub(super) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(super) fn run(
+    arguments: &ExploreArguments,
+    _job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     if arguments.live.is_given() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
         return Err(usage("--live and --fairness are about rewriting systems"));
     }

@@ -275,6 +275,7 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         }
         if self.is_json {
             self.file_diagnostics();
+            self.document.cluster = self.console.cluster();
             self.console.print(&self.document.to_text().map_err(std::io::Error::from)?)?;
         }
         Ok(self.exit)

@@ -16,6 +16,7 @@ use paramcheck::report::processes::{CheckResult, InstanceHead, Verification};
 use paramcheck::report::reproducer::quoted;
 use paramcheck::report::text::{Detail, Style};
 use paramcheck_emulation::backend::ALL;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -50,7 +51,11 @@ mod rcheck;
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Runs the command.
-pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(super) fn run(
+    arguments: &VerifyArguments,
+    _job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Some(schedule) = arguments.runs.schedule() else {
         return Err(usage(
             "--fair: taking turns leaves nobody out; use either --fair or --schedule round-robin",

@@ -4,6 +4,8 @@
 //! types of the other parts of [`report`](super); here is only what they stand in. The description for
 //! readers is `docs/json.md`, the schema `docs/json.schema.json`.
 
+use std::fmt;
+
 use serde::Serialize;
 
 use crate::report::json::{DiagnosticReport, SizeReport};
@@ -25,6 +27,9 @@ pub struct Document<F, R> {
     pub files: Vec<FileReport<F>>,
     /// All results, in the order of the files and, within a file, of the questions.
     pub results: Vec<FileResult<R>>,
+    /// Who explored together; only with `--workers`, `--hosts` or `--checkpoint`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
 }
 
 /// Who wrote a document.
@@ -39,6 +44,37 @@ pub struct Tool {
 impl Default for Tool {
     fn default() -> Self {
         Tool { name: "paramcheck", version: env!("CARGO_PKG_VERSION") }
+    }
+}
+
+/// A run by several workers, as one of its processes saw it. Displayed, it is one line.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ClusterReport {
+    /// Which process, from 0.
+    pub process: usize,
+    /// How many there are.
+    pub processes: usize,
+    /// How many workers each has.
+    pub workers: usize,
+    /// How often all have exchanged what they found.
+    pub rounds: u64,
+    /// What this process has sent to the others.
+    pub bytes_sent: u64,
+    /// The level that the latest search reached.
+    pub level: u64,
+    /// Why they could not begin or go on together.
+    pub broke_off: Option<String>,
+}
+
+impl fmt::Display for ClusterReport {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let ClusterReport { process, processes, workers, rounds, bytes_sent, level, broke_off } = self;
+        write!(formatter, "cluster: process {process} of {processes}, workers {workers}, ")?;
+        write!(formatter, "rounds {rounds}, bytes sent {bytes_sent}, ")?;
+        match broke_off {
+            Some(reason) => write!(formatter, "broke off at level {level}: {reason}"),
+            None => write!(formatter, "level {level}"),
+        }
     }
 }
 
@@ -77,6 +113,7 @@ impl<F: Serialize, R: Serialize> Document<F, R> {
             command,
             files: Vec::new(),
             results: Vec::new(),
+            cluster: None,
         }
     }
 

@@ -10,6 +10,8 @@ mod backends;
 mod candidate;
 mod certify_live;
 mod classic;
+#[cfg(all(feature = "distributed", target_os = "linux"))]
+mod cluster;
 mod collective_steps;
 mod commands;
 mod crosscheck;

@@ -6,6 +6,7 @@ use clap::{Args, ValueEnum, ValueHint};
 
 use paramcheck_nets::explore::search::Reduction;
 
+use super::cluster::ClusterArguments;
 use super::labs::{Parameter, RulesArguments, parse_parameter};
 use super::limits::LimitArguments;
 use super::live::LiveArguments;
@@ -107,7 +108,7 @@ Leave out states that don't matter:
     pub limit: usize,
 
     /// Run again whenever the file changes, until Ctrl-C
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["workers", "hosts", "checkpoint"])]
     pub watch: bool,
 
     /// Print one JSON document
@@ -121,6 +122,10 @@ Leave out states that don't matter:
     /// Visit at most this many states of an instance (default 100000000)
     #[arg(long, value_name = "N", default_value = "100000000", hide_default_value = true, value_parser = parse_count, allow_negative_numbers = true)]
     pub max_states: usize,
+
+    /// Workers, machines and checkpoints
+    #[command(flatten)]
+    pub cluster: ClusterArguments,
 
     /// Print what is found about the errors, but neither instances nor traces
     #[arg(long, short)]

@@ -8,6 +8,7 @@ use paramcheck_emulation::backend::{self, Backend};
 use paramcheck_process::Language;
 use paramcheck_text::nearest::nearest;
 
+use super::cluster::ClusterArguments;
 use super::labs::{Parameter, RulesArguments, parse_parameter};
 use super::limits::LimitArguments;
 use super::live::LiveArguments;
@@ -122,6 +123,10 @@ pub(crate) struct VerifyArguments {
     /// Look at no more than this many states (default 1000000)
     #[arg(long, value_name = "N", default_value = "1000000", hide_default_value = true, value_parser = parse_count, allow_negative_numbers = true)]
     pub max_states: usize,
+
+    /// Workers, machines and checkpoints
+    #[command(flatten)]
+    pub cluster: ClusterArguments,
 }
 
 /// The word for this program itself.

@@ -1,0 +1,178 @@
+//! Checkpoints as files.
+//!
+//! Process `K` uses `FOLDER/process-K` alone, so machines may share the folder or have one each. There
+//! `manifest.json` holds the [`Identity`] of the run, and `JOB-LEVEL-WORKER.level` words and then their checksum.
+//! That covers the manifest and the file's name too: a sound file in the wrong place counts as damaged. A file gets
+//! its name only when it is whole and on the disk.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, ErrorKind, Read, Write};
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+use paramcheck_nets::explore::cluster::{Checkpoints, Shape};
+use paramcheck_text::limits::Stop;
+use xxhash_rust::xxh3::Xxh3;
+
+use crate::words::{self, BLOCK, WORD};
+use crate::{Identity, Problem};
+
+const MANIFEST: &str = "manifest.json";
+const LEVEL: &str = "level";
+
+/// The checkpoints of one process.
+#[derive(Debug)]
+pub struct Folder {
+    path: PathBuf,
+    workers: usize,
+    manifest: Vec<u8>,
+    /// The first file that could not be read or written.
+    problem: OnceLock<Problem>,
+    /// Held as long as the run lasts.
+    _lock: File,
+}
+
+impl Folder {
+    /// Takes this process's part of `folder`, which is made if need be. Nothing that was kept there is removed.
+    ///
+    /// # Errors
+    /// It can't be written or is in use; or it has levels, and the run does not resume or is another one.
+    pub fn open(
+        folder: &Path,
+        mut identity: Identity,
+        shape: Shape,
+        resumes: bool,
+    ) -> Result<Folder, Problem> {
+        identity.add("--workers", &shape.workers.to_string());
+        identity.add("--process", &shape.process.to_string());
+        identity.add("the number of processes", &shape.processes.to_string());
+        let path = folder.join(format!("process-{}", shape.process));
+        let failed = |error| unwritable(&path, &error);
+        let lock =
+            fs::create_dir_all(&path).and_then(|()| File::create(path.join("lock"))).map_err(failed)?;
+        // Some shared file systems have no locks: that is no reason to refuse them.
+        if let Err(TryLockError::WouldBlock) = lock.try_lock() {
+            let message = format!("another process keeps its checkpoints in `{}`", path.display());
+            return Err(Problem::new(message, "let it end, or name another folder"));
+        }
+        let manifest = serde_json::to_vec_pretty(&identity).map_err(io::Error::from).map_err(failed)?;
+        let mut files = fs::read_dir(&path).map_err(failed)?.flatten();
+        if !files.any(|file| file.path().extension().is_some_and(|ending| ending == LEVEL)) {
+            write_whole(&path.join(MANIFEST), |file| file.write_all(&manifest))?;
+        } else if resumes {
+            compare(&path.join(MANIFEST), &identity)?;
+        } else {
+            let message = format!("`{}` has the checkpoints of an earlier run", path.display());
+            return Err(Problem::new(message, "go on from there with --resume, or name another folder"));
+        }
+        Ok(Folder { path, workers: shape.workers, manifest, problem: OnceLock::new(), _lock: lock })
+    }
+
+    pub(crate) fn problem(&self) -> Option<&Problem> {
+        self.problem.get()
+    }
+
+    /// Where a level is kept, and the beginning of its checksum.
+    fn file(&self, job: u64, level: usize, worker: usize) -> (PathBuf, Xxh3) {
+        let (name, mut sum) = (format!("{job:016x}-{level}-{worker}.{LEVEL}"), Xxh3::new());
+        sum.update(&self.manifest);
+        sum.update(name.as_bytes());
+        (self.path.join(name), sum)
+    }
+
+    fn fail(&self, problem: Problem) -> Stop {
+        self.problem.get_or_init(|| problem);
+        Stop::Lost
+    }
+}
+
+impl Checkpoints for Folder {
+    fn levels(&self, job: u64) -> usize {
+        let is_kept =
+            |&level: &usize| (0..self.workers).all(|worker| self.file(job, level, worker).0.exists());
+        (0..).take_while(is_kept).count()
+    }
+
+    fn save(
+        &self,
+        job: u64,
+        level: usize,
+        worker: usize,
+        words: &mut dyn Iterator<Item = &[u64]>,
+    ) -> Result<(), Stop> {
+        let (path, mut sum) = self.file(job, level, worker);
+        let written = write_whole(&path, |file| {
+            let mut block = Vec::new();
+            for some in words {
+                words::append(&mut block, some);
+                if block.len() >= BLOCK {
+                    sum.update(&block);
+                    file.write_all(&block)?;
+                    block.clear();
+                }
+            }
+            sum.update(&block);
+            words::append(&mut block, &[sum.digest()]);
+            file.write_all(&block)
+        });
+        written.map_err(|problem| self.fail(problem))
+    }
+
+    fn load(&self, job: u64, level: usize, worker: usize) -> Result<Vec<u64>, Stop> {
+        let (path, sum) = self.file(job, level, worker);
+        read_checked(&path, sum).map_err(|error| {
+            let message = format!("the checkpoint `{}` is damaged: {error}", path.display());
+            self.fail(Problem::new(
+                message,
+                "remove this file: --resume then goes on from the level before it",
+            ))
+        })
+    }
+}
+
+fn compare(manifest: &Path, identity: &Identity) -> Result<(), Problem> {
+    let name = manifest.display();
+    let kept = fs::read(manifest).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)).map_err(|error| {
+        Problem::new(format!("`{name}` is damaged: {error}"), "restore it, or start afresh in another folder")
+    })?;
+    identity.difference(&kept).map_or(Ok(()), |what| {
+        let help =
+            "resume with the program, model and options of that run, or start afresh in another folder";
+        Err(Problem::new(format!("`{name}` is of a run that differs in: {what}"), help))
+    })
+}
+
+fn read_checked(path: &Path, mut sum: Xxh3) -> io::Result<Vec<u64>> {
+    let mut file = File::open(path)?;
+    let length = (file.metadata()?.len() as usize).saturating_sub(WORD);
+    let (mut words, mut block, mut kept) = (Vec::new(), vec![0; BLOCK], [0; WORD]);
+    words.try_reserve_exact(length / WORD)?;
+    for start in (0..length).step_by(BLOCK) {
+        block.truncate(length - start);
+        file.read_exact(&mut block)?;
+        sum.update(&block);
+        words.extend(words::of(&block));
+    }
+    let is_sound = file.read_exact(&mut kept).is_ok() && kept == sum.digest().to_le_bytes();
+    if is_sound { Ok(words) } else { Err(io::Error::other("its checksum is wrong")) }
+}
+
+fn write_whole(path: &Path, fill: impl FnOnce(&mut File) -> io::Result<()>) -> Result<(), Problem> {
+    // Always the same name: what a killed run leaves is written over by the next.
+    let partial = path.with_extension("partial");
+    let written = File::create(&partial).and_then(|mut file| fill(&mut file).and_then(|()| file.sync_data()));
+    written.and_then(|()| fs::rename(&partial, path)).map_err(|error| {
+        let _ = fs::remove_file(&partial);
+        unwritable(path, &error)
+    })
+}
+
+fn unwritable(path: &Path, error: &io::Error) -> Problem {
+    let (reason, help) = match error.kind() {
+        ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
+            ("the disk is full".to_owned(), "make room or move the folder, then go on with --resume")
+        }
+        _ => (error.to_string(), "give --checkpoint a folder that you may write to"),
+    };
+    Problem::new(format!("cannot write `{}`: {reason}", path.display()), help)
+}

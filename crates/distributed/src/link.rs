@@ -1,0 +1,203 @@
+//! The connection to one other process, as a stream that never fails.
+//!
+//! Timely panics where a socket fails, and waits for ever where one is silent. So its bytes travel in frames,
+//! between which there is room for heartbeats and a [`Farewell`]. It reads whole messages only, and where the other
+//! process is lost, the message that ends a stream in good order. What really happened is an [`Event`].
+
+use std::io::{self, BufReader, BufWriter, ErrorKind, Read, Write};
+use std::net::{Shutdown, TcpStream};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::Sender;
+use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use timely::communication::allocator::zero_copy::stream::Stream;
+use timely::communication::networking::MessageHeader;
+
+use crate::lock;
+use crate::worker::Event;
+
+/// The time between two heartbeats, which are frames without data.
+const HEARTBEAT: Duration = Duration::from_millis(200);
+/// A frame begins with its kind and four bytes of length.
+const HEAD: usize = 5;
+const DATA: u8 = 0;
+const FAREWELL: u8 = 1;
+const MAX_FRAME: usize = 1 << 20;
+/// Timely's last message.
+const END: MessageHeader =
+    MessageHeader { channel: 0, source: 0, target_lower: 0, target_upper: 0, length: 0, seqno: 0 };
+
+/// What a process says when it leaves.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Farewell {
+    /// How many rounds it has finished: the others can finish these too.
+    pub(crate) rounds: u64,
+    /// Why there are no more.
+    pub(crate) reason: String,
+}
+
+#[derive(Debug)]
+pub(crate) struct Link {
+    /// Who is at the other end.
+    process: usize,
+    socket: TcpStream,
+    writer: Mutex<BufWriter<TcpStream>>,
+    sent: AtomicU64,
+    patience: Duration,
+    events: Sender<Event>,
+}
+
+impl Link {
+    /// Takes over a connection, and starts its heartbeats.
+    pub(crate) fn new(
+        process: usize,
+        socket: TcpStream,
+        patience: Duration,
+        events: Sender<Event>,
+    ) -> io::Result<Arc<Link>> {
+        socket.set_nodelay(true)?;
+        socket.set_read_timeout(Some(patience))?;
+        let writer = Mutex::new(BufWriter::new(socket.try_clone()?));
+        let link = Arc::new(Link { process, socket, writer, sent: AtomicU64::new(0), patience, events });
+        let beating = Arc::downgrade(&link);
+        thread::Builder::new().spawn(move || {
+            while beating.upgrade().is_some_and(|link| link.send(DATA, &[]).is_ok()) {
+                thread::sleep(HEARTBEAT);
+            }
+        })?;
+        Ok(link)
+    }
+
+    pub(crate) fn bytes_sent(&self) -> u64 {
+        self.sent.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn say(&self, farewell: &Farewell) {
+        // Who is gone need not be told.
+        let _ = self.send(FAREWELL, &serde_json::to_vec(farewell).unwrap_or_default());
+    }
+
+    /// Ends the connection, and with it every read and write that waits.
+    pub(crate) fn close(&self) {
+        let _ = self.socket.shutdown(Shutdown::Both);
+    }
+
+    fn send(&self, kind: u8, bytes: &[u8]) -> io::Result<()> {
+        let mut writer = lock(&self.writer);
+        self.sent.fetch_add((HEAD + bytes.len()) as u64, Ordering::Relaxed);
+        writer.write_all(&[kind])?;
+        writer.write_all(&(bytes.len() as u32).to_le_bytes())?;
+        writer.write_all(bytes)?;
+        writer.flush()
+    }
+
+    fn report_loss(&self, error: &io::Error) {
+        let Link { process, patience, .. } = self;
+        let reason = match error.kind() {
+            ErrorKind::WouldBlock => {
+                format!("process {process} was silent for {} s (--patience)", patience.as_secs_f64())
+            }
+            _ => format!("the connection to process {process} was lost"),
+        };
+        let _ = self.events.send(Event::Left(Farewell { rounds: 0, reason }));
+    }
+}
+
+/// A [`Link`] as timely sees it. Of its clones only one may read.
+pub(crate) struct LinkStream {
+    link: Arc<Link>,
+    reader: BufReader<TcpStream>,
+    /// Up to `given` timely has read it; up to `whole` it may.
+    received: Vec<u8>,
+    given: usize,
+    whole: usize,
+    is_over: bool,
+}
+
+impl LinkStream {
+    pub(crate) fn of(link: &Arc<Link>) -> io::Result<Self> {
+        let (link, reader) = (Arc::clone(link), BufReader::new(link.socket.try_clone()?));
+        Ok(LinkStream { link, reader, received: Vec::new(), given: 0, whole: 0, is_over: false })
+    }
+
+    /// Waits for at least one more message.
+    fn refill(&mut self) -> io::Result<()> {
+        self.received.drain(..self.whole);
+        (self.given, self.whole) = (0, 0);
+        while self.whole == 0 {
+            if let Err(error) = self.read_frame() {
+                self.link.report_loss(&error);
+                self.received.clear();
+                END.write_to(&mut self.received)?;
+            }
+            while !self.is_over
+                && let Some(header) = MessageHeader::try_read(&self.received[self.whole..])
+            {
+                self.whole += header.required_bytes();
+                self.is_over = header.length == 0;
+            }
+        }
+        if self.is_over {
+            // One that leaves waits for this: only then it knows that all it sent has come.
+            self.link.close();
+        }
+        Ok(())
+    }
+
+    fn read_frame(&mut self) -> io::Result<()> {
+        let mut head = [0; HEAD];
+        self.reader.read_exact(&mut head)?;
+        let [kind, length @ ..] = head;
+        let length = u32::from_le_bytes(length);
+        let mut frame = (&mut self.reader).take(length.into());
+        if kind == FAREWELL {
+            let _ = self.link.events.send(Event::Left(serde_json::from_reader(frame)?));
+        } else if frame.read_to_end(&mut self.received)? < length as usize {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+        Ok(())
+    }
+}
+
+impl Read for LinkStream {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.given == self.whole && !self.is_over {
+            self.refill()?;
+        }
+        let count = (&self.received[self.given..self.whole]).read(buffer)?;
+        self.given += count;
+        Ok(count)
+    }
+}
+
+impl Write for LinkStream {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let count = bytes.len().min(MAX_FRAME);
+        if self.link.send(DATA, &bytes[..count]).is_err() {
+            // Nothing may follow half a frame. It is the reader who reports the loss.
+            let _ = self.link.socket.shutdown(Shutdown::Write);
+        }
+        Ok(count)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Stream for LinkStream {
+    fn try_clone(&self) -> io::Result<Self> {
+        LinkStream::of(&self.link)
+    }
+
+    fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
+        self.link.socket.set_nonblocking(nonblocking)
+    }
+
+    fn shutdown(&self, how: Shutdown) -> io::Result<()> {
+        self.link.socket.shutdown(how).or(Ok(()))
+    }
+}

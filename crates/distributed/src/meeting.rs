@@ -1,0 +1,243 @@
+//! The handshake: processes find each other, in any order, and refuse each other if they differ.
+//!
+//! Each calls every other one, and both ends say [`Hello`]. Of the two connections of a pair the one is kept that
+//! the higher number made. A process that must refuse still waits for the rest, so that they learn why.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, Read, Write};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
+use std::sync::mpsc::{self, Sender};
+use std::sync::{Arc, Weak};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use paramcheck_nets::explore::cluster::Shape;
+use serde::{Deserialize, Serialize};
+
+use crate::{Dataflow, Folder, Hosts, Identity, Problem};
+
+/// Who does not begin with this is a stranger.
+const MAGIC: [u8; 12] = *b"paramcheck 1";
+/// How often the listener is looked at, and the least and most time between two calls.
+const LOOK: Duration = Duration::from_millis(5);
+const MAX_PAUSE: Duration = Duration::from_millis(500);
+/// How long one call may ring; also how long a process that can't listen tries to tell the others.
+const RING: Duration = Duration::from_secs(5);
+/// After this time the user is told who is missing.
+const NOTICE: Duration = Duration::from_secs(3);
+
+/// How a process joins the others.
+#[derive(Clone, Debug)]
+pub struct Meeting {
+    /// All processes.
+    pub hosts: Hosts,
+    /// Which of them this is.
+    pub process: usize,
+    /// How many workers each has.
+    pub workers: usize,
+    /// What else must be the same in all.
+    pub identity: Identity,
+    /// How long another process may take to come, and later be silent. At least a second.
+    pub patience: Duration,
+}
+
+/// Why a run does not begin.
+#[derive(Debug, thiserror::Error)]
+pub enum NotMet {
+    /// Processes differ, or one of them can't take part.
+    #[error(transparent)]
+    Refused(#[from] Problem),
+    /// Some did not come.
+    #[error(transparent)]
+    Missing(Problem),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Hello {
+    process: usize,
+    /// Tells two processes apart that claim one number.
+    nonce: u64,
+    identity: Identity,
+    /// Why it can't take part.
+    problem: Option<Problem>,
+}
+
+/// Another process, with the connection if that is the one to keep.
+type Greeted = (Hello, Option<TcpStream>);
+
+impl Meeting {
+    /// Waits for all other processes. `folder` is what came of opening this one's: they are told of a problem.
+    /// `waiting` is called once with those that are missing, if that takes a while.
+    ///
+    /// # Errors
+    /// See [`NotMet`].
+    ///
+    /// # Panics
+    /// If `process` is not among the hosts.
+    pub fn join(
+        &self,
+        folder: Result<Option<Folder>, Problem>,
+        waiting: impl FnOnce(&str),
+    ) -> Result<Dataflow, NotMet> {
+        let (addresses, process) = (self.hosts.addresses(), self.process);
+        let mut identity = self.identity.clone();
+        identity.add("--workers", &self.workers.to_string());
+        identity.add("the hosts", &addresses.join("\n"));
+        let listener = listen(&addresses[process]).map_err(|error| {
+            let help = "--process counts the hosts from 0: is that this machine, and is the port free?";
+            Problem::new(format!("cannot listen at {}: {error}", addresses[process]), help)
+        });
+        let problem = listener.as_ref().err().or(folder.as_ref().err()).cloned();
+        let own = Hello { process, nonce: RandomState::new().hash_one(process), identity, problem };
+        let sockets = self.gather(&Arc::new(own), listener.ok(), waiting)?;
+        let shape = Shape { process, processes: addresses.len(), workers: self.workers };
+        Ok(Dataflow::start(shape, sockets, self.patience, folder?)?)
+    }
+
+    /// A connection to each other process.
+    fn gather(
+        &self,
+        own: &Arc<Hello>,
+        listener: Option<TcpListener>,
+        waiting: impl FnOnce(&str),
+    ) -> Result<Vec<Option<TcpStream>>, NotMet> {
+        let (begin, addresses) = (Instant::now(), self.hosts.addresses());
+        let patience = if listener.is_some() { self.patience } else { RING };
+        let (found, greeted) = mpsc::channel();
+        let greeter = Greeter { own: Arc::downgrade(own), patience, found };
+        for (process, address) in addresses.iter().cloned().enumerate() {
+            // Whoever has this process's port may have been given its number too.
+            if process != self.process || listener.is_none() {
+                greeter.spawn(move |greeter| greeter.call(&address));
+            }
+        }
+        let mut sockets: Vec<_> = addresses.iter().map(|_| None).collect();
+        let (mut others, mut waiting) = (BTreeMap::new(), Some(waiting));
+        loop {
+            if let Some(Ok((socket, _))) = listener.as_ref().map(TcpListener::accept) {
+                greeter.spawn(move |greeter| drop(greeter.greet(socket, false)));
+            }
+            if let Ok((hello, socket)) = greeted.recv_timeout(LOOK) {
+                if let Some(place @ None) = sockets.get_mut(hello.process) {
+                    *place = socket;
+                }
+                others.insert((hello.process, hello.nonce), hello);
+            }
+            let is_late = begin.elapsed() > patience;
+            match (objection(own, others.values()), self.missing(&sockets)) {
+                (Some(problem), _) if is_late || others.len() + 1 >= addresses.len() => {
+                    return Err(problem.into());
+                }
+                (_, None) => return Ok(sockets),
+                (_, Some(missing)) if is_late => {
+                    let message = format!("no answer from {missing} within {} s", patience.as_secs_f64());
+                    let help = "start the same command for each host, with its --process, and let firewalls pass \
+                                the ports; --patience SECONDS waits longer";
+                    return Err(NotMet::Missing(Problem::new(message, help)));
+                }
+                (_, Some(missing)) => {
+                    if let Some(tell) = waiting.take_if(|_| begin.elapsed() > NOTICE) {
+                        tell(&missing);
+                    }
+                }
+            }
+        }
+    }
+
+    fn missing(&self, sockets: &[Option<TcpStream>]) -> Option<String> {
+        let missing = (0..sockets.len()).filter(|&other| other != self.process && sockets[other].is_none());
+        let names: Vec<_> =
+            missing.map(|other| format!("process {other} ({})", self.hosts.addresses()[other])).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    }
+}
+
+/// Why these can't work together, if they can't.
+fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + Clone) -> Option<Problem> {
+    let mut numbers: Vec<_> = others.clone().chain([own]).map(|hello| hello.process).collect();
+    numbers.sort_unstable();
+    if let Some(pair) = numbers.windows(2).find(|pair| pair[0] == pair[1]) {
+        let message = format!("two processes were started with --process {}", pair[0]);
+        return Some(Problem::new(message, "give each the number of its host in the file, counted from 0"));
+    }
+    let about = |Hello { process, identity, problem, .. }: &Hello| match own.identity.difference(identity) {
+        Some(what) => Some(Problem::new(
+            format!("process {process} differs from this one in: {what}"),
+            "copy one executable and the same files to all machines, and change nothing but --process",
+        )),
+        None => problem.as_ref().map(|it| Problem::new(format!("process {process}: {it}"), &it.help)),
+    };
+    own.problem.clone().or_else(|| others.find_map(about))
+}
+
+fn listen(address: &str) -> io::Result<TcpListener> {
+    let mut places: Vec<_> = address.to_socket_addrs()?.collect();
+    // Many machines know their own name as a loopback address, where no other would reach them.
+    if address.parse::<SocketAddr>().is_err() && !address.starts_with("localhost:") {
+        for place in places.iter_mut().filter(|place| place.ip().is_loopback()) {
+            place.set_ip(if place.is_ipv4() {
+                Ipv4Addr::UNSPECIFIED.into()
+            } else {
+                Ipv6Addr::UNSPECIFIED.into()
+            });
+        }
+    }
+    let listener = TcpListener::bind(&places[..])?;
+    listener.set_nonblocking(true)?;
+    Ok(listener)
+}
+
+/// Says hello on a thread of its own, so that a silent stranger holds nobody up.
+#[derive(Clone)]
+struct Greeter {
+    /// Gone when the meeting is over.
+    own: Weak<Hello>,
+    patience: Duration,
+    found: Sender<Greeted>,
+}
+
+impl Greeter {
+    fn spawn(&self, work: impl FnOnce(Greeter) + Send + 'static) {
+        let greeter = self.clone();
+        // Without a thread somebody is not greeted, and is reported as missing.
+        let _ = thread::Builder::new().spawn(move || work(greeter));
+    }
+
+    fn call(&self, address: &str) {
+        let mut pause = LOOK;
+        while self.own.strong_count() > 0 {
+            let places = address.to_socket_addrs().into_iter().flatten();
+            let mut sockets = places.filter_map(|place| TcpStream::connect_timeout(&place, RING).ok());
+            if sockets.any(|socket| self.greet(socket, true).is_ok()) {
+                return;
+            }
+            thread::sleep(pause);
+            pause = MAX_PAUSE.min(pause + LOOK);
+        }
+    }
+
+    fn greet(&self, mut socket: TcpStream, is_caller: bool) -> io::Result<()> {
+        let own = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
+        let (text, process, nonce) = (serde_json::to_vec(&*own)?, own.process, own.nonce);
+        drop(own);
+        socket.set_nonblocking(false)?;
+        socket.set_read_timeout(Some(self.patience))?;
+        let length = u16::try_from(text.len()).map_err(io::Error::other)?;
+        socket.write_all(&[&MAGIC[..], &length.to_le_bytes(), &text].concat())?;
+        let mut head = [0; MAGIC.len() + size_of::<u16>()];
+        socket.read_exact(&mut head)?;
+        let Some(&[low, high]) = head.strip_prefix(&MAGIC) else {
+            return Err(io::ErrorKind::InvalidData.into());
+        };
+        let mut text = vec![0; u16::from_le_bytes([low, high]).into()];
+        socket.read_exact(&mut text)?;
+        let other: Hello = serde_json::from_slice(&text)?;
+        // TCP may connect a socket to itself where nobody listens yet.
+        if other.nonce == nonce {
+            return Err(io::ErrorKind::ConnectionRefused.into());
+        }
+        let kept = (is_caller == (process > other.process)).then_some(socket);
+        self.found.send((other, kept)).map_err(io::Error::other)
+    }
+}

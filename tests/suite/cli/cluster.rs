@@ -1,0 +1,60 @@
+//! Several processes that explore together, over loopback.
+
+mod handshake;
+
+use std::net::Ipv4Addr;
+use std::process::{Child, Command};
+use std::sync::atomic::{AtomicU16, Ordering};
+
+use super::{Run, checked, command, output};
+
+/// A hosts file whose addresses no other test has.
+struct Hosts {
+    file: tempfile::NamedTempFile,
+    addresses: Vec<String>,
+}
+
+impl Hosts {
+    fn new(processes: usize) -> Hosts {
+        // Below the ports that the system deals out, at a loopback address that is this test program's own.
+        static PORT: AtomicU16 = AtomicU16::new(20_000);
+        let host = Ipv4Addr::from(0x7f40_0000 + std::process::id());
+        Hosts::of(
+            (0..processes).map(|_| format!("{host}:{}", PORT.fetch_add(1, Ordering::Relaxed))).collect(),
+        )
+    }
+
+    fn of(addresses: Vec<String>) -> Hosts {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, addresses.join("\n")).unwrap();
+        Hosts { file, addresses }
+    }
+
+    fn command(&self, arguments: &[&str], process: usize) -> Command {
+        let mut command = command(arguments);
+        command.arg("--hosts").arg(self.file.path()).args(["--process", &process.to_string()]);
+        command
+    }
+
+    fn start(&self, arguments: &[&str], process: usize) -> Child {
+        self.command(arguments, process).spawn().unwrap()
+    }
+
+    fn start_all(&self, arguments: &[&str]) -> Vec<Child> {
+        (0..self.addresses.len()).map(|process| self.start(arguments, process)).collect()
+    }
+}
+
+/// Waits for all at once: one whose output is not read would hold up the others.
+fn wait(children: impl IntoIterator<Item = Child>) -> Vec<Run> {
+    let read = |child: Child| std::thread::spawn(|| output(child.wait_with_output().unwrap()));
+    let readers: Vec<_> = children.into_iter().map(read).collect();
+    readers.into_iter().map(|reader| reader.join().unwrap()).collect()
+}
+
+/// Makes one call in so many processes. What they say of the cluster is in lines that begin with `cluster: `.
+pub(super) fn together(arguments: &[&str], processes: usize, workers: usize) -> Vec<Run> {
+    let hosts = Hosts::new(processes);
+    let children = hosts.start_all(&[arguments, &["--workers", &workers.to_string()]].concat());
+    wait(children).into_iter().map(|run| checked(arguments, run)).collect()
+}
