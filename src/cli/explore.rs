@@ -234,7 +234,7 @@ impl Call<'_> {
         if let Some((tree, net, marking)) = target {
             let options = self.options();
             let (reach, trace) =
-                watch.run(&source.name, |budget| find_marking(&net, &marking, &options, &budget));
+                watch.run(&source.name, |budget| find_marking(None, &net, &marking, &options, &budget));
             report.marking = Some(MarkingReport::new(system, (&tree, &net), reach, trace.as_ref()));
         }
         if !self.arguments.json {

@@ -200,7 +200,7 @@ fn compare_markings(net: &Net, plain: &Plain, name: &str) {
     let (unlimited, options) = (Budget::unlimited(), SearchOptions::default());
     for (number, (marking, distance)) in plain.distances.iter().take(5).enumerate() {
         let mut target: Marking = marking.iter().map(|&state| StateId::new(state)).collect();
-        let (reach, trace) = find_marking(net, &target, &options, &unlimited);
+        let (reach, trace) = find_marking(None, net, &target, &options, &unlimited);
         let trace = trace.unwrap_or_else(|| panic!("{name}: {marking:?}"));
         assert_eq!((reach, trace.steps.len()), (Reached::Reached, *distance), "{name}");
         assert_eq!(replay(net, &trace).as_ref().ok(), Some(&target), "{name}");
@@ -209,7 +209,7 @@ fn compare_markings(net: &Net, plain: &Plain, name: &str) {
         let count = net.components()[component].state_count;
         target[component] = StateId::new((target[component].index() + 1) % count);
         let is_seen = plain.distances.contains_key(&numbers(&target));
-        let (reach, trace) = find_marking(net, &target, &options, &unlimited);
+        let (reach, trace) = find_marking(None, net, &target, &options, &unlimited);
         assert_eq!((reach == Reached::Reached, trace.is_some()), (is_seen, is_seen), "{name}");
         assert!(is_seen || reach == Reached::Unreached, "{name}");
     }

@@ -22,6 +22,7 @@ use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::NotEncoded;
 use paramcheck_emulation::question::Question;
 use paramcheck_emulation::replay::Replayed;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::Budget;
@@ -128,8 +129,13 @@ pub trait Subject {
     /// How many steps a violation has.
     fn steps(violation: &Self::Violation) -> usize;
 
-    /// This program's own answers.
-    fn decide_natively(&self, options: &Options, source: StateSource) -> NativeAnswers<Self::Violation>;
+    /// This program's own answers; together with the other processes of `job`, as far as that is possible.
+    fn decide_natively(
+        &self,
+        job: Option<Job<'_>>,
+        options: &Options,
+        source: StateSource,
+    ) -> NativeAnswers<Self::Violation>;
 }
 
 /// What this program itself finds.
@@ -142,6 +148,8 @@ pub struct NativeAnswers<V> {
     pub answers: Vec<Result<Answer<V>, InternalBug>>,
     /// Per check, where all states are known, the actions of which it speaks and that none of them offers.
     pub never_offered: Vec<Vec<ActionLabels>>,
+    /// The checks that needed more than the search which several processes can share.
+    pub(crate) alone: Vec<usize>,
 }
 
 /// What was explored.
@@ -240,6 +248,8 @@ pub struct Decision<V> {
     pub explored: Option<Explored>,
     /// Per check, in order.
     pub verdicts: Vec<CheckVerdict<V>>,
+    /// The numbers of the checks that each process has decided alone, where several work together.
+    pub alone: Vec<usize>,
 }
 
 /// Answers the checks of a subject: by this program itself if `is_native`, and by each of `verifiers`.
@@ -249,16 +259,29 @@ pub fn decide<S: Subject>(
     verifiers: &[&dyn Verifier],
     options: &Options,
 ) -> Decision<S::Violation> {
+    decide_on(None, subject, is_native, verifiers, options)
+}
+
+/// As [`decide`](fn@decide). Deadlock, errors and `always` are searched for together with the other processes of `job`
+/// where there is one. Its name must tell the subject from the other instances of its model.
+pub fn decide_on<S: Subject>(
+    job: Option<Job<'_>>,
+    subject: &S,
+    is_native: bool,
+    verifiers: &[&dyn Verifier],
+    options: &Options,
+) -> Decision<S::Violation> {
     // Others get triples: their answers are held against the rules.
     let source = if verifiers.is_empty() { StateSource::Triples } else { StateSource::Rules };
-    let native = || is_native.then(|| subject.decide_natively(options, source));
+    let native = || is_native.then(|| subject.decide_natively(job, options, source));
     let (native, claims) = verifiers::query_all(subject, verifiers, options, native);
     let mut answers: Vec<Vec<Answer<S::Violation>>> = subject.checks().iter().map(|_| Vec::new()).collect();
     let mut bugs: Vec<Option<InternalBug>> = answers.iter().map(|_| None).collect();
     let mut never_offered = Vec::new();
+    let mut alone = (0..answers.len()).collect();
     let (agents, explored) = match native {
         Some(native) => {
-            never_offered = native.never_offered;
+            (never_offered, alone) = (native.never_offered, native.alone);
             for (check, answer) in native.answers.into_iter().enumerate() {
                 match answer {
                     Ok(answer) => answers[check].push(answer),
@@ -276,5 +299,5 @@ pub fn decide<S: Subject>(
     let verdicts = verdicts.map(|((check, answers), bug)| CheckVerdict::new(check, answers, bug));
     let mut verdicts: Vec<CheckVerdict<S::Violation>> = verdicts.collect();
     verdicts.iter_mut().zip(never_offered).for_each(|(verdict, never)| verdict.never_offered = never);
-    Decision { agents, explored, verdicts }
+    Decision { agents, explored, verdicts, alone }
 }

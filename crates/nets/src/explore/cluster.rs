@@ -15,6 +15,10 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::system::State;
 
+mod simulated;
+
+pub use simulated::simulate;
+
 /// How many words a process deals out in one round, about.
 const DEALT_AT_ONCE: usize = 1 << 18;
 
@@ -132,6 +136,18 @@ impl<'a> Job<'a> {
     /// The first error among these, or as [`Cluster::exchange`].
     pub fn gather(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
         self.part("gather").scatter(None, own.map(|words| vec![words; self.shape().processes]), budget)
+    }
+
+    /// Instead of the next search, for a process whose budget ended while it prepared that. The others' search then
+    /// ends for the same reason, and not for the loss of a process.
+    pub fn withdraw(self, stop: Stop, budget: &Budget) {
+        // Whatever they answer, this process ends.
+        let _ = self.meet(Err(stop), budget);
+    }
+
+    /// The first round of a search. It is the same for all jobs: who withdraws may not know which comes.
+    pub(super) fn meet(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
+        Job::of(self.cluster).part("meet").gather(own, budget)
     }
 
     /// Brings each of `states`, which have one width, to the process that would keep it. `take` gets those that

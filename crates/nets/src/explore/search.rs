@@ -5,8 +5,9 @@
 //! lists the markings.
 
 use crate::explore::Reach;
+use crate::explore::cluster::Job;
 use crate::explore::directed::{Distances, search};
-use crate::explore::engine::{End, Exploration, SearchOptions, Step, explore};
+use crate::explore::engine::{End, Exploration, SearchOptions, Step, explore, explore_on};
 use crate::explore::goal::{depends_on_order, goal, implies_dead, termination};
 use crate::explore::pack::Layout;
 use crate::explore::petri::NetSystem;
@@ -26,7 +27,7 @@ use paramcheck_text::limits::{Budget, Stop};
 mod tests;
 
 /// State-space reduction: which markings may be left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Reduction {
     /// Partial-order reduction by stubborn sets: markings that are not needed to reach every dead marking,
     /// where only dead markings can be errors.
@@ -133,26 +134,45 @@ pub fn explore_net(
     options: &SearchOptions,
     budget: &Budget,
 ) -> NetExploration {
+    explore_net_on(None, system, net, errors, reduction, options, budget)
+}
+
+/// As [`explore_net`], together with the other processes of `job` where there is one. Its name must determine `net`.
+pub fn explore_net_on(
+    job: Option<Job<'_>>,
+    system: &System,
+    net: &Net,
+    errors: &[&ErrorFormula],
+    reduction: Reduction,
+    options: &SearchOptions,
+    budget: &Budget,
+) -> NetExploration {
+    let job = job.map(|job| job.part(("errors", errors, reduction)));
+    let unprepared = |stop| {
+        job.inspect(|job| job.withdraw(stop, budget));
+        NetExploration::nothing(End::Stopped(stop), errors.len())
+    };
     let layout = Layout::new(net);
     let mut reduction = reduction.sound_for(errors);
     let symmetry =
         reduction.symmetry.then(|| Symmetry::new(system, net, &layout, errors, budget)).transpose();
     let symmetry = match symmetry {
         Ok(symmetry) => symmetry.filter(|symmetry| !symmetry.families().is_empty()),
-        Err(stop) => return NetExploration::nothing(End::Stopped(stop), errors.len()),
+        Err(stop) => return unprepared(stop),
     };
     reduction.symmetry = symmetry.is_some();
     let mut options = *options;
     if errors.iter().any(|formula| depends_on_order(net, formula)) {
         options.threads = 1;
     }
-    let task = Task { system, net, layout: &layout, errors, reduction, symmetry, options, budget };
+    let task = Task { job, system, net, layout: &layout, errors, reduction, symmetry, options, budget };
     let explored = with_width!(layout.words(), S => task.explore::<S>());
-    explored.unwrap_or_else(|stop| NetExploration::nothing(End::Stopped(stop), errors.len()))
+    explored.unwrap_or_else(unprepared)
 }
 
 /// What is to be explored.
 struct Task<'a> {
+    job: Option<Job<'a>>,
     system: &'a System,
     net: &'a Net,
     layout: &'a Layout,
@@ -177,13 +197,13 @@ impl Task<'_> {
         }
         let (options, count) = (&self.options, self.errors.len());
         if self.reduction == Reduction::default() {
-            let found = explore(&net, &goals, options, self.budget);
+            let found = explore_on(self.job, &net, &goals, options, self.budget);
             let trace = |goal| found.trace_to_goal(&net, goal, options.threads);
             return Ok(of_net(self.net, self.layout, &found, count, trace));
         }
         let stubborn = self.reduction.stubborn.then(|| Stubborn::new(self.net, self.budget)).transpose()?;
         let reduced = ReducedNet { net, stubborn, symmetry: self.symmetry.clone() };
-        let found = explore(&reduced, &goals, options, self.budget);
+        let found = explore_on(self.job, &reduced, &goals, options, self.budget);
         let found = of_net(self.net, self.layout, &found, count, |goal| {
             let path = found.trace_to_goal(&reduced, goal, options.threads)?;
             reduced.lift(&path)
@@ -250,8 +270,9 @@ pub fn find(
 }
 
 /// Searches the reachable markings of `net` breadth first for `target`, a marking of it: whether it is reached,
-/// and by which shortest way.
+/// and by which shortest way. The name of `job`, where there is one, must determine `net`.
 pub fn find_marking(
+    job: Option<Job<'_>>,
     net: &Net,
     target: &Marking,
     options: &SearchOptions,
@@ -259,12 +280,17 @@ pub fn find_marking(
 ) -> (Reach, Option<Trace>) {
     let layout = Layout::new(net);
     let options = SearchOptions { stops_at_goals: true, ..*options };
-    let found = with_width!(layout.words(), S => to_marking::<S>(net, &layout, target, &options, budget));
+    let found =
+        with_width!(layout.words(), S => to_marking::<S>(job, net, &layout, target, &options, budget));
     // Where the budget ended before the net was prepared, nothing is known.
-    found.unwrap_or((Reach::Undecided, None))
+    found.unwrap_or_else(|stop| {
+        job.inspect(|job| job.withdraw(stop, budget));
+        (Reach::Undecided, None)
+    })
 }
 
 fn to_marking<S: State>(
+    job: Option<Job<'_>>,
     net: &Net,
     layout: &Layout,
     target: &Marking,
@@ -273,8 +299,9 @@ fn to_marking<S: State>(
 ) -> Result<(Reach, Option<Trace>), Stop> {
     let system = NetSystem::<S>::new(net, layout, budget)?.within(options.max_states);
     let target: S = layout.pack(target);
+    let job = job.map(|job| job.part(("marking", target.words())));
     let goals = [Goal::new(move |state: &S, _| Some(*state == target))];
-    let found = explore(&system, &goals, options, budget);
+    let found = explore_on(job, &system, &goals, options, budget);
     let steps = found.trace_to_goal(&system, 0, options.threads);
     let trace = steps.and_then(|steps| trace_of(net, layout, &steps));
     Ok(match (&trace, found.end) {

@@ -8,8 +8,9 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use crate::explore::Reach;
+use crate::explore::cluster::Job;
 use crate::explore::engine::{End, SearchOptions};
-use crate::explore::search::{NetExploration, Reduction, explore_net};
+use crate::explore::search::{NetExploration, Reduction, explore_net_on};
 use crate::explore::trace::Trace;
 use crate::instance::net::Net;
 use crate::instance::select::{Nets, Part, Selection};
@@ -81,6 +82,7 @@ pub struct Sweep<'a> {
     errors: Vec<&'a ErrorFormula>,
     signature: Signature,
     reduction: Reduction,
+    job: Option<Job<'a>>,
     /// How each instance is explored. May be changed from one to the next.
     pub options: SearchOptions,
     /// How many markings may still be found in all instances together.
@@ -110,6 +112,7 @@ impl<'a> Sweep<'a> {
             signature: Signature::of(errors.iter().copied()),
             errors,
             reduction: Reduction::default(),
+            job: None,
             options,
             left: usize::MAX,
             parts: Box::new(selection.by_size(system)),
@@ -142,6 +145,11 @@ impl<'a> Sweep<'a> {
     /// The same, each instance reduced as far as that is sound for the errors.
     pub fn reduced(self, reduction: Reduction) -> Sweep<'a> {
         Sweep { reduction, ..self }
+    }
+
+    /// The same, each instance together with the other processes of `job` where there is one.
+    pub fn on(self, job: Option<Job<'a>>) -> Sweep<'a> {
+        Sweep { job, ..self }
     }
 
     /// Why it ended: [`End::Exhausted`] where every instance was explored to its end. `None` before.
@@ -181,6 +189,9 @@ impl<'a> Sweep<'a> {
             size.elapsed = self.begin.elapsed();
         }
         next.unwrap_or_else(|end| {
+            if let (Some(job), End::Stopped(stop)) = (self.job, end) {
+                job.withdraw(stop, budget);
+            }
             self.end = Some(end);
             None
         })
@@ -219,7 +230,9 @@ impl<'a> Sweep<'a> {
             };
             let max_states = self.options.max_states.min(self.left);
             let options = SearchOptions { max_states, ..self.options };
-            let found = explore_net(self.system, &net, &self.errors, self.reduction, &options, budget);
+            let job = self.job.map(|job| job.part(&tree));
+            let found =
+                explore_net_on(job, self.system, &net, &self.errors, self.reduction, &options, budget);
             if found.end != End::Exhausted {
                 self.end = Some(found.end);
                 if found.states == 0 {

@@ -5,8 +5,7 @@ use std::time::{Duration, Instant};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::NotEncoded;
-use paramcheck_emulation::question::{Condition, Demand, Question};
-use paramcheck_nets::explore::engine::SearchOptions;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::Goal;
 use paramcheck_process::semantics::check::{Finding, Mismatch, RunStep, Schedule, find};
 use paramcheck_process::semantics::lts::Lts;
@@ -15,9 +14,11 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::inductive::{self, Fault};
 use super::offered::{ActionLabels, Unseen, never_offered};
-use super::state_space::{Search, StateSpace, search};
+use super::state_space::{Search, StateSpace};
 use super::{Answer, Explored, NATIVE, NativeAnswers, NoAnswer, Options, ProcessProof, Subject};
 use crate::{InternalBug, Status};
+
+mod safety;
 
 /// A process with rules of its own: what a [`ProcessChecker`] needs to know beside the triples.
 pub trait Process: Subject {
@@ -91,6 +92,7 @@ pub struct ProcessChecker<'a, P> {
     process: &'a P,
     options: &'a Options,
     source: StateSource,
+    job: Option<Job<'a>>,
 }
 
 /// How many states a recheck may look at for each that was found, or may be found; and at least.
@@ -166,7 +168,13 @@ type Answered<V> = Result<Status<ProcessProof, V, NoAnswer>, InternalBug>;
 impl<'a, P: Process> ProcessChecker<'a, P> {
     /// A checker that finds states from `source`.
     pub fn new(process: &'a P, options: &'a Options, source: StateSource) -> Self {
-        ProcessChecker { process, options, source }
+        ProcessChecker { process, options, source, job: None }
+    }
+
+    /// The same, together with the other processes of `job` where there is one.
+    #[must_use]
+    pub fn on(self, job: Option<Job<'a>>) -> Self {
+        ProcessChecker { job, ..self }
     }
 
     /// Finds the states and answers the checks.
@@ -187,7 +195,9 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
             },
         };
         let known = match &structure {
-            Some(structure) => self.explore(structure, &goals),
+            Some(structure) => {
+                self.explore_together(structure, &goals).unwrap_or_else(|| self.explore(structure, &goals))
+            }
             None => {
                 let states = self.process.states(self.options.max_states, budget);
                 let turns = if is_beyond(&states) { self.in_turn() } else { None };
@@ -203,7 +213,9 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         let explored =
             Explored { states, transitions: Some(transitions), is_complete, elapsed: begin.elapsed() };
         let never_offered = if is_complete { known.never_offered(&goals) } else { Vec::new() };
-        NativeAnswers { agents, explored, answers: self.answers(&known, &goals), never_offered }
+        let alone =
+            (0..goals.len()).filter(|check| lts.states() > 0 && known.searched(*check).is_none()).collect();
+        NativeAnswers { agents, explored, answers: self.answers(&known, &goals), never_offered, alone }
     }
 
     /// The states that are reached in turn, where turns are taken.
@@ -228,12 +240,16 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
 
     /// The answers where not even the first state is known.
     fn nothing(&self, checks: usize, incomplete: Incomplete) -> NativeAnswers<P::Violation> {
+        if let (Some(job), Incomplete::Stopped(stop)) = (self.job, incomplete) {
+            job.withdraw(stop, &self.options.budget);
+        }
         let unknown = |_| Ok(native(Status::Unknown(NoAnswer::Incomplete(incomplete)), None, Instant::now()));
         NativeAnswers {
             agents: Vec::new(),
             explored: Explored::default(),
             answers: (0..checks).map(unknown).collect(),
             never_offered: Vec::new(),
+            alone: Vec::new(),
         }
     }
 
@@ -250,28 +266,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         if limit == *max_states || !is_beyond(&space.lts) {
             return Known::new(Some(structure), Space::Triples(space), None);
         }
-        let mut searched = Vec::new();
-        let mut conditions: Vec<Condition> = Vec::new();
-        for (check, goal) in goals.iter().enumerate() {
-            // With turns, which steps are possible depends on more than the state.
-            if let (Some(Demand::Never(condition)), false) =
-                (Question::demand_of(goal), self.options.schedule == Schedule::RoundRobin)
-            {
-                searched.push(check);
-                conditions.push(condition);
-            }
-        }
-        let options = SearchOptions {
-            threads: self.options.threads,
-            max_states: *max_states,
-            ..SearchOptions::default()
-        };
-        let conditions: Vec<&Condition> = conditions.iter().collect();
-        let found = match conditions.is_empty() {
-            true => Ok(None),
-            false => search(structure, &conditions, Unseen::new(goals), &options, budget),
-        };
-        let found = found.map(|found| found.map(|found| (found, searched)));
+        let found = self.search(None, structure, goals);
         let is_all = matches!(&found, Ok(Some((_, searched))) if searched.len() == goals.len());
         // When the budget has ended, what was found before is all there is.
         match found.as_ref().err().copied().or(budget.check().err()) {
@@ -313,7 +308,9 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
             let found = own.and_then(|own| self.answer(known, check, &goals[check], &own).ok());
             let status = found.unwrap_or_else(|| {
                 let stop = budget.check().err().unwrap_or(Stop::Time);
-                let incomplete = known.lts().incomplete.unwrap_or(Incomplete::Stopped(stop));
+                let incomplete =
+                    known.searched(check).map_or(known.lts().incomplete, |(search, _)| search.incomplete);
+                let incomplete = incomplete.unwrap_or(Incomplete::Stopped(stop));
                 Ok(Status::Unknown(NoAnswer::Incomplete(incomplete)))
             });
             answers[check] = Some(status.map(|status| native(status, Some(P::steps), begin)));

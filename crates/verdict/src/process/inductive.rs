@@ -5,6 +5,9 @@
 //! search is used: no packed step, no table of states, no goal. Conditions are evaluated by their definition
 //! too. States are stored packed, but packing is not trusted: a state is in the set only if what is stored
 //! for it stands for it and no other ([`Packed::stands_for`]).
+//!
+//! Where several processes each have a part of the set, each checks the steps from its own states. A successor
+//! that it does not have is sent to another, who must have it. So who keeps which state is not trusted either.
 
 use std::cell::OnceCell;
 use std::ops::ControlFlow;
@@ -16,6 +19,7 @@ use paramcheck_emulation::evolution::{Evolution, Scratch, State};
 use paramcheck_emulation::packed::Packed;
 use paramcheck_emulation::question::{Condition, Moment};
 use paramcheck_emulation::triple::TripleId;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::system;
 use paramcheck_process::model::LabelId;
 use paramcheck_process::semantics::lts::Lts;
@@ -24,7 +28,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::state_space::Key;
 
 /// Why a set of states is no proof.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub(super) enum Fault {
     /// An initial state is missing.
     #[error("an initial state is missing among the states found")]
@@ -47,10 +51,12 @@ pub(super) enum Fault {
 const CHUNK: usize = 1 << 10;
 
 /// Checks that `states` are an inductive invariant of the structure, in which no condition of `never` holds.
+/// With a `job`, it is the states of all its processes together, and all get the same result.
 ///
 /// # Errors
 /// Why not.
 pub(super) fn check_set<S: system::State>(
+    job: Option<Job<'_>>,
     structure: &Structure,
     packed: &Packed<'_>,
     states: &[&S],
@@ -59,9 +65,14 @@ pub(super) fn check_set<S: system::State>(
     budget: &Budget,
 ) -> Result<(), Fault> {
     let set: FxHashSet<Key<S>> = states.iter().map(|state| Key((*state).clone())).collect();
-    let has = |state: &State| {
+    // False where the state can't be stored.
+    let look_up = |state: &State, missing: &mut Vec<S>| {
         let stored = Key(packed.pack::<S>(state));
-        set.contains(&stored) && packed.stands_for(&stored.0, state)
+        let is_stored = packed.stands_for(&stored.0, state);
+        if !set.contains(&stored) {
+            missing.push(stored.0);
+        }
+        is_stored
     };
     let evolution = Evolution::new(structure);
     // What concerns the step before is looked at after every step, the rest once in every state.
@@ -72,19 +83,25 @@ pub(super) fn check_set<S: system::State>(
     });
     let judge = |never| Judge { structure, evolution: &evolution, never };
     let (steps, all) = (judge(&of_steps), judge(&of_states));
-    for initial in evolution.initial() {
-        if !has(&initial) {
+    let initial = evolution.initial().into_iter().map(|initial| {
+        let mut missing = Vec::new();
+        if !look_up(&initial, &mut missing) {
             return Err(Fault::Initial);
         }
-        steps.check(&initial, None)?;
-    }
-    let check = |stored: &S, memory: &mut Memory| {
+        steps.check(&initial, None).map(|()| missing)
+    });
+    find_elsewhere(job, &set, initial, Fault::Initial, budget)?;
+    let check = |stored: &S, memory: &mut Memory, missing: &mut Vec<S>| {
         let Memory { state, scratch, enabled } = memory;
         packed.unpack_into(stored, state);
         enabled.clear();
         let end = evolution.visit_successors(state, scratch, |id, next| {
             enabled.push(id);
-            let found = if has(next) { steps.check(next, label(structure, id)) } else { Err(Fault::Open) };
+            let found = if look_up(next, missing) {
+                steps.check(next, label(structure, id))
+            } else {
+                Err(Fault::Open)
+            };
             found.map_or_else(ControlFlow::Break, ControlFlow::Continue)
         });
         match end {
@@ -92,23 +109,50 @@ pub(super) fn check_set<S: system::State>(
             ControlFlow::Continue(()) => all.check_with(state, None, &|| enabled),
         }
     };
-    let mut chunks = states.chunks(CHUNK);
     let work = |chunk: &[&S]| {
         budget.check().map_err(Fault::Stopped)?;
-        let mut memory = Memory::default();
-        chunk.iter().try_for_each(|state| check(state, &mut memory))
+        let (mut memory, mut missing) = (Memory::default(), Vec::new());
+        chunk.iter().try_for_each(|state| check(state, &mut memory, &mut missing))?;
+        Ok(missing)
     };
     // As many chunks at a time as there are threads.
-    loop {
-        let now: Vec<&[&S]> = chunks.by_ref().take(threads.max(1)).collect();
-        match now.as_slice() {
-            [] => return Ok(()),
-            [one] => work(one)?,
-            several => std::thread::scope(|scope| {
-                let handles: Vec<_> = several.iter().map(|chunk| scope.spawn(|| work(chunk))).collect();
-                handles.into_iter().try_for_each(|handle| handle.join().unwrap_or(Err(Fault::Steps)))
-            })?,
-        }
+    let missing = states.chunks(CHUNK.saturating_mul(threads.max(1))).flat_map(|now| match now.len() {
+        ..=CHUNK => vec![work(now)],
+        _ => std::thread::scope(|scope| {
+            let handles: Vec<_> = now.chunks(CHUNK).map(|chunk| scope.spawn(|| work(chunk))).collect();
+            handles.into_iter().map(|handle| handle.join().unwrap_or(Err(Fault::Steps))).collect()
+        }),
+    });
+    find_elsewhere(job, &set, missing, Fault::Open, budget)
+}
+
+/// Checks that other processes have the states that are `missing` in `set`; `absent` is the fault if not.
+fn find_elsewhere<S: system::State>(
+    job: Option<Job<'_>>,
+    set: &FxHashSet<Key<S>>,
+    mut missing: impl Iterator<Item = Result<Vec<S>, Fault>>,
+    absent: Fault,
+    budget: &Budget,
+) -> Result<(), Fault> {
+    let Some(job) = job.map(|job| job.part(absent)) else {
+        return missing.try_for_each(|states| if states?.is_empty() { Ok(()) } else { Err(absent) });
+    };
+    // Who has found a fault sends no more, but stays for the rounds of the others.
+    let (mut own, mut is_absent) = (None, false);
+    let sent = missing.map_while(|states| states.map_err(|fault| own = Some(fault)).ok()).fuse().flatten();
+    job.deal(sent, |state| is_absent |= !set.contains(&Key(state)), budget).map_err(Fault::Stopped)?;
+    let own = match own.or(is_absent.then_some(absent)) {
+        None => Ok(Vec::new()),
+        Some(Fault::Stopped(stop)) => Err(stop),
+        Some(Fault::Initial | Fault::Open) => Ok(vec![0]),
+        Some(Fault::Bad) => Ok(vec![1]),
+        Some(Fault::Steps) => Ok(vec![2]),
+    };
+    match job.gather(own, budget).map_err(Fault::Stopped)?.concat().first() {
+        None => Ok(()),
+        Some(0) => Err(absent),
+        Some(1) => Err(Fault::Bad),
+        Some(_) => Err(Fault::Steps),
     }
 }
 

@@ -13,8 +13,9 @@ use paramcheck_emulation::replay::Replayed;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
-use paramcheck_nets::explore::search::{ErrorReach, Reduction, explore_net};
+use paramcheck_nets::explore::search::{ErrorReach, Reduction, explore_net_on};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::Budget;
@@ -112,12 +113,17 @@ impl Subject for InstanceQuestions<'_> {
     }
 
     /// Explores the markings of the net itself.
-    fn decide_natively(&self, options: &Options, _: StateSource) -> NativeAnswers<InstanceRun> {
+    fn decide_natively(
+        &self,
+        job: Option<Job<'_>>,
+        options: &Options,
+        _: StateSource,
+    ) -> NativeAnswers<InstanceRun> {
         let begin = Instant::now();
         let mut explored = Explored { is_complete: true, ..Explored::default() };
         let mut answers = Vec::new();
         if !self.errors.is_empty() {
-            (explored, answers) = self.explore(options, begin);
+            (explored, answers) = self.explore(job, options, begin);
         }
         for property in self.properties {
             let begin = Instant::now();
@@ -139,6 +145,7 @@ impl Subject for InstanceQuestions<'_> {
             explored,
             answers,
             never_offered: Vec::new(),
+            alone: (self.errors.len()..).take(self.properties.len()).collect(),
         }
     }
 }
@@ -147,6 +154,7 @@ impl InstanceQuestions<'_> {
     /// The answers about the errors.
     fn explore(
         &self,
+        job: Option<Job<'_>>,
         options: &Options,
         begin: Instant,
     ) -> (Explored, Vec<Result<Answer<InstanceRun>, InternalBug>>) {
@@ -156,8 +164,15 @@ impl InstanceQuestions<'_> {
             threads: options.threads,
             ..SearchOptions::default()
         };
-        let found =
-            explore_net(self.system, self.net, &formulas, Reduction::default(), &search, &options.budget);
+        let found = explore_net_on(
+            job,
+            self.system,
+            self.net,
+            &formulas,
+            Reduction::default(),
+            &search,
+            &options.budget,
+        );
         let explored = Explored {
             states: found.states,
             transitions: usize::try_from(found.transitions).ok(),

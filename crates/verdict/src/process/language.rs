@@ -4,6 +4,7 @@ use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::{NotEncoded, encode};
 use paramcheck_emulation::question::Question;
 use paramcheck_emulation::replay::Replayed;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::check::{self, Execution, Mismatch, RunStep, Schedule, retrace};
 use paramcheck_process::semantics::explore::{explore, explore_turns_with, explore_with, with_interpreter};
@@ -79,8 +80,13 @@ impl Subject for ProcessChecks<'_> {
         violation.steps.len()
     }
 
-    fn decide_natively(&self, options: &Options, source: StateSource) -> NativeAnswers<Execution> {
-        ProcessChecker::new(self, options, source).decide()
+    fn decide_natively(
+        &self,
+        job: Option<Job<'_>>,
+        options: &Options,
+        source: StateSource,
+    ) -> NativeAnswers<Execution> {
+        ProcessChecker::new(self, options, source).on(job).decide()
     }
 }
 

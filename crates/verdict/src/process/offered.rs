@@ -8,10 +8,12 @@
 use std::collections::BTreeSet;
 
 use paramcheck_emulation::packed::PackedSystem;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::system::{State, TransitionSystem};
 use paramcheck_process::model::{Atom, Formula, Goal, LabelId};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_temporal::formula as temporal;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 #[cfg(test)]
@@ -122,6 +124,23 @@ impl Unseen {
                 }
             });
         }
+        Ok(())
+    }
+
+    /// Strikes out what the other processes have seen; `looked` is how [`Unseen::look_at`] ended here.
+    ///
+    /// # Errors
+    /// Some process has not looked at all its states.
+    pub(crate) fn share(
+        &mut self,
+        job: Job<'_>,
+        looked: Result<(), Stop>,
+        budget: &Budget,
+    ) -> Result<(), Stop> {
+        let word = |label: &LabelId| label.index() as u64;
+        let all =
+            job.part("unseen").gather(looked.map(|()| self.labels.iter().map(word).collect()), budget)?;
+        self.labels.retain(|label| all.iter().all(|unseen| unseen.binary_search(&word(label)).is_ok()));
         Ok(())
     }
 }

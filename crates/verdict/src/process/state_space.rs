@@ -8,7 +8,8 @@ use paramcheck_emulation::evolution::{self, Evolution};
 use paramcheck_emulation::packed::{Packed, PackedSystem, Violation};
 use paramcheck_emulation::question::Condition;
 use paramcheck_emulation::states::{self, breadth_first};
-use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions, explore};
+use paramcheck_nets::explore::cluster::Job;
+use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions, explore_on};
 use paramcheck_nets::explore::system::{State, TransitionSystem, Wide};
 use paramcheck_process::semantics::check::RunStep;
 use paramcheck_process::semantics::lts::Lts;
@@ -30,7 +31,6 @@ impl<'a> StateSpace<'a> {
     /// Explores the states of a structure with one initial state: all, or `max_states` of them where there
     /// are more.
     pub fn new(structure: &'a Structure, max_states: usize, budget: &Budget) -> StateSpace<'a> {
-        let mut nothing = Lts::new(structure.labels.clone(), Vec::new());
         match Packed::new(structure, budget) {
             Ok(Some(packed)) => match packed.words() {
                 1 => of_packed::<[u64; 1]>(structure, packed, max_states, budget),
@@ -41,7 +41,7 @@ impl<'a> StateSpace<'a> {
             Ok(None) => {
                 let evolution = Evolution::new(structure);
                 let Some(initial) = evolution.initial().pop() else {
-                    return StateSpace { lts: nothing, state_at: Box::new(|_| None) };
+                    return StateSpace::empty(structure, None);
                 };
                 let space = states::explore(&evolution, initial, max_states, budget);
                 let states = space.states;
@@ -50,11 +50,15 @@ impl<'a> StateSpace<'a> {
                     state_at: Box::new(move |state| states.get(state as usize).cloned()),
                 }
             }
-            Err(stop) => {
-                nothing.incomplete = Some(stop.into());
-                StateSpace { lts: nothing, state_at: Box::new(|_| None) }
-            }
+            Err(stop) => StateSpace::empty(structure, Some(stop.into())),
         }
+    }
+
+    /// No states: there are none, or they are unknown for the reason `incomplete`.
+    pub(super) fn empty(structure: &Structure, incomplete: Option<Incomplete>) -> StateSpace<'a> {
+        let mut lts = Lts::new(structure.labels.clone(), Vec::new());
+        lts.incomplete = incomplete;
+        StateSpace { lts, state_at: Box::new(|_| None) }
     }
 
     /// What a state is.
@@ -81,8 +85,7 @@ fn of_packed<'a, S: State + 'a>(
 ) -> StateSpace<'a> {
     let system = PackedSystem::<S>::new(&packed);
     let Some(initial) = system.initial().into_iter().next() else {
-        let lts = Lts::new(structure.labels.clone(), Vec::new());
-        return StateSpace { lts, state_at: Box::new(|_| None) };
+        return StateSpace::empty(structure, None);
     };
     let is_terminated = |state: &Key<S>| packed.is_terminated(&state.0);
     let space = breadth_first(structure, Key(initial), is_terminated, max_states, budget, |state, each| {
@@ -119,11 +122,12 @@ pub(super) struct Search {
 /// Searches for conditions that must never hold, in whatever order agents act. (Fairness excludes no
 /// beginning of a run, so the answer under it is the same.) No transitions are kept. Where all states are
 /// found, what they offer is struck out of `unseen`. `None` where the structure, or a condition, can't be
-/// packed.
+/// packed. All processes of `job` get the same result.
 ///
 /// # Errors
 /// The budget ended before there was anything to search.
 pub(super) fn search(
+    job: Option<Job<'_>>,
     structure: &Structure,
     conditions: &[&Condition],
     unseen: Unseen,
@@ -136,7 +140,8 @@ pub(super) fn search(
         let Some(violation) = Violation::new(&packed, condition, budget)? else { return Ok(None) };
         violations.push(violation);
     }
-    let work = Work { structure, packed: &packed, conditions, violations: &violations, options, budget };
+    let job = job.map(|job| job.part(format!("{structure:?} {conditions:?}")));
+    let work = Work { job, structure, packed: &packed, conditions, violations: &violations, options, budget };
     Ok(Some(match packed.words() {
         1 => work.search::<[u64; 1]>(unseen),
         2 => work.search::<[u64; 2]>(unseen),
@@ -146,6 +151,7 @@ pub(super) fn search(
 }
 
 struct Work<'a> {
+    job: Option<Job<'a>>,
     structure: &'a Structure,
     packed: &'a Packed<'a>,
     conditions: &'a [&'a Condition],
@@ -159,7 +165,7 @@ impl Work<'_> {
         self.budget.progress.enter(Phase::Exploring);
         let system = PackedSystem::<S>::new(self.packed);
         let goals: Vec<_> = self.violations.iter().map(Violation::goal::<S>).collect();
-        let found = explore(&system, &goals, self.options, self.budget);
+        let found = explore_on(self.job, &system, &goals, self.options, self.budget);
         let runs: Vec<_> = (0..goals.len()).map(|goal| self.run(&system, &found, goal)).collect();
         let incomplete = match found.end {
             End::Exhausted => None,
@@ -176,6 +182,7 @@ impl Work<'_> {
             let states: Vec<&S> = found.own_states().collect();
             self.budget.progress.enter(Phase::Certifying);
             recheck = inductive::check_set(
+                self.job,
                 self.structure,
                 self.packed,
                 &states,
@@ -185,8 +192,10 @@ impl Work<'_> {
             );
         }
         let label = |action| self.structure.triples.get(self.packed.triple(action)?)?.label();
-        let is_looked_through =
-            incomplete.is_none() && unseen.look_at(&system, found.own_states(), label, self.budget).is_ok();
+        let is_looked_through = incomplete.is_none() && {
+            let looked = unseen.look_at(&system, found.own_states(), label, self.budget);
+            self.job.map_or(looked, |job| unseen.share(job, looked, self.budget)).is_ok()
+        };
         Search {
             unseen: is_looked_through.then_some(unseen),
             states: found.states(),

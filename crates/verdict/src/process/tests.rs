@@ -8,6 +8,7 @@ use paramcheck_emulation::packed::{Packed, PackedSystem};
 use paramcheck_emulation::question::{Condition, Demand};
 use paramcheck_emulation::states;
 use paramcheck_emulation::triple::{Action, TripleId};
+use paramcheck_nets::explore::cluster::simulate;
 use paramcheck_nets::explore::system::TransitionSystem;
 use paramcheck_process::Language::Ccs;
 use paramcheck_process::model::{Goal, System};
@@ -80,8 +81,13 @@ impl Subject for Faulty<'_> {
         ProcessChecks::steps(violation)
     }
 
-    fn decide_natively(&self, options: &Options, source: StateSource) -> NativeAnswers<Execution> {
-        ProcessChecker::new(self, options, source).decide()
+    fn decide_natively(
+        &self,
+        job: Option<Job<'_>>,
+        options: &Options,
+        source: StateSource,
+    ) -> NativeAnswers<Execution> {
+        ProcessChecker::new(self, options, source).on(job).decide()
     }
 }
 
@@ -211,7 +217,15 @@ fn a_dropped_state_is_found() {
     let all: Vec<[u64; 1]> = all.iter().map(|state| packed.pack(state)).collect();
     assert_eq!(PackedSystem::<[u64; 1]>::new(&packed).initial(), [all[0]]);
     let check = |all: &[&[u64; 1]], never: &[&Condition], threads| {
-        check_set(&structure, &packed, all, never, threads, &budget)
+        let alone = check_set(None, &structure, &packed, all, never, threads, &budget);
+        let together = simulate(3, 1, |cluster| {
+            let shape = cluster.shape();
+            let own: Vec<_> =
+                all.iter().copied().filter(|state| shape.owner(*state) == shape.process).collect();
+            check_set(Some(Job::of(cluster)), &structure, &packed, &own, never, threads, &budget)
+        });
+        assert_eq!(together, [alone; 3]);
+        alone
     };
     for threads in [1, 3] {
         let all: Vec<&[u64; 1]> = all.iter().collect();
@@ -223,6 +237,49 @@ fn a_dropped_state_is_found() {
         }
         let stuck = Condition::Not(Box::new(Condition::Stuck));
         assert_eq!(check(&all, &[&stuck], threads), Err(Fault::Bad));
+    }
+}
+
+const OF_ALL_KINDS: &str =
+    "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;
+    check some = eventually did a2; check idle = always !(did a2 & can c);";
+
+#[test]
+fn several_processes_decide_as_one_does() {
+    let system = load(&format!("Unused = c.0; {}{OF_ALL_KINDS}", scheduler(5)));
+    let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+    for max_lts_states in [10, MAX_LTS_STATES] {
+        let answers = |job: Option<Job<'_>>| {
+            let found =
+                decide_on(job, &subject, true, &[], &Options { max_lts_states, ..Options::default() });
+            assert!(job.is_none() || found.alone == [3]);
+            assert_eq!(found.verdicts[4].never_offered.len(), 1);
+            let verdicts =
+                found.verdicts.iter().map(|one| (&one.answer().unwrap().status, &one.never_offered));
+            let Explored { states, transitions, .. } = found.explored.unwrap();
+            format!("{states} {transitions:?} {:?}", verdicts.collect::<Vec<_>>())
+        };
+        assert_eq!(simulate(3, 2, |cluster| answers(Some(Job::of(cluster)))), vec![answers(None); 3]);
+    }
+}
+
+#[test]
+fn nothing_is_decided_once_a_process_has_ended() {
+    let system = load(&format!("Unused = c.0; {}{OF_ALL_KINDS}", scheduler(3)));
+    let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+    for stop in [Stop::Lost, Stop::Memory] {
+        simulate(2, 1, |cluster| {
+            let options = Options::default();
+            match (cluster.shape().process, stop) {
+                (0, _) => {}
+                (_, Stop::Lost) => return,
+                _ => options.budget.switch.stop(stop),
+            }
+            for verdict in decide_on(Some(Job::of(cluster)), &subject, true, &[], &options).verdicts {
+                let status = &verdict.answer().unwrap().status;
+                assert!(matches!(status, Status::Unknown(why) if *why == stop.into()), "{status:?}");
+            }
+        });
     }
 }
 

@@ -16,6 +16,8 @@ use paramcheck_text::limits::{Budget, Stop};
 
 mod partition;
 mod tally;
+#[cfg(test)]
+mod tests;
 
 use partition::Partition;
 use tally::Tally;
@@ -35,7 +37,8 @@ pub(super) struct Share<S> {
 }
 
 /// As [`explore`], together with the other processes of `job` where there is one. Each gets the same result, but
-/// for [`Exploration::own_states`]. `options.memory` is divided among the workers of this process.
+/// for [`Exploration::own_states`]. `options.memory` is divided among the workers of this process. The loss of a
+/// process ends `budget` too, and with it what this one would go on to do alone.
 ///
 /// The name of `job` must determine `system` and `goals`, and states must be packed alike everywhere. A system
 /// that gives too few successors, for any reason but the end of `budget`, must say so by
@@ -55,8 +58,8 @@ where
     let initial = system.initial();
     let width = initial.first().map_or(1, |state| state.words().len());
     let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
-    let job = job.part((width, hash, goals.len(), options.stops_at_goals));
     let shape = job.shape();
+    let job = job.part((shape.processes, shape.workers, width, hash, goals.len(), options.stops_at_goals));
     let memory = options.memory.map(|bytes| bytes / shape.workers);
     let partitions =
         (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();
@@ -64,7 +67,11 @@ where
     let mut search =
         Search { job, system, goals, options, budget, partitions, level: 0, tally, evaluated: 0 };
     let end = search.run(initial).unwrap_or_else(End::Stopped);
-    search.finish(end)
+    let found = search.finish(end);
+    if found.end == End::Stopped(Stop::Lost) {
+        budget.switch.stop(Stop::Lost);
+    }
+    found
 }
 
 struct Search<'a, T: TransitionSystem> {
@@ -87,7 +94,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let checkpoints = self.job.cluster.checkpoints();
         // One that was killed may have kept a level less than the others.
         let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
-        let kept = self.job.gather(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
+        let kept = self.job.meet(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
         let kept = kept.unwrap_or(0) as usize;
         match checkpoints.filter(|_| kept > 0) {
             Some(checkpoints) => self.resume(checkpoints, kept)?,

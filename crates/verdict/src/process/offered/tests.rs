@@ -20,7 +20,7 @@ fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
         }
     }
     let options = Options::default();
-    let by_rules = process.decide_natively(&options, StateSource::Rules);
+    let by_rules = process.decide_natively(None, &options, StateSource::Rules);
     found.push(by_rules.never_offered.into_iter().map(names).collect());
     found
 }
