@@ -72,3 +72,15 @@ impl<'a> Command<'a> {
         }
     }
 }
+
+/// Says which questions the processes of a job do not share.
+pub(super) fn note_alone(
+    job: Option<Job<'_>>,
+    names: impl IntoIterator<Item = impl AsRef<str>>,
+    console: &mut Console,
+) {
+    let names = itertools::join(names.into_iter().map(|name| format!("`{}`", name.as_ref())), ", ");
+    if job.is_some() && !names.is_empty() {
+        console.note(&format!("cluster: each process decides {names} alone, in its own memory"));
+    }
+}

@@ -33,6 +33,7 @@ use paramcheck_verdict::live::LiveInstance;
 use paramcheck_verdict::recheck;
 
 use super::args::explore::ExploreArguments;
+use super::cluster::note_alone;
 use super::console::Console;
 use super::exit::Exit;
 use super::rcheck::is_rcheck;
@@ -55,7 +56,7 @@ const LIVE_WEIGHT: usize = 20;
 /// Runs the command.
 pub(super) fn run(
     arguments: &ExploreArguments,
-    _job: Option<Job<'_>>,
+    job: Option<Job<'_>>,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     if arguments.live.is_given() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
@@ -84,7 +85,7 @@ pub(super) fn run(
     refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let session = Session::about(&arguments.file, style, console);
-    let mut call = Call { arguments, session };
+    let mut call = Call { arguments, job, session };
     let exit = call.run()?;
     call.session.raise(exit);
     call.session.finish()
@@ -93,6 +94,7 @@ pub(super) fn run(
 /// A call in progress.
 struct Call<'a> {
     arguments: &'a ExploreArguments,
+    job: Option<Job<'a>>,
     session: Session<'a, Explored, ExploredResult>,
 }
 
@@ -203,8 +205,10 @@ impl Call<'_> {
                 self.session.console.print(&format!("  {note}\n"))?;
             }
         }
+        note_alone(self.job, lives.iter().map(|live| &live.name), self.session.console);
         let formulas = errors.iter().map(|error| &error.formula);
-        let mut sweep = Sweep::new(system, selection, formulas, self.options()).reduced(reduction);
+        let mut sweep =
+            Sweep::new(system, selection, formulas, self.options()).reduced(reduction).on(self.job);
         while sweep.end().is_none() {
             sweep.options = self.options();
             for instance in watch.run(&source.name, |budget| next_batch(&mut sweep, &budget)) {
@@ -232,9 +236,9 @@ impl Call<'_> {
             report.end = explored::end_word(cut);
         }
         if let Some((tree, net, marking)) = target {
-            let options = self.options();
+            let (options, job) = (self.options(), self.job.map(|job| job.part(&tree)));
             let (reach, trace) =
-                watch.run(&source.name, |budget| find_marking(None, &net, &marking, &options, &budget));
+                watch.run(&source.name, |budget| find_marking(job, &net, &marking, &options, &budget));
             report.marking = Some(MarkingReport::new(system, (&tree, &net), reach, trace.as_ref()));
         }
         if !self.arguments.json {

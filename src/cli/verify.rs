@@ -53,7 +53,7 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 /// Runs the command.
 pub(super) fn run(
     arguments: &VerifyArguments,
-    _job: Option<Job<'_>>,
+    job: Option<Job<'_>>,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     let Some(schedule) = arguments.runs.schedule() else {
@@ -106,7 +106,7 @@ pub(super) fn run(
     refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "verify", is_json: arguments.json, is_quiet: arguments.quiet };
     let session = Session::about(&arguments.file, style, console);
-    let mut call = Call { arguments, schedule, session };
+    let mut call = Call { arguments, schedule, job, session };
     call.run()?;
     call.session.finish()
 }
@@ -120,6 +120,7 @@ pub(super) fn usage(message: &str) -> Failure {
 struct Call<'a> {
     arguments: &'a VerifyArguments,
     schedule: Schedule,
+    job: Option<Job<'a>>,
     session: Session<'a, Verification, CheckResult>,
 }
 
@@ -231,7 +232,7 @@ impl Call<'_> {
                 budget,
                 ..Options::default()
             };
-            process_verdict::decide(subject, verifiers.is_native, &others, &options)
+            process_verdict::decide_on(self.job, subject, verifiers.is_native, &others, &options)
         });
         if watch.interrupt.is_pressed() {
             self.session.raise(Exit::Interrupted);

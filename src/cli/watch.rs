@@ -221,6 +221,8 @@ pub(super) struct Watch {
     pub memory: Option<u64>,
     /// Whether to draw progress.
     pub shows_progress: bool,
+    /// Whether a process of the run was lost: that ends the questions that follow too.
+    is_lost: AtomicBool,
 }
 
 impl Watch {
@@ -237,6 +239,7 @@ impl Watch {
             deadline: limits.deadline(begin),
             memory: limits.memory_bytes(),
             shows_progress,
+            is_lost: AtomicBool::new(false),
         }
     }
 
@@ -257,6 +260,14 @@ impl Watch {
         let interrupted = Arc::clone(&self.interrupt.is_final);
         let (begin, deadline) = (Some(self.begin), self.deadline);
         let budget = Budget { begin, deadline, interrupted, ..Budget::default() };
+        if self.is_lost.load(Ordering::Relaxed) {
+            budget.switch.stop(Stop::Lost);
+        }
+        let work = |budget: Budget| {
+            let result = work(budget.clone());
+            self.is_lost.fetch_or(budget.check() == Err(Stop::Lost), Ordering::Relaxed);
+            result
+        };
         // Full memory also ends the questions that follow, before they begin.
         check_memory(self.memory, &budget, &mut None);
         // A thread costs a small question a tenth of its time.

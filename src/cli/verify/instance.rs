@@ -12,6 +12,7 @@ use paramcheck_verdict::process::InstanceQuestions;
 use super::{Call, Verifiers, live};
 use crate::cli::args::SelectedArguments;
 use crate::cli::args::verify::{VerifyArguments, Wanted};
+use crate::cli::cluster::note_alone;
 use crate::cli::watch::Interrupt;
 use crate::cli::{Failure, files, model, process, selected};
 
@@ -70,7 +71,10 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     }
     let name = &source.name;
     let subject = InstanceQuestions { name, system: &system, net, errors: &errors, properties: &properties };
+    call.job = call.job.map(|job| job.part(tree));
     let decision = call.decide(&subject, &verifiers, &watch);
+    let alone = decision.alone.iter().map(|check| &decision.verdicts[*check].check);
+    note_alone(call.job, alone.chain(lives.iter().map(|live| &live.name)), call.session.console);
     let head = InstanceHead { size: net.components().len(), term: print_term(&system, tree) };
     let formulas = errors.iter().map(|error| print_formula(&system, &error.formula));
     let formulas: Vec<String> =

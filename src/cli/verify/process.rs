@@ -10,6 +10,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_verdict::process::ProcessChecks;
 
 use super::{Call, Verifiers};
+use crate::cli::cluster::note_alone;
 use crate::cli::watch::Interrupt;
 use crate::cli::{Failure, files, process};
 
@@ -31,6 +32,7 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     let subject = ProcessChecks { name: &source.name, system: &system, checks: &checks };
     let watch = call.watch(begin, interrupt);
     let decision = call.decide(&subject, &verifiers, &watch);
+    note_alone(call.job, decision.alone.iter().map(|check| &checks[*check].name), call.session.console);
     let formulas: Vec<String> = checks.iter().map(|check| show::goal(&system, &check.goal)).collect();
     let verification = call.conclude(&source, verifiers, &decision, None, &formulas, |result, check, run| {
         result.run = run.map(|run| RunReport::new(&system, &decision.agents, run));

@@ -2,7 +2,7 @@ use super::*;
 
 fn watch() -> Watch {
     let (interrupt, begin) = (Interrupt::default(), Instant::now());
-    Watch { interrupt, begin, deadline: None, memory: None, shows_progress: false }
+    Watch { interrupt, begin, deadline: None, memory: None, shows_progress: false, is_lost: false.into() }
 }
 
 /// Works until the budget ends it.
@@ -61,4 +61,11 @@ fn the_progress_line_fits_a_terminal() {
     let text = line("ring.rs: exclusion", &budget, Duration::from_millis(3200));
     assert_eq!(text, "ring.rs: exclusion: exploring, 12,345 states, 3.2 s");
     assert_eq!(line(&"ü".repeat(200), &budget, Duration::ZERO).chars().count(), 79);
+}
+
+#[test]
+fn a_lost_process_ends_the_questions_that_follow() {
+    let watch = watch();
+    watch.run("first", |budget| budget.switch.stop(Stop::Lost));
+    assert_eq!(watch.run("second", |budget| budget.check()), Err(Stop::Lost));
 }

@@ -1,5 +1,6 @@
 //! Several processes that explore together, over loopback.
 
+mod answers;
 mod handshake;
 
 use std::net::Ipv4Addr;

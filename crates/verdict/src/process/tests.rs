@@ -184,7 +184,7 @@ fn a_dropped_triple_is_found() {
         assert!(matches!(verdict.bug, Some(InternalBug::Proof(_))), "{:?}", verdict.bug);
     }
     // Where the verdict is right all the same, the rules have given it.
-    for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can c);", drop_b) {
+    for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can t1);", drop_b) {
         assert_eq!(verdict.bug, None);
         assert!(matches!(verdict.answer().unwrap().status, Status::Proved(ProcessProof::Explored)));
     }
@@ -242,11 +242,11 @@ fn a_dropped_state_is_found() {
 
 const OF_ALL_KINDS: &str =
     "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;
-    check some = eventually did a2; check idle = always !(did a2 & can c);";
+    check some = eventually did a2; check idle = always !(did a2 & can t1);";
 
 #[test]
 fn several_processes_decide_as_one_does() {
-    let system = load(&format!("Unused = c.0; {}{OF_ALL_KINDS}", scheduler(5)));
+    let system = load(&(scheduler(5) + OF_ALL_KINDS));
     let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
     for max_lts_states in [10, MAX_LTS_STATES] {
         let answers = |job: Option<Job<'_>>| {
@@ -265,7 +265,7 @@ fn several_processes_decide_as_one_does() {
 
 #[test]
 fn nothing_is_decided_once_a_process_has_ended() {
-    let system = load(&format!("Unused = c.0; {}{OF_ALL_KINDS}", scheduler(3)));
+    let system = load(&(scheduler(3) + OF_ALL_KINDS));
     let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
     for stop in [Stop::Lost, Stop::Memory] {
         simulate(2, 1, |cluster| {

@@ -1,0 +1,142 @@
+//! Instances, processes and choreographies have the answers of one machine: counts, depths, verdicts, traces.
+
+use std::path::Path;
+
+use itertools::Itertools;
+use serde_json::Value;
+
+use super::super::{Run, file, folder, run};
+use super::together;
+use crate::suite::processes::random::Generator;
+use crate::suite::support::{random, scale};
+
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+
+/// The exit code, and the document without what was measured.
+fn answer(run: &Run) -> (i32, Value) {
+    fn strip(value: &mut Value) {
+        match value {
+            Value::Object(entries) => {
+                entries.retain(|key, _| !["time_ms", "bytes_per_state", "cluster"].contains(&key.as_str()));
+                entries.values_mut().for_each(strip);
+            }
+            Value::Array(items) => items.iter_mut().for_each(strip),
+            _ => {}
+        }
+    }
+    let mut document = serde_json::from_str(&run.output).unwrap_or_else(|_| panic!("{run:?}"));
+    strip(&mut document);
+    (run.code, document)
+}
+
+/// Compares a call by 1, 2 and 3 processes with the plain one. Gives how many rounds they took; `None` for a call
+/// that is refused.
+fn compare(arguments: &[&str]) -> Option<u64> {
+    let arguments = [arguments, &["--json"]].concat();
+    let plain = Some(answer(&run(&arguments))).filter(|(code, _)| *code != 2)?;
+    let runs = [(1, 3), (2, 2), (3, 1)]
+        .into_iter()
+        .flat_map(|(processes, workers)| together(&arguments, processes, workers));
+    let rounds = runs.map(|run| {
+        let found = answer(&run);
+        assert!(found == plain, "{arguments:?}: {}\n{}\n{}\n{}", run.code, run.errors, found.1, plain.1);
+        serde_json::from_str::<Value>(&run.output).unwrap()["cluster"]["rounds"].as_u64().unwrap()
+    });
+    rounds.min()
+}
+
+fn is_shared(arguments: &[&str]) -> bool {
+    compare(arguments) > Some(0)
+}
+
+/// The files below a folder that have this ending.
+fn models(path: &Path, ending: &str) -> Vec<String> {
+    match path.read_dir() {
+        Ok(entries) => entries.flat_map(|entry| models(&entry.unwrap().path(), ending)).sorted().collect(),
+        Err(_) => {
+            path.to_str().filter(|name| name.ends_with(ending)).map(str::to_owned).into_iter().collect()
+        }
+    }
+}
+
+#[test]
+fn examples_of_rewriting_systems() {
+    let models = models(Path::new("examples"), ".rs");
+    assert!(models.len() > 80);
+    for model in models {
+        let rounds = (4..20).find_map(|size| compare(&["explore", &model, "--max-size", &size.to_string()]));
+        assert!(rounds > Some(0), "{model}");
+    }
+}
+
+#[test]
+fn examples_of_processes_and_choreographies() {
+    let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
+    assert!(models.iter().filter(|model| compare(&["verify", model]).unwrap() > 0).count() > 20);
+    assert!(is_shared(&["verify", "examples/ccs/peterson.ccs", "--fair"]));
+    assert_eq!(compare(&["verify", "examples/ccs/peterson.ccs", "--schedule", "round-robin"]), Some(0));
+}
+
+#[test]
+fn one_instance_with_reductions_and_markings() {
+    for (model, size) in [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")] {
+        assert!(is_shared(&["verify", model, "--size", size, "--max-states", "50_000_000_000"]));
+        for reduction in ["stubborn", "symmetry", "all"] {
+            assert!(is_shared(&[
+                "explore",
+                model,
+                "--size",
+                size,
+                "--error",
+                "deadlock",
+                "--reduction",
+                reduction
+            ]));
+        }
+    }
+    assert!(is_shared(&["explore", PHILOSOPHERS, "--size", "20", "--error", "deadlock"]));
+    let call = ["explore", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
+    let without = compare(&call);
+    for marking in ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"] {
+        assert!(compare(&[&call[..], &["--marking", marking]].concat()) > without);
+    }
+}
+
+#[test]
+fn random_systems() {
+    let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
+    for (seed, text, _) in random::mixed(scale::seeds(10, 100)) {
+        let model = file(&folder, &format!("{seed}.rs"), text);
+        let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
+        shared[0] +=
+            usize::from(is_shared(&["explore", &model, "--max-size", "4", "--reduction", reduction]));
+    }
+    for seed in scale::seeds(10, 100) {
+        let (ending, text) = match seed % 3 {
+            2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
+            _ => ("ccs", Generator::new(seed).file()),
+        };
+        let checks = "check deadlock; check on = always !terminated; check once = always !(did a & can a);";
+        shared[1] +=
+            usize::from(is_shared(&["verify", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
+    }
+    assert!(shared.iter().all(|count| *count > 2), "{shared:?}");
+}
+
+#[test]
+fn what_each_process_decides_alone_is_named() {
+    let text = "P = a.b.P; system P; check deadlock; check soon = eventually did b;";
+    let model = file(&folder("cluster-alone-processes"), "loop.ccs", text);
+    let notes = |arguments: &[&str]| {
+        let errors = together(arguments, 2, 1).remove(1).errors;
+        errors.lines().filter(|line| line.contains(" alone")).join("\n")
+    };
+    assert_eq!(notes(&["verify", &model]), "cluster: each process decides `soon` alone, in its own memory");
+    assert_eq!(notes(&["verify", &model, "--check", "deadlock"]), "");
+    for command in ["explore", "verify"] {
+        assert_eq!(
+            notes(&[command, "examples/philosophers/everybody-eats.rs", "--size", "4"]).lines().count(),
+            1
+        );
+    }
+}
