@@ -34,6 +34,7 @@ mod live;
 mod lsp;
 mod man;
 mod marking;
+mod merge;
 mod model;
 mod new;
 mod order;
@@ -125,6 +126,7 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
             Some(Command::Labs(arguments)) => labs::command::run(&arguments, &mut console),
             Some(Command::Emulate(arguments)) => emulate::run(&arguments, &mut console),
             Some(Command::Crosscheck(arguments)) => crosscheck::run(&arguments, &mut console),
+            Some(Command::Merge(arguments)) => merge::run(&arguments, &mut console),
             Some(Command::Test(arguments)) => test::run(&arguments, &mut console),
             Some(Command::New(arguments)) => new::run(&arguments, &mut console),
             Some(Command::Completions(arguments)) => completions::run(&arguments, &mut console),

@@ -35,6 +35,7 @@ pub mod rcheck;
 pub mod reading;
 pub mod reproducer;
 pub mod run;
+pub mod shard;
 pub mod simulated;
 pub mod tested;
 pub mod text;

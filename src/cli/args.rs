@@ -30,6 +30,7 @@ pub(super) mod limits;
 pub(super) mod live;
 #[cfg(feature = "lsp")]
 mod lsp;
+pub(super) mod merge;
 mod new;
 pub(super) mod page;
 pub(super) mod program;
@@ -175,6 +176,8 @@ pub(super) enum Command {
     Emulate(emulate::EmulateArguments),
     /// Hold verdicts against exhaustive exploration of all instances up to a size
     Crosscheck(crosscheck::CrosscheckArguments),
+    /// Put together the results of explore or crosscheck with --shard
+    Merge(merge::MergeArguments),
     /// Hold the answers about the models of a folder against its expected.toml
     Test(TestArguments),
     /// Write a model to begin with

@@ -47,6 +47,7 @@ pub(super) fn run(arguments: &CheckArguments, console: &mut Console) -> Result<E
     let engine = engine(arguments.engine, arguments.limits.memory_limit)?;
     let files = Files {
         files: &arguments.files,
+        shard: None,
         limits: &arguments.limits,
         style: session::Style {
             command: if arguments.why.is_some() { "why" } else { "check" },

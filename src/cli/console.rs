@@ -10,7 +10,7 @@ use anstream::{AutoStream, ColorChoice};
 
 use paramcheck::report::document::ClusterReport;
 use paramcheck::report::json::{self, DiagnosticReport};
-use paramcheck_text::diagnostic::{Code, Diagnostic, Severity, render};
+use paramcheck_text::diagnostic::{Code, Diagnostic, Severity, codes, render};
 use paramcheck_text::source::SourceFile;
 
 use super::args::{Color, Denied};
@@ -72,6 +72,11 @@ impl Console {
     /// How far the cluster has come, if the call has one.
     pub(super) fn cluster(&self) -> Option<ClusterReport> {
         (self.cluster)()
+    }
+
+    /// The codes of the warnings that the call does not allow.
+    pub(super) fn denied_codes(&self) -> Vec<&'static str> {
+        codes::all().filter(|code| self.severity(code) != code.severity).map(|code| code.id).collect()
     }
 
     /// How bad the call takes a diagnostic of this kind to be.

@@ -2,6 +2,8 @@
 //!
 //! Per file: first the verdicts, as in checking, then exploration, once for all errors, then the comparison.
 //! A contradiction is a bug of this program; it goes into a file as other bugs do.
+//!
+//! With `--shard` each question of each model is a piece.
 
 use std::time::Instant;
 
@@ -38,9 +40,23 @@ pub(super) fn run(arguments: &CrosscheckArguments, console: &mut Console) -> Res
         files: &arguments.files,
         limits: &arguments.limits,
         style: session::Style { command: "crosscheck", is_json: arguments.json, is_quiet: arguments.quiet },
+        shard: arguments.shard.map(|shard| (shard, options(arguments))),
     };
     session::each_file(&files, console, |session, watch, source| {
         Call { arguments, engine: &engine, plan: &plan, watch, session }.file(source)
+    })
+}
+
+/// The options in which all shards must agree.
+fn options(arguments: &CrosscheckArguments) -> serde_json::Value {
+    serde_json::json!({
+        "max-size": arguments.max_size,
+        "error": arguments.errors,
+        "live": arguments.live.lives,
+        "fairness": arguments.live.fairness.unwrap_or_default().word(),
+        "invariants": arguments.invariants.as_ref().map(|choice| format!("{choice:?}")),
+        "engine": format!("{:?}", arguments.engine),
+        "max-states": arguments.max_states,
     })
 }
 
@@ -60,20 +76,24 @@ impl Call<'_, '_> {
     /// Compares all verdicts about one file.
     fn file(&mut self, source: &SourceFile) -> Result<(), Failure> {
         let Some(system) = self.session.system(source) else { return Ok(()) };
-        let (errors, lives) =
+        let (errors, mut lives) =
             self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
-        if errors.is_empty() && lives.is_empty() {
+        let taken: Vec<usize> = (0..errors.len()).filter(|_| self.session.takes_next()).collect();
+        lives.retain(|_| self.session.takes_next());
+        if taken.is_empty() && lives.is_empty() {
             Ok(())
         } else {
-            self.compare(&system, source, &errors, &lives)
+            self.compare(&system, source, (&errors, &taken), &lives)
         }
     }
 
+    /// Compares `lives`, and the `errors` at the positions `taken`. Exploration is for all errors, since they
+    /// decide together which instances differ.
     fn compare(
         &mut self,
         system: &System,
         source: &SourceFile,
-        errors: &[NamedError],
+        (errors, taken): (&[NamedError], &[usize]),
         lives: &[NamedLive],
     ) -> Result<(), Failure> {
         let mut report = Crosscheck::default();
@@ -92,14 +112,16 @@ impl Call<'_, '_> {
                 &style,
             ))?;
         }
-        let (verdicts, of_lives) = self.verdicts(system, source, errors, lives);
+        let (verdicts, of_lives) =
+            self.verdicts(system, source, taken.iter().map(|&position| &errors[position]), lives);
         let title = format!("{}: exploring", source.name);
         let seen = self.watch.run(&title, |budget| sweep(system, errors, self.plan, &budget));
         report.explored(errors, &seen);
         if report.end.is_some() {
             self.session.raise(Exit::Unknown);
         }
-        for (position, (error, verdict)) in errors.iter().zip(&verdicts).enumerate() {
+        for (&position, verdict) in taken.iter().zip(&verdicts) {
+            let error = &errors[position];
             let compared = match verdict {
                 Ok(verdict) => self.question(system, source, verdict, &seen, position),
                 Err(found) => {
@@ -130,18 +152,22 @@ impl Call<'_, '_> {
         for question in &report.questions {
             self.session.lines(&text::crosscheck::compared(question, &prefix, &style))?;
         }
-        std::mem::take(&mut report.questions).into_iter().for_each(|one| self.session.document.add(one));
+        let questions = std::mem::take(&mut report.questions);
         self.session.found(report);
+        for question in questions {
+            self.session.document.add(question);
+            self.session.end_piece(Exit::AllProved)?;
+        }
         Ok(())
     }
 
     /// The verdicts, as in checking. They get half of the time that is left, so that something can be held
     /// against them.
-    fn verdicts(
+    fn verdicts<'e>(
         &self,
         system: &System,
         source: &SourceFile,
-        errors: &[NamedError],
+        errors: impl Iterator<Item = &'e NamedError>,
         lives: &[NamedLive],
     ) -> (Found<Verdict>, Found<LiveVerdict>) {
         let now = Instant::now();
@@ -165,7 +191,7 @@ impl Call<'_, '_> {
                 paramcheck_verdict::live::decide(system, live, choice, &options(budget))
             })
         };
-        (errors.iter().map(of_error).collect(), lives.iter().map(of_live).collect())
+        (errors.map(of_error).collect(), lives.iter().map(of_live).collect())
     }
 
     /// Holds the verdict about a live property against a search of its own.

@@ -27,6 +27,13 @@ pub enum Exit {
 }
 
 impl Exit {
+    /// The one of our own that has this number.
+    pub fn of_code(code: u8) -> Option<Exit> {
+        let all =
+            [Exit::AllProved, Exit::Unknown, Exit::Violated, Exit::InputError, Exit::Interrupted, Exit::Bug];
+        all.into_iter().find(|exit| exit.code() == code)
+    }
+
     /// The number that the system sees.
     pub fn code(self) -> u8 {
         match self {

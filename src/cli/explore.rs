@@ -44,6 +44,7 @@ use super::watch::{Interrupt, Watch, refuse_memory_limit, resident_memory};
 use super::{Failure, candidate, files, labs, marking, model, process};
 
 mod rcheck;
+mod shard;
 
 /// After this time what was found is printed.
 const PRINT_EVERY: Duration = Duration::from_millis(100);
@@ -61,6 +62,9 @@ pub(super) fn run(
 ) -> Result<Exit, Failure> {
     if arguments.live.is_given() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
         return Err(usage("--live and --fairness are about rewriting systems"));
+    }
+    if arguments.shard.is_some() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
+        return Err(usage("--shard deals out the sizes of a rewriting system; agents have one size"));
     }
     if labs::is_labs(&arguments.file) {
         return labs::explore::run(arguments, console);
@@ -86,6 +90,9 @@ pub(super) fn run(
     let style = SessionStyle { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let session = Session::about(&arguments.file, style, console);
     let mut call = Call { arguments, job, session };
+    if let Some(shard) = arguments.shard {
+        call.session.be_shard(shard, shard::options(arguments))?;
+    }
     let exit = call.run()?;
     call.session.raise(exit);
     call.session.finish()
@@ -160,6 +167,11 @@ impl Call<'_> {
             Ok(selection) => selection,
             Err(reason) => return Ok(reason.exit()),
         };
+        if let (Some(_), Selection::Sizes(sizes)) = (self.arguments.shard, &selection) {
+            return self.each_piece(&system, sizes, |call, piece| {
+                call.explore(&source, &system, (&errors, &lives), piece, None, &watch)
+            });
+        }
         self.explore(&source, &system, (&errors, &lives), &selection, target, &watch)
     }
 

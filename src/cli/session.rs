@@ -5,6 +5,8 @@
 //! and in its results ([`Document`]); [`each_file`] runs a command about several files. What is answered is up
 //! to the command.
 
+mod shard;
+
 use std::fmt::{Debug, Display};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -13,6 +15,7 @@ use serde::Serialize;
 
 use paramcheck::report::document::Document;
 use paramcheck::report::json::SizeReport;
+use paramcheck::report::shard::{Shard, ShardDocument};
 use paramcheck::report::written::Written;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::live::NamedLive;
@@ -41,6 +44,8 @@ pub(super) struct Session<'a, F, R> {
     exit: Exit,
     /// How many bugs were reported.
     bugs: usize,
+    /// What is printed instead of the document, with `--shard`.
+    shard: Option<ShardDocument>,
 }
 
 /// What a session is like.
@@ -69,6 +74,7 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
             is_quiet,
             exit: Exit::AllProved,
             bugs: 0,
+            shard: None,
         }
     }
 
@@ -136,6 +142,9 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
 
     /// The system of `source`; what is wrong with it is reported.
     pub(super) fn system(&mut self, source: &SourceFile) -> Option<System> {
+        if let Some(shard) = &mut self.shard {
+            shard.note(source);
+        }
         let Lowered { system, diagnostics } = load(&source.text);
         self.diagnostics(&diagnostics, source);
         if let Some(system) = &system {
@@ -273,6 +282,9 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         if Interrupt::installed().is_some_and(Interrupt::has_cut_input) {
             self.raise(Exit::Interrupted);
         }
+        if let Some(shard) = self.shard.take() {
+            return Ok(self.finish_shard(shard)?);
+        }
         if self.is_json {
             self.file_diagnostics();
             self.document.cluster = self.console.cluster();
@@ -290,6 +302,8 @@ pub(super) struct Files<'a> {
     pub limits: &'a LimitArguments,
     /// What the session is like.
     pub style: Style,
+    /// Which shard it is, with the options in which all shards must agree.
+    pub shard: Option<(Shard, serde_json::Value)>,
 }
 
 /// Runs `answer` on every text, with a report about it begun.
@@ -307,6 +321,9 @@ pub(super) fn each_file<F: Serialize, R: Serialize>(
     let interrupt = Interrupt::install();
     let deadline = call.limits.deadline(begin);
     let mut session = Session::new(call.style, console);
+    if let Some((shard, options)) = call.shard.clone() {
+        session.be_shard(shard, options)?;
+    }
     let read = |path: &PathBuf| (files::name(path), model::read_text(path, deadline));
     let inputs: Vec<_> = call.files.iter().map(read).collect();
     interrupt.start();

@@ -49,6 +49,7 @@ mod runs;
 mod schema;
 #[cfg(feature = "serve")]
 mod serve;
+mod shards;
 #[cfg(target_os = "linux")]
 mod signals;
 mod step;

@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use clap::builder::ArgPredicate;
 use clap::{Args, ValueHint};
 
+use paramcheck::report::shard::Shard;
 use paramcheck_verdict::InvariantChoice;
 
 use super::limits::LimitArguments;
@@ -62,8 +64,12 @@ pub(crate) struct CrosscheckArguments {
     )]
     pub engine: EngineArgument,
 
+    /// Do the I-th of N shares of the models and questions, and print a result for `merge`
+    #[arg(long, value_name = "I/N")]
+    pub shard: Option<Shard>,
+
     /// Print one JSON document
-    #[arg(long)]
+    #[arg(long, default_value_if("shard", ArgPredicate::IsPresent, "true"))]
     pub json: bool,
 
     /// Time and memory.

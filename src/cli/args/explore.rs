@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use clap::builder::ArgPredicate;
 use clap::{Args, ValueEnum, ValueHint};
 
+use paramcheck::report::shard::Shard;
 use paramcheck_nets::explore::search::Reduction;
 
 use super::cluster::ClusterArguments;
@@ -111,8 +113,12 @@ Leave out states that don't matter:
     #[arg(long, conflicts_with_all = ["workers", "hosts", "checkpoint"])]
     pub watch: bool,
 
+    /// Do the I-th of N shares of the sizes, and print a result for `merge`
+    #[arg(long, value_name = "I/N", conflicts_with_all = ["instance", "tree", "candidate", "marking", "watch", "workers", "hosts", "checkpoint"])]
+    pub shard: Option<Shard>,
+
     /// Print one JSON document
-    #[arg(long)]
+    #[arg(long, default_value_if("shard", ArgPredicate::IsPresent, "true"))]
     pub json: bool,
 
     /// Time and memory.

@@ -46,6 +46,7 @@ impl<'a> Call<'a> {
             threads: _,
             limit: _,
             watch: _,
+            shard: _,
             limits: _,
             full: _,
             cluster: _,
