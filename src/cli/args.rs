@@ -41,6 +41,7 @@ pub(super) mod selection;
 mod step;
 mod test;
 pub(super) mod verify;
+mod version;
 mod why;
 
 pub(super) use deny::Denied;
@@ -83,22 +84,6 @@ Examples:
 Documents, in the folder of the source: README.md, docs/language.md, docs/cli.md and others.
 `paramcheck man` prints the manual page, `paramcheck explain CODE` explains an error.";
 
-/// The version and commit, what is in the program, and under which licence it is.
-#[cfg(feature = "mona")]
-const LONG_VERSION: &str = concat!(
-    env!("PARAMCHECK_BUILD"),
-    "
-with MONA 1.4-18, which is under the GNU General Public License, version 2 or later:
-so is this program as a whole. Without MONA it is under MIT or Apache-2.0."
-);
-#[cfg(not(feature = "mona"))]
-const LONG_VERSION: &str = concat!(
-    env!("PARAMCHECK_BUILD"),
-    "
-without MONA (see mona/README.md)
-Licence: MIT or Apache-2.0"
-);
-
 /// Proves safety and liveness of distributed systems of every size at once.
 ///
 /// Reads rewriting systems and answers, for each error asked for, whether some instance of the system
@@ -108,7 +93,7 @@ Licence: MIT or Apache-2.0"
 #[command(
     name = "paramcheck",
     version,
-    long_version = LONG_VERSION,
+    long_version = version::LONG.as_str(),
     max_term_width = 100,
     after_help = AFTER_HELP,
     args_conflicts_with_subcommands = true,

@@ -23,6 +23,14 @@ fn version() {
 }
 
 #[test]
+fn workers_need_their_feature() {
+    let has_it = cfg!(feature = "distributed");
+    assert_eq!(run(&["--version"]).output.contains("with the feature `distributed`"), has_it);
+    let run = run(&["explore", "examples/ring.rs", "--size", "3", "--workers", "2"]);
+    assert_eq!((run.code == 0, !run.errors.contains("--features distributed")), (has_it, has_it), "{run:?}");
+}
+
+#[test]
 fn everything_proved() {
     assert_snapshot!("proved", run(&[MUX]).output_of(0));
 }

@@ -1,6 +1,7 @@
 //! Several processes that explore together, over loopback.
 
 mod answers;
+mod faults;
 mod handshake;
 
 use std::net::Ipv4Addr;

@@ -1,14 +1,107 @@
-//! How processes find each other, and whom they refuse.
+//! How processes find each other, and what is refused before a run begins.
 
-use super::together;
+use std::io::Write;
+use std::net::TcpStream;
+use std::process::{Command, Stdio};
+
+use super::super::{RING, file, folder, run};
+use super::faults::{assert_says, until};
+use super::{Hosts, together, wait};
+
+const CALL: [&str; 4] = ["explore", "examples/ring.rs", "--size", "4"];
+
+fn call<'a>(more: &[&'a str]) -> Vec<&'a str> {
+    [&CALL, more].concat()
+}
 
 #[test]
 fn the_document_says_who_took_part() {
-    for (process, run) in
-        together(&["explore", "examples/ring.rs", "--size", "4", "--json"], 3, 2).into_iter().enumerate()
-    {
-        let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
-        assert_eq!(document["cluster"]["process"], process);
-        assert!(document["cluster"]["broke_off"].is_null());
+    for (process, run) in together(&call(&["--json"]), 3, 2).into_iter().enumerate() {
+        let document: serde_json::Value = serde_json::from_str(&run.output_of(0)).unwrap();
+        let number = |key: &str| document["cluster"][key].as_u64().unwrap();
+        assert_eq!(["process", "processes", "workers", "level"].map(number), [process as u64, 3, 2, 3]);
+        assert!(
+            number("rounds") > 3 && number("bytes_sent") > 0 && document["cluster"]["broke_off"].is_null()
+        );
+    }
+}
+
+#[test]
+fn either_may_come_first_and_strangers_are_ignored() {
+    for first in [0, 1] {
+        let hosts = Hosts::new(2);
+        let early = hosts.start(&CALL, first);
+        let connect = || TcpStream::connect(&hosts.addresses[first]);
+        until(|| connect().is_ok());
+        let _strangers = ["", "GET / HTTP/1.1\r\n\r\n", "paramcheck 1\x02\0{}"].map(|text| {
+            let mut stranger = connect().unwrap();
+            stranger.write_all(text.as_bytes()).unwrap();
+            stranger
+        });
+        assert_says(&wait([early, hosts.start(&CALL, 1 - first)]), 0, "level 3");
+    }
+}
+
+#[test]
+fn all_refuse_one_that_differs() {
+    let model = file(&folder("cluster-differs"), "ring.rs", RING);
+    for (odd, what) in [
+        (vec!["explore", &model, "--size", "4"], "the model"),
+        (
+            call(&["--error", "deadlock", "--max-states", "9", "--workers", "2"]),
+            "--error, --max-states, --workers",
+        ),
+    ] {
+        let hosts = Hosts::new(3);
+        let runs = wait([hosts.start(&CALL, 0), hosts.start(&odd, 1), hosts.start(&CALL, 2)]);
+        assert_says(&runs, 2, &format!("differs from this one in: {what}\n"));
+    }
+    let hosts = Hosts::new(2);
+    let others = Hosts::of([&hosts.addresses[..1], &Hosts::new(1).addresses].concat());
+    assert_says(&wait([hosts.start(&CALL, 0), others.start(&CALL, 1)]), 2, "in: the hosts\n");
+}
+
+#[test]
+fn another_executable_is_refused() {
+    let (hosts, copy) = (Hosts::new(2), folder("cluster-executable").join("paramcheck"));
+    let usual = hosts.command(&CALL, 1);
+    // By a shell: a file that this process writes may be open in another test's child, and then can't be run.
+    let mut copying = Command::new("sh");
+    copying.args(["-c", r#"cp "$0" "$1" && echo >> "$1""#]).arg(usual.get_program()).arg(&copy);
+    assert!(copying.status().unwrap().success());
+    let other = Command::new(&copy).args(usual.get_args()).stderr(Stdio::piped()).spawn().unwrap();
+    assert_says(&wait([hosts.start(&CALL, 0), other]), 2, "in: the program\n");
+    std::fs::remove_file(copy).unwrap();
+}
+
+#[test]
+fn a_number_given_twice_is_refused() {
+    let hosts = Hosts::new(2);
+    assert_says(&wait([0, 0].map(|process| hosts.start(&CALL, process))), 2, "started with --process 0");
+}
+
+#[test]
+fn the_wait_for_the_others_ends() {
+    let hosts = Hosts::new(2);
+    let missing = format!("no answer from process 1 ({})", hosts.addresses[1]);
+    assert_says(&wait([hosts.start(&call(&["--patience", "1"]), 0)]), 3, &missing);
+}
+
+#[test]
+fn wrong_calls_are_refused() {
+    let folder = folder("cluster-calls");
+    let (good, bad) = (file(&folder, "good", "a:1\nb:1\n"), file(&folder, "bad", "a:1\nb\n"));
+    for (call, message) in [
+        (call(&["--hosts", &bad, "--process", "0"]), "bad:2:1"),
+        (call(&["--hosts", &good, "--process", "2"]), "at most 1"),
+        (call(&["--hosts", &good]), "--process"),
+        (call(&["--resume"]), "--checkpoint"),
+        (call(&["--checkpoint", &good]), "cannot write"),
+        (call(&["--workers", "2", "--watch"]), "cannot be used with"),
+        (call(&["--workers", "2", "--shard", "1/2"]), "cannot be used with"),
+        (vec!["explore", "-", "--workers", "2"], "not standard input"),
+        (vec!["verify", CALL[1], "--workers", "2", "--backend", "all"], "another --backend"),
+    ] {
+        assert_says(&[run(&call)], 2, message);
     }
 }

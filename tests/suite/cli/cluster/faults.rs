@@ -1,0 +1,200 @@
+//! Processes that die, stall or reach a limit, and runs that are resumed.
+//!
+//! Moments are told by the checkpoints that have appeared, not by the clock.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Child;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::super::{Run, file, folder, run};
+use super::{Hosts, together, wait};
+
+/// Nine levels, and a deadlock in the last.
+const SMALL: [&str; 6] =
+    ["explore", "examples/philosophers/alt-philo-sym.rs", "--size", "16", "--error", "deadlock"];
+/// More states than any machine has room for.
+const ENDLESS: [&str; 6] =
+    ["explore", "examples/philosophers/alt-philo-asym.rs", "--size", "64", "--error", "deadlock"];
+
+/// Waits for something that must happen.
+#[track_caller]
+pub(super) fn until(has_happened: impl Fn() -> bool) {
+    let begin = Instant::now();
+    while !has_happened() {
+        assert!(begin.elapsed() < Duration::from_secs(300));
+        sleep(Duration::from_micros(500));
+    }
+}
+
+#[track_caller]
+pub(super) fn assert_says(runs: &[Run], code: i32, text: &str) {
+    for run in runs {
+        assert!(
+            run.code == code && run.errors.contains(text) && !run.errors.contains("panicked"),
+            "{runs:#?}"
+        );
+    }
+}
+
+#[track_caller]
+fn assert_undecided(runs: &[Run], code: i32, text: &str) {
+    assert_says(runs, code, text);
+    assert!(runs.iter().all(|run| run.output.contains("not decided  deadlock")), "{runs:#?}");
+}
+
+/// All answer [`SMALL`] as one process does without a cluster.
+#[track_caller]
+fn assert_answered(runs: &[Run]) {
+    assert_says(runs, 1, ", level 8");
+    let expected = run(&SMALL).output;
+    runs.iter().for_each(|run| assert_eq!(run.output, expected));
+}
+
+fn resuming<'a>(call: &[&'a str], folder: &'a Path) -> Vec<&'a str> {
+    [call, &["--checkpoint", folder.to_str().unwrap(), "--resume"]].concat()
+}
+
+/// The file in which the first worker of a process has kept a level.
+fn kept(folder: &Path, process: usize, level: usize) -> Option<PathBuf> {
+    let files = fs::read_dir(folder.join(format!("process-{process}"))).ok()?;
+    files
+        .flatten()
+        .map(|file| file.path())
+        .find(|path| path.to_str().unwrap().ends_with(&format!("-{level}-0.level")))
+}
+
+/// Starts three processes, and sends a signal to one when it has kept a level. Gives that one, and the others.
+fn disturbed(
+    call: &[&str],
+    folder: &Path,
+    (process, level): (usize, usize),
+    signal: Signal,
+) -> (Child, Vec<Child>) {
+    let hosts = Hosts::new(3);
+    let mut children = hosts.start_all(&resuming(call, folder));
+    until(|| kept(folder, process, level).is_some());
+    sleep(Duration::from_micros(rand::random_range(0..2000)));
+    kill_process(Pid::from_child(&children[process]), signal).unwrap();
+    (children.remove(process), children)
+}
+
+#[test]
+fn a_process_that_dies_leaves_the_others_without_a_verdict() {
+    let (victim, others) = disturbed(&ENDLESS, &folder("cluster-dies"), (1, 2), Signal::KILL);
+    let runs = wait(others);
+    wait([victim]);
+    assert_undecided(&runs, 3, "broke off at level ");
+    assert_says(&runs, 3, "the connection to process 1 was lost");
+}
+
+#[test]
+fn a_run_killed_at_any_moment_is_resumed_to_the_same_answer() {
+    for attempt in 0..4 {
+        let (folder, moment) = (folder("cluster-killed"), (attempt % 3, rand::random_range(0..=8)));
+        let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
+        for run in wait(others) {
+            // The kill may have come too late.
+            if run.code == 1 { assert_answered(&[run]) } else { assert_undecided(&[run], 3, "broke off") }
+        }
+        wait([victim]);
+        assert_answered(&together(&resuming(&SMALL, &folder), 3, 1));
+    }
+}
+
+#[test]
+fn a_slow_process_does_no_harm() {
+    let (slow, others) = disturbed(&SMALL, &folder("cluster-slow"), (2, 0), Signal::STOP);
+    sleep(Duration::from_secs(1));
+    kill_process(Pid::from_child(&slow), Signal::CONT).unwrap();
+    assert_answered(&wait(others.into_iter().chain([slow])));
+}
+
+#[test]
+fn a_silent_process_is_given_up() {
+    let (hosts, folder) = (Hosts::new(2), folder("cluster-silent"));
+    let call = resuming(&ENDLESS, &folder);
+    let silent = hosts.start(&call, 0);
+    // So that no patience is spent on its start.
+    until(|| std::net::TcpStream::connect(&hosts.addresses[0]).is_ok());
+    let impatient = hosts.start(&[&call[..], &["--patience", "3"]].concat(), 1);
+    until(|| kept(&folder, 0, 0).is_some());
+    kill_process(Pid::from_child(&silent), Signal::STOP).unwrap();
+    let runs = wait([impatient]);
+    kill_process(Pid::from_child(&silent), Signal::CONT).unwrap();
+    assert_undecided(&runs, 3, "process 0 was silent for 3 s");
+    assert_undecided(&wait([silent]), 3, "broke off");
+}
+
+#[test]
+fn an_interrupt_in_one_process_ends_all() {
+    let (one, others) = disturbed(&ENDLESS, &folder("cluster-interrupt"), (0, 1), Signal::INT);
+    let runs = wait([one].into_iter().chain(others));
+    assert_undecided(&runs[..1], 130, "level");
+    for run in runs.chunks(1) {
+        // It waits for the others a while only; after that they have lost it.
+        assert_undecided(
+            run,
+            if run[0].errors.contains("broke off") { run[0].code.max(3) } else { 130 },
+            "level",
+        );
+    }
+}
+
+#[test]
+fn a_limit_in_one_process_ends_all() {
+    for limit in [["--time-limit", "0.3"], ["--memory-limit", "48"]] {
+        let hosts = Hosts::new(2);
+        let runs = wait([hosts.start(&ENDLESS, 0), hosts.start(&[&ENDLESS[..], &limit].concat(), 1)]);
+        assert_undecided(&runs, 3, "level");
+    }
+}
+
+#[test]
+fn a_run_goes_on_with_a_higher_limit_and_keeps_what_it_has() {
+    let folder = folder("cluster-limit");
+    let call = resuming(&SMALL, &folder);
+    assert_undecided(&together(&[&call[..], &["--max-states", "300", "--quiet"]].concat(), 2, 2), 3, "");
+    let written = || kept(&folder, 1, 2).unwrap().metadata().unwrap().modified().unwrap();
+    let before = written();
+    assert_answered(&together(&call, 2, 2));
+    assert_eq!(written(), before);
+}
+
+#[test]
+fn a_damaged_checkpoint_is_named_and_can_be_removed() {
+    let folder = folder("cluster-damaged");
+    let call = resuming(&SMALL, &folder);
+    assert_answered(&together(&call, 2, 1));
+    let damaged = kept(&folder, 1, 4).unwrap();
+    let mut bytes = fs::read(&damaged).unwrap();
+    bytes[200] ^= 1;
+    fs::write(&damaged, bytes).unwrap();
+    let (runs, message) = (together(&call, 2, 1), format!("`{}` is damaged", damaged.display()));
+    assert_undecided(&runs[..1], 3, &message);
+    assert_undecided(&runs[1..], 2, &message);
+    fs::remove_file(damaged).unwrap();
+    assert_answered(&together(&call, 2, 1));
+    fs::write(folder.join("process-0/manifest.json"), "{").unwrap();
+    assert_says(&together(&call, 2, 1), 2, "manifest.json` is damaged");
+}
+
+#[test]
+fn the_checkpoints_of_another_run_are_refused_and_kept() {
+    let folder = folder("cluster-another");
+    let call = resuming(&SMALL, &folder);
+    assert_answered(&[run(&call)]);
+    assert_says(&[run(&call[..call.len() - 1])], 2, "checkpoints of an earlier run");
+    let model = file(&folder, "model.rs", fs::read_to_string(SMALL[1]).unwrap() + "\n");
+    for (index, other, what) in [(1, &*model, "the model"), (3, "12", "the choice of instances")] {
+        let mut call = call.clone();
+        call[index] = other;
+        assert_says(&[run(&call)], 2, &format!("differs in: {what}\n"));
+    }
+    assert_says(&together(&call, 2, 2), 2, "differs in: --workers, the number of processes\n");
+    assert!(kept(&folder, 0, 8).is_some());
+    assert_answered(&[run(&call)]);
+}
