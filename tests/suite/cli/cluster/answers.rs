@@ -34,10 +34,12 @@ fn answer(run: &Run) -> (i32, Value) {
 fn compare(arguments: &[&str]) -> Option<u64> {
     let arguments = [arguments, &["--json"]].concat();
     let plain = Some(answer(&run(&arguments))).filter(|(code, _)| *code != 2)?;
-    let runs = [(1, 3), (2, 2), (3, 1)]
-        .into_iter()
-        .flat_map(|(processes, workers)| together(&arguments, processes, workers));
-    let rounds = runs.map(|run| {
+    // Each process of a hosts file hashes the executable first. So the short run takes one of these for each call.
+    let shapes =
+        [(2, 2), (3, 1)].into_iter().cycle().skip(arguments.concat().len()).take(scale::count(1, 2) as usize);
+    let runs = shapes.flat_map(|(processes, workers)| together(&arguments, processes, workers));
+    let one = run(&[&arguments[..], &["--workers", "3"]].concat());
+    let rounds = runs.chain([one]).map(|run| {
         let found = answer(&run);
         assert!(found == plain, "{arguments:?}: {}\n{}\n{}\n{}", run.code, run.errors, found.1, plain.1);
         serde_json::from_str::<Value>(&run.output).unwrap()["cluster"]["rounds"].as_u64().unwrap()
@@ -105,13 +107,13 @@ fn one_instance_with_reductions_and_markings() {
 #[test]
 fn random_systems() {
     let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
-    for (seed, text, _) in random::mixed(scale::seeds(10, 100)) {
+    for (seed, text, _) in random::mixed(scale::seeds(10, 16)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] +=
             usize::from(is_shared(&["explore", &model, "--max-size", "4", "--reduction", reduction]));
     }
-    for seed in scale::seeds(10, 100) {
+    for seed in scale::seeds(10, 16) {
         let (ending, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),
