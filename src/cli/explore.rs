@@ -67,10 +67,10 @@ pub(super) fn run(
         return Err(usage("--shard deals out the sizes of a rewriting system; agents have one size"));
     }
     if labs::is_labs(&arguments.file) {
-        return labs::explore::run(arguments, console);
+        return labs::explore::run(arguments, job, console);
     }
     if is_rcheck(&arguments.file) {
-        return rcheck::run(arguments, console);
+        return rcheck::run(arguments, job, console);
     }
     let turns = arguments.schedule.map(|_| "--schedule");
     if let Some(option) = labs::given(&arguments.parameters, arguments.steps, &arguments.rules).or(turns) {

@@ -91,13 +91,13 @@ pub(super) fn run(
         ));
     }
     if is_labs {
-        return labs::run(arguments, console);
+        return labs::run(arguments, job, console);
     }
     if let Some(option) = given(&arguments.parameters, arguments.steps, &arguments.rules) {
         return Err(usage(&format!("{option} is about agents, in files that end in .labs")));
     }
     if is_rcheck && !arguments.list {
-        return rcheck::run(arguments, console);
+        return rcheck::run(arguments, job, console);
     }
     if arguments.list {
         let style = SessionStyle { command: "list", is_json: arguments.json, is_quiet: arguments.quiet };

@@ -2,4 +2,4 @@
 
 mod agents;
 mod program;
-mod rcheck;
+pub(crate) mod rcheck;

@@ -33,6 +33,7 @@
 
 pub(crate) mod algebra;
 pub mod backend;
+mod distinct;
 pub mod dot;
 pub mod emit;
 pub mod evolution;

@@ -5,7 +5,7 @@
 //! states breadth first. A [`Question`] is a formula whose atoms are conditions on states, labels and
 //! observations; with the engine it is a [`Checked`], which `temporal` searches. The rules as they are written
 //! are in `paramcheck_rcheck::semantics`: what is found here is held against them by the crate `verdict`. A
-//! [`Reducer`] searches up to symmetry.
+//! [`Reducer`] searches up to symmetry, and together with other processes.
 //!
 //! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
 //! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
@@ -25,6 +25,7 @@ mod reduce;
 pub mod sequential;
 pub mod smv;
 mod symmetry;
+mod together;
 pub mod triples;
 mod values;
 

@@ -57,6 +57,15 @@ impl std::fmt::Display for Reason {
     }
 }
 
+impl From<Refused> for Reason {
+    fn from(refused: Refused) -> Reason {
+        match refused {
+            Refused::TooLarge => Reason::Formula,
+            Refused::Stopped(stop) => Reason::Stopped(stop),
+        }
+    }
+}
+
 /// Whether a property holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer<S, M, F> {
@@ -99,8 +108,7 @@ pub fn check<S: System>(
     let negation = arena.add_negated(formula);
     let automaton = match Automaton::new(&arena, negation, budget) {
         Ok(automaton) => automaton,
-        Err(Refused::TooLarge) => return unknown(Reason::Formula),
-        Err(Refused::Stopped(stop)) => return unknown(Reason::Stopped(stop)),
+        Err(refused) => return unknown(refused.into()),
     };
     let is_safety = arena.classes(negation).is_guarantee;
     if is_safety {
@@ -118,6 +126,21 @@ pub fn check<S: System>(
     let mut product = Product::new(system, &automaton, options, budget);
     let found = search::cycle(&mut product);
     report(product, found)
+}
+
+/// Whether a formula is a syntactic safety property: one that is decided without a search for cycles.
+pub fn is_safety(formula: &Formula<Atom>) -> bool {
+    let mut arena = Arena::new();
+    let negation = arena.add_negated(formula);
+    arena.classes(negation).is_guarantee
+}
+
+/// For a search of the caller's own, if a formula [`is_safety`]: an automaton that its violations lead to a state
+/// which [`reads_all`](Automaton::reads_all), or why there is none.
+pub fn bad_prefixes(formula: &Formula<Atom>, budget: &Budget) -> Option<Result<Automaton, Reason>> {
+    let mut arena = Arena::new();
+    let negation = arena.add_negated(formula);
+    arena.classes(negation).is_guarantee.then(|| Ok(Automaton::new(&arena, negation, budget)?))
 }
 
 fn report<S: System>(mut product: Product<'_, S>, found: Result<Option<RunOf<S>>, Halt>) -> ReportOf<S> {

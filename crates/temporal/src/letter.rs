@@ -98,6 +98,11 @@ impl Cube {
         self.0.iter().any(|part| part.mask & atoms[part.word as usize] != 0)
     }
 
+    /// Whether it has a letter, whatever is true of the atoms `open`.
+    pub fn has_without(&self, letter: &[u64], open: &[u64]) -> bool {
+        !self.names_any(open) && self.has(letter)
+    }
+
     /// Whether every letter has it.
     pub fn is_all(&self) -> bool {
         self.0.is_empty()

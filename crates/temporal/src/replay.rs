@@ -48,7 +48,7 @@ pub fn violates<S: System>(
 }
 
 /// Whether a run of which the beginning is known violates a formula, however it goes on, and this is seen.
-pub(crate) fn is_lost<S: System>(system: &S, formula: &Formula<Atom>, run: &RunOf<S>) -> bool {
+pub fn is_lost<S: System>(system: &S, formula: &Formula<Atom>, run: &RunOf<S>) -> bool {
     let mut letters = word(system, run).letters;
     letters.truncate(run.positions.len());
     let mut step_atoms = vec![0; words(system.atoms().len())];

@@ -9,11 +9,12 @@
 use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
-use paramcheck_labs::model::{Expr, Property, System};
+use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs::semantics::store::Store;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
@@ -27,8 +28,8 @@ mod recheck;
 pub mod simulate;
 pub mod verifiers;
 
-pub(crate) use engine::share;
 pub use engine::{Counts, Explored};
+pub(crate) use engine::{roll_call, share};
 pub use paramcheck_emulation::labs::reduce::Reductions;
 pub use recheck::proof::MAX_RECHECKED_STATES;
 
@@ -219,10 +220,37 @@ pub fn decide(
     rules: Rules,
     options: &Options,
 ) -> Result<Decision, NoStart> {
+    decide_on(None, system, properties, rules, options)
+}
+
+/// Whether processes divide the search for a property among them: it needs no cycle, and runs have no bound.
+pub fn is_shared(property: &Property, max_steps: Option<usize>) -> bool {
+    max_steps.is_none()
+        && match &property.modality {
+            Modality::Always => true,
+            Modality::Scope { is_open, within, .. } => !(*is_open && matches!(within, Within::ThereIs)),
+            Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite | Modality::Ltl(_) => {
+                false
+            }
+        }
+}
+
+/// As [`decide`], together with the other processes of `job` where there is one; its name must determine the
+/// system. Counts and what [`is_shared`] come first; then each process decides the rest alone.
+///
+/// # Errors
+/// There is no initial state.
+pub fn decide_on(
+    job: Option<Job<'_>>,
+    system: &System,
+    properties: &[Property],
+    rules: Rules,
+    options: &Options,
+) -> Result<Decision, NoStart> {
     let begin = Instant::now();
     let fitted = fitted(system, rules)?;
     let system = fitted.as_ref();
-    let claims = engine::search(system, properties, rules, options)?;
+    let claims = engine::search(job, system, properties, rules, options)?;
     let elapsed = begin.elapsed();
     let mut bugs = Vec::new();
     let has_fault = claims.fault.is_some();

@@ -8,16 +8,18 @@
 use std::time::{Duration, Instant};
 
 use paramcheck_emulation::rcheck::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check as reference;
 use paramcheck_rcheck::semantics::explore::{Space, explore};
 use paramcheck_rcheck::semantics::step::Fault;
-use paramcheck_temporal::check::{Answer as Found, Options as Search, Reason};
+use paramcheck_temporal::check::{Answer as Found, Options as Search, Reason, is_safety};
 use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::Run as FoundRun;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Status;
+use crate::labs::roll_call;
 
 mod evidence;
 mod judge;
@@ -168,11 +170,35 @@ pub enum NoStart {
 /// # Errors
 /// There is no initial state.
 pub fn decide(system: &System, options: &Options) -> Result<Decision, NoStart> {
+    decide_on(None, system, options)
+}
+
+/// The properties for which processes can't divide the search among them: all but safety properties.
+pub fn unshared(system: &System) -> Vec<&Spec> {
+    let Ok(engine) = Engine::new(system, None) else { return Vec::new() };
+    system.specs.iter().filter(|spec| !is_shared(&engine, spec)).collect()
+}
+
+fn is_shared(engine: &Engine<'_>, spec: &Spec) -> bool {
+    is_safety(Question::new(engine, &spec.formula, &spec.observations).formula())
+}
+
+/// As [`decide`], together with the other processes of `job` where there is one; its name must determine the
+/// system. What is [`unshared`] each process decides alone, at the end.
+///
+/// # Errors
+/// There is no initial state.
+pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Decision, NoStart> {
     let engine = started(system, options)?;
     let reducer = Reducer::new(&engine);
     let mut decider = Decider { system, options, engine, reducer, explored: None, space: None };
-    let mut answers: Vec<Answer> = system.specs.iter().map(|spec| decider.property(spec)).collect();
-    let deadlock = options.deadlock.then(|| decider.deadlock());
+    let (mut answers, deadlock) = match job {
+        Some(job) => decider.shared_first(job),
+        None => {
+            let answers = system.specs.iter().map(|spec| decider.property(spec)).collect();
+            (answers, options.deadlock.then(|| decider.deadlock()))
+        }
+    };
     let fault = decider.fault(system.specs.is_empty() && !options.deadlock);
     let states = decider.engine.len().max(decider.reducer.states());
     if states <= vacuity::MAX_STATES {
@@ -200,7 +226,16 @@ pub struct Counted {
 /// # Errors
 /// There is no initial state.
 pub fn count(system: &System, options: &Options) -> Result<Counted, NoStart> {
-    let explored = started(system, options)?.explore(options.max_states, options.memory, &options.budget);
+    count_on(None, system, options)
+}
+
+/// As [`count`], together with the other processes of `job` where there is one.
+///
+/// # Errors
+/// There is no initial state.
+pub fn count_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Counted, NoStart> {
+    let explored =
+        started(system, options)?.explore_on(job, options.max_states, options.memory, &options.budget);
     Ok(Counted { counts: explored.counts, incomplete: incomplete(&explored, options) })
 }
 
@@ -265,6 +300,28 @@ struct Decider<'a> {
 }
 
 impl<'a> Decider<'a> {
+    /// The answers to the properties and about deadlock. Nothing is left to do together afterwards.
+    fn shared_first(&mut self, job: Job<'a>) -> (Vec<Answer>, Option<Answer>) {
+        let (specs, budget) = (&self.system.specs, &self.options.budget);
+        let stopped = |stop| Answer::new(Status::Unknown(NoAnswer::Stopped(stop)), Duration::ZERO, None);
+        self.reducer.work_on(Some(job));
+        let together = |spec| {
+            is_shared(&self.engine, spec)
+                .then(|| roll_call(Some(job), budget).map_or_else(stopped, |()| self.property(spec)))
+        };
+        let shared: Vec<Option<Answer>> = specs.iter().map(together).collect();
+        let deadlock = self.options.deadlock.then(|| self.deadlock());
+        if self.engine.may_fail() {
+            self.explored();
+        }
+        self.reducer.work_on(None);
+        let goes_on = roll_call(Some(job), budget);
+        let answers = shared.into_iter().zip(specs).map(|(shared, spec)| {
+            shared.unwrap_or_else(|| goes_on.map_or_else(stopped, |()| self.property(spec)))
+        });
+        (answers.collect(), deadlock)
+    }
+
     fn explored(&mut self) -> Explored {
         let Options { max_states, memory, budget, .. } = self.options;
         let (engine, reducer) = (&mut self.engine, &mut self.reducer);

@@ -11,8 +11,9 @@ use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
 use crate::cli::{Failure, labs, rcheck};
 use paramcheck::report::rcheck::RcheckCounts;
 use paramcheck::report::text::Style;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::parser::Options as Reading;
-use paramcheck_verdict::rcheck::{Options, count};
+use paramcheck_verdict::rcheck::{Options, count_on};
 
 /// Why a call can't have what it has.
 fn misfit(arguments: &ExploreArguments) -> Option<String> {
@@ -37,18 +38,26 @@ fn misfit(arguments: &ExploreArguments) -> Option<String> {
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(super) fn run(
+    arguments: &ExploreArguments,
+    job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     if let Some(message) = misfit(arguments) {
         return Err(usage(&message));
     }
     refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: Session<'_, RcheckCounts, ()> = Session::about(&arguments.file, style, console);
-    explore(arguments, &mut session)?;
+    explore(arguments, job, &mut session)?;
     session.finish()
 }
 
-fn explore(arguments: &ExploreArguments, session: &mut Session<'_, RcheckCounts, ()>) -> Result<(), Failure> {
+fn explore(
+    arguments: &ExploreArguments,
+    job: Option<Job<'_>>,
+    session: &mut Session<'_, RcheckCounts, ()>,
+) -> Result<(), Failure> {
     let begin = Instant::now();
     let interrupt = Interrupt::install();
     let deadline = arguments.limits.deadline(begin);
@@ -58,7 +67,11 @@ fn explore(arguments: &ExploreArguments, session: &mut Session<'_, RcheckCounts,
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
     let counted = watch.run(&source.name, |budget| {
         let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
-        count(&system, &Options { memory, max_states: arguments.max_states, budget, ..Options::default() })
+        count_on(
+            job,
+            &system,
+            &Options { memory, max_states: arguments.max_states, budget, ..Options::default() },
+        )
     });
     if watch.interrupt.is_pressed() {
         session.raise(Exit::Interrupted);

@@ -10,14 +10,16 @@ use paramcheck::report::text::{Detail, Style};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::Property;
 use paramcheck_labs::semantics::step::Rules;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::input::BUG;
-use paramcheck_verdict::labs::{Options, Reductions, decide};
+use paramcheck_verdict::labs::{Options, Reductions, decide_on, is_shared};
 
 use super::{Loaded, Question, backends, load, no_start, questions};
 use crate::cli::Failure;
 use crate::cli::args::LimitArguments;
 use crate::cli::args::verify::Wanted;
+use crate::cli::cluster::note_alone;
 use crate::cli::exit::Exit;
 use crate::cli::files;
 use crate::cli::session::Session;
@@ -59,6 +61,8 @@ pub(crate) struct Request<'a> {
     pub is_simulation: bool,
     /// Who answers.
     pub backend: Wanted,
+    /// The processes that search together, if any do.
+    pub job: Option<Job<'a>>,
 }
 
 /// What is asked of a system that was read.
@@ -119,6 +123,8 @@ pub(crate) fn run(
     let Some(Asked { loaded, questions, properties, watch }) = asked(request, session)? else {
         return Ok(None);
     };
+    let unshared = properties.iter().filter(|one| !is_shared(one, request.steps));
+    note_alone(request.job, unshared.map(|one| &one.name), session.console);
     let decision = watch.run(&loaded.source.name, |budget| {
         let options = Options {
             max_states: request.max_states,
@@ -127,7 +133,7 @@ pub(crate) fn run(
             reductions: request.reductions,
             budget,
         };
-        decide(&loaded.system, &properties, request.rules, &options)
+        decide_on(request.job, &loaded.system, &properties, request.rules, &options)
     });
     if watch.interrupt.is_pressed() {
         session.raise(Exit::Interrupted);

@@ -31,6 +31,7 @@ pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Ex
     let style = Style { command: "labs", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: LabsSession<'_> = Session::about(&arguments.file, style, console);
     let request = Request {
+        job: None,
         file: &arguments.file,
         parameters: parameters(&arguments.parameters)?,
         rules: arguments.rules(),

@@ -10,10 +10,15 @@ use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style};
 use crate::cli::verify::usage;
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_verdict::labs::Reductions;
 
 /// Runs the command.
-pub(crate) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(crate) fn run(
+    arguments: &ExploreArguments,
+    job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let which = &arguments.which;
     let is_of_systems = which.size.is_some()
         || which.max_size.is_some()
@@ -29,6 +34,7 @@ pub(crate) fn run(arguments: &ExploreArguments, console: &mut Console) -> Result
     let style = Style { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: LabsSession<'_> = Session::about(&arguments.file, style, console);
     let request = Request {
+        job,
         file: &arguments.file,
         parameters: parameters(&arguments.parameters)?,
         rules: arguments.rules.rules(arguments.schedule == Some(Order::RoundRobin), None),

@@ -9,6 +9,7 @@ use crate::cli::labs::answers::{self, LabsSession, Request};
 use crate::cli::labs::parameters;
 use crate::cli::session::{Session, Style};
 use crate::cli::{Failure, list};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_verdict::labs::Reductions;
 
 /// Why a call about agents can't have what it has.
@@ -27,7 +28,11 @@ fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(super) fn run(
+    arguments: &VerifyArguments,
+    job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     if let Some(message) = misfit(arguments) {
         return Err(usage(message));
     }
@@ -40,6 +45,7 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
     let mut session: LabsSession<'_> = Session::about(&arguments.file, style, console);
     let takes_turns = arguments.runs.schedule == Some(Order::RoundRobin);
     let request = Request {
+        job,
         file: &arguments.file,
         parameters,
         rules: arguments.rules.rules(takes_turns, arguments.runs.fair),

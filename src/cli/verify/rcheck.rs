@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use super::{PATIENCE, Verifiers, not_here, usage};
 use crate::cli::args::verify::{VerifyArguments, Wanted};
+use crate::cli::cluster::note_alone;
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
@@ -14,12 +15,13 @@ use paramcheck::report::backends::comparison;
 use paramcheck::report::rcheck::document::RcheckTrace;
 use paramcheck::report::rcheck::{RcheckReport, RcheckResult};
 use paramcheck::report::text::{Detail, Style};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::parser::Options as Reading;
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::input::BUG;
 use paramcheck_verdict::process::Verifier;
-use paramcheck_verdict::rcheck::Options;
 use paramcheck_verdict::rcheck::verifiers::{Asked, compare};
+use paramcheck_verdict::rcheck::{Options, decide_on, unshared};
 
 /// Why a call can't have what it has.
 fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
@@ -43,7 +45,11 @@ fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<Exit, Failure> {
+pub(super) fn run(
+    arguments: &VerifyArguments,
+    job: Option<Job<'_>>,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     if let Some(message) = misfit(arguments) {
         return Err(usage(message));
     }
@@ -52,7 +58,7 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
     let mut session: Session<'_, RcheckReport, RcheckResult> =
         Session::about(&arguments.file, style, console);
     match Verifiers::find(arguments.backend, arguments.limits.memory_bytes()) {
-        Ok(verifiers) => answer(arguments, verifiers, &mut session)?,
+        Ok(verifiers) => answer(arguments, job, verifiers, &mut session)?,
         Err(missing) => session.diagnostic(&not_here(missing), None),
     }
     session.finish()
@@ -60,6 +66,7 @@ pub(super) fn run(arguments: &VerifyArguments, console: &mut Console) -> Result<
 
 fn answer(
     arguments: &VerifyArguments,
+    job: Option<Job<'_>>,
     verifiers: Verifiers,
     session: &mut Session<'_, RcheckReport, RcheckResult>,
 ) -> Result<(), Failure> {
@@ -70,6 +77,9 @@ fn answer(
     let found = rcheck::read(&arguments.file, Reading { as_rcheck }, deadline, session);
     let Some((source, mut system)) = found else { return Ok(()) };
     rcheck::select(&mut system, &arguments.checks)?;
+    if job.is_some() {
+        note_alone(job, unshared(&system).iter().map(|spec| spec.name()), session.console);
+    }
     interrupt.start();
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
     let fairness = rcheck::fairness(arguments.runs.fair);
@@ -80,7 +90,11 @@ fn answer(
         let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
         let max_states = arguments.max_states;
         let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
-        compare(&system, asked, &Options { fairness, max_states, memory, deadlock, budget })
+        let options = Options { fairness, max_states, memory, deadlock, budget };
+        match job {
+            Some(_) => decide_on(job, &system, &options),
+            None => compare(&system, asked, &options),
+        }
     });
     if watch.interrupt.is_pressed() {
         session.raise(Exit::Interrupted);

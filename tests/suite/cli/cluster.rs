@@ -1,5 +1,6 @@
 //! Several processes that explore together, over loopback.
 
+mod agents;
 mod answers;
 mod faults;
 mod handshake;

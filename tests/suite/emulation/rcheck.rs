@@ -17,7 +17,7 @@ use paramcheck_verdict::rcheck::{Answer, Decision, Fairness, Options, count, dec
 use crate::suite::support::scale::seeds;
 
 #[path = "../../../crates/rcheck/tests/support/random.rs"]
-mod random;
+pub(crate) mod random;
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 

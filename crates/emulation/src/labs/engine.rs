@@ -8,7 +8,8 @@
 use paramcheck_labs::model::{Expr, KindId, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions, explore};
+use paramcheck_nets::explore::cluster::Job;
+use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions};
 use paramcheck_nets::explore::system::{Goal, State};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Phase};
@@ -114,6 +115,7 @@ pub struct Engine<'a> {
     machine: Machine<'a>,
     /// Whether agents may be exchanged, and have the same values.
     is_alike: bool,
+    job: Option<Job<'a>>,
 }
 
 /// Evaluates an expression with a name for the type of the states of a machine.
@@ -136,7 +138,13 @@ impl<'a> Engine<'a> {
         })?;
         let values = analysis::analyse(system, &triples, rules.width, budget).map_err(Unfit::Stopped)?;
         let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None)?;
-        Ok(Engine { system, rules, triples, values, machine, is_alike: false })
+        Ok(Engine { system, rules, triples, values, machine, is_alike: false, job: None })
+    }
+
+    /// From now on counts, `always`, and scopes that need no cycle are searched together with the other processes
+    /// of `job`. Its name must determine the system, the rules and the next question.
+    pub fn work_on(&mut self, job: Option<Job<'a>>) {
+        self.job = job;
     }
 
     /// The same with room for an exchange of agents.
@@ -144,7 +152,7 @@ impl<'a> Engine<'a> {
         let Engine { system, rules, .. } = *self;
         let (triples, values) = (self.triples.clone(), symmetry::joined(system, &self.values));
         let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None)?;
-        Ok(Engine { system, rules, triples, values, machine, is_alike: true })
+        Ok(Engine { system, rules, triples, values, machine, is_alike: true, job: self.job })
     }
 
     /// The triples of its kinds.
@@ -186,28 +194,26 @@ impl<'a> Engine<'a> {
         let initial = space.initial.len() as u64;
         let layout = &self.machine.layout;
         let stuck = Goal::of_dead(|state: &S| layout.fault(state).is_none());
-        let found = explore(&space, &[stuck], &search(options, false), budget);
+        let found = space.search("count", stuck, &search(options, false));
+        let faults = space.faults(&found);
         let mut stopped = None;
         let mut counts = Counts {
             initial,
-            states: 0,
+            states: found.states().saturating_sub(faults.len()) as u64,
             stores: 0,
             stuck_stores: 0,
             transitions: found.transitions,
             incomplete: reason(found.end).or(space.is_cut.then_some(Reason::States)),
-            fault: None,
+            fault: faults.first().copied(),
         };
         let mut stores = evidence::Stores::new(&self.machine);
         let mut stuck = evidence::Stores::new(&self.machine);
         let has_stuck = found.goals[0].first.is_some();
         let mut scratch = super::step::Scratch::default();
-        for state in found.own_states() {
-            if let Some(fault) = self.machine.layout.fault(state) {
-                counts.fault.get_or_insert(fault);
-                continue;
-            }
-            counts.states += 1;
-            if stopped.is_none() && counts.states.is_multiple_of(COUNTED_AT_ONCE) {
+        for (counted, state) in
+            (1u64..).zip(found.own_states().filter(|state| layout.fault(*state).is_none()))
+        {
+            if stopped.is_none() && counted.is_multiple_of(COUNTED_AT_ONCE) {
                 stopped = budget.check().err();
             }
             if stopped.is_none() || !stores.is_divided {
@@ -218,18 +224,23 @@ impl<'a> Engine<'a> {
                 stuck.add(state);
             }
         }
+        if let Some(stop) = stopped {
+            space.stop(stop);
+        }
+        // Processes that search together find some states beyond the limit.
+        counts.stores = stores.count(&space, "stores").min(counts.states);
+        counts.stuck_stores = stuck.count(&space, "stuck stores").min(counts.states);
         match space.check() {
             Err(Unfit::Stopped(stop)) => stopped = Some(stop),
             other => other?,
         }
         counts.incomplete = counts.incomplete.or(stopped.map(Reason::Stopped));
-        (counts.stores, counts.stuck_stores) = (stores.count(), stuck.count());
         Ok(counts)
     }
 
     /// A space with all initial states.
     fn space<'m, S: State>(
-        &self,
+        &'m self,
         machine: &'m Machine<'m>,
         monitor: Option<&'m Monitor>,
         options: &Options,
@@ -242,12 +253,13 @@ impl<'a> Engine<'a> {
         }
         let mut space = Space::new(machine, initial, budget);
         (space.monitor, space.is_cut) = (monitor, is_cut);
+        space.job = self.job.map(|job| job.part((&machine.kept, self.is_alike)));
         Ok(space)
     }
 
     /// A space without states for which others stand.
     fn reduced<'m, S: State>(
-        &self,
+        &'m self,
         machine: &'m Machine<'m>,
         monitor: Option<&'m Monitor>,
         options: &Options,
@@ -256,6 +268,7 @@ impl<'a> Engine<'a> {
         let mut space = self.space(machine, monitor, options, budget)?;
         if let Some(reduction) = Reduction::new(machine, options.reductions.messages, self.is_alike) {
             space.reduce(reduction)?;
+            space.job = space.job.map(|job| job.part(("reduced", options.reductions.messages)));
         }
         Ok(space)
     }
@@ -366,7 +379,7 @@ impl<'a> Engine<'a> {
     ) -> Result<Outcome, Unfit> {
         let space = self.reduced::<S>(machine, None, options, budget)?;
         let is_bad = |state: &S| !is_true(space.value(formula, state));
-        self.never(&space, &is_bad, |state| fault(space.value(formula, state)), options, budget)
+        self.never(&space, &is_bad, |state| fault(space.value(formula, state)), options)
     }
 
     /// Whether a bad state is reached; of bad states it is known whether a formula has no value there.
@@ -376,7 +389,6 @@ impl<'a> Engine<'a> {
         is_bad: &(impl Fn(&S) -> bool + Sync),
         without_value: impl Fn(&S) -> Option<Fault>,
         options: &Options,
-        budget: &Budget,
     ) -> Result<Outcome, Unfit> {
         // A step may take long: what is wrong from the beginning needs none.
         if let Some(state) = space.initial.iter().find(|state| is_bad(state)) {
@@ -390,7 +402,7 @@ impl<'a> Engine<'a> {
         }
         let layout = &space.machine.layout;
         let goal = Goal::new(|state: &S, _| Some(layout.fault(state).is_none() && is_bad(state)));
-        let found = explore(space, &[goal], &search(options, true), budget);
+        let found = space.search("never", goal, &search(options, true));
         space.check()?;
         if let Some(steps) = found.trace_to_goal(space, 0, options.threads) {
             let evidence = Evidence::of_run(space, &steps, Ending::Open)?;
@@ -401,7 +413,7 @@ impl<'a> Engine<'a> {
                 None => Outcome::Violated(evidence),
             });
         }
-        self.unless_fault(space, &found, options, budget)
+        self.unless_fault(space, &found, options)
     }
 
     /// That a property holds, unless a run leaves the language or not all was seen.
@@ -410,33 +422,21 @@ impl<'a> Engine<'a> {
         space: &Space<'_, S>,
         found: &Exploration<S>,
         options: &Options,
-        budget: &Budget,
     ) -> Result<Outcome, Unfit> {
+        let faults = space.faults(found);
         // A goal that was met has no trace, if the search ended while that was looked for.
         space.check()?;
-        let layout = &space.machine.layout;
-        let mut states = 0;
-        let mut fault = None;
-        for state in found.own_states() {
-            fault = fault.or(layout.fault(state));
-            states += 1;
+        if !faults.is_empty() {
+            return self.fault(space, options);
         }
-        if fault.is_some() {
-            return self.fault(space, options, budget);
-        }
-        Ok(of_all(space, reason(found.end).map_or(Outcome::Holds(states), Outcome::Unknown)))
+        Ok(of_all(space, reason(found.end).map_or(Outcome::Holds(found.states() as u64), Outcome::Unknown)))
     }
 
     /// The shortest way out of the language.
-    fn fault<S: State>(
-        &self,
-        space: &Space<'_, S>,
-        options: &Options,
-        budget: &Budget,
-    ) -> Result<Outcome, Unfit> {
+    fn fault<S: State>(&self, space: &Space<'_, S>, options: &Options) -> Result<Outcome, Unfit> {
         let layout = &space.machine.layout;
         let goal = Goal::new(|state: &S, _| Some(layout.fault(state).is_some()));
-        let found = explore(space, &[goal], &search(options, true), budget);
+        let found = space.search("fault", goal, &search(options, true));
         let steps = found.trace_to_goal(space, 0, options.threads).unwrap_or_default();
         space.check()?;
         let fault = steps.last().and_then(|(_, state)| layout.fault(state));

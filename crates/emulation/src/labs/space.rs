@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::semantics::step::{Label, Schedule};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::system::{State, TransitionSystem};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -22,6 +23,8 @@ use super::reduce::Reduction;
 use super::scope::Monitor;
 use super::step::Scratch;
 use super::word::{UNDEFINED, is_true};
+
+mod together;
 
 /// How many choices of a step lie between two looks at the budget.
 pub(crate) const CHOICES_PER_CHECK: usize = 1 << 10;
@@ -40,6 +43,8 @@ pub(crate) struct Space<'a, S> {
     pub(crate) ends: Option<&'a Code>,
     /// What is written down of scopes.
     pub(crate) monitor: Option<&'a Monitor>,
+    /// Who searches it together; its name tells this space from all others.
+    pub(crate) job: Option<Job<'a>>,
     /// Whether a value had no room: an error of ours, and no answer.
     unfit: AtomicBool,
     /// A step may have very many choices: what ends the search among them.
@@ -61,6 +66,7 @@ impl<'a, S: State> Space<'a, S> {
             starts: Vec::new(),
             ends: None,
             monitor: None,
+            job: None,
             unfit,
             budget,
             stopped,
@@ -352,6 +358,10 @@ impl<S: State> TransitionSystem for Space<'_, S> {
         each: &mut impl FnMut(u32, S) -> bool,
     ) -> usize {
         self.each_successor(state, scratch, each)
+    }
+
+    fn is_cut(&self) -> bool {
+        self.job.is_some() && self.check().is_err()
     }
 
     fn weight(&self) -> usize {

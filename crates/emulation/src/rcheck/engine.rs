@@ -63,6 +63,9 @@ pub struct Engine<'a> {
 /// The most bytes of kept steps, if there is no limit on memory.
 const MAX_KEPT: usize = 1 << 30;
 
+/// How many states and moves a forgetful engine keeps, about: they should stay in the cache.
+const MAX_REMEMBERED: usize = 1 << 11;
+
 impl<'a> Engine<'a> {
     /// The engine of a system, and a limit of memory for it.
     ///
@@ -111,6 +114,26 @@ impl<'a> Engine<'a> {
         }
         quotient.initial = (0..).take(quotient.len()).collect();
         Some(quotient)
+    }
+
+    /// An engine with the same steps and no states, for those that [`enter`](Engine::enter) it.
+    pub(super) fn forgetful(&self) -> Engine<'a> {
+        Engine::without_states(self.system, self.program.clone(), self.classes.clone(), 0)
+    }
+
+    /// As [`number`](Engine::number) in a forgetful engine: all earlier numbers lose their meaning.
+    pub(super) fn enter(&mut self, words: &[u64]) -> Result<u32, Halt> {
+        if self.states.len() + self.moves.len() > MAX_REMEMBERED {
+            self.states.clear();
+            self.moves.clear();
+            self.known.clear();
+        }
+        self.number(words)
+    }
+
+    /// The number of the state with which these words begin.
+    pub(super) fn number(&mut self, words: &[u64]) -> Result<u32, Halt> {
+        self.states.number(&words[..self.program.layout.words()]).ok_or(Halt::Full)
     }
 
     /// The initial states.

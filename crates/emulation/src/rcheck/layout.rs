@@ -45,6 +45,11 @@ impl Layout {
         Layout { fields, words: word + 1, bounds }
     }
 
+    /// The same with more fields behind these, which keep their places.
+    pub(super) fn extended(&self, more: impl Iterator<Item = Bounds>) -> Layout {
+        Layout::new(self.bounds.iter().copied().chain(more).collect())
+    }
+
     /// How many words a state has.
     pub(super) fn words(&self) -> usize {
         self.words

@@ -40,6 +40,14 @@ impl Pool {
         self.count
     }
 
+    /// Forgets all slices, and keeps the room.
+    pub(super) fn clear(&mut self) {
+        self.words.clear();
+        self.ends.clear();
+        self.slots.fill(0);
+        self.count = 0;
+    }
+
     /// Bytes used.
     pub(super) fn bytes(&self) -> usize {
         (self.words.capacity() + self.ends.capacity() + self.slots.capacity()) * 8

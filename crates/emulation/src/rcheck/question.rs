@@ -13,6 +13,7 @@ use paramcheck_text::index::Idx;
 
 use super::code::Code;
 use super::engine::{Engine, Halt};
+use super::layout::Layout;
 use super::observed::{Observer, Producer, Seen};
 
 /// A formula over atoms.
@@ -52,7 +53,7 @@ pub struct Question<'a> {
     received: Vec<Option<u32>>,
     has_received: bool,
     /// Some condition or observation had no value.
-    is_undefined: Cell<bool>,
+    pub(super) is_undefined: Cell<bool>,
 }
 
 impl<'a> Question<'a> {
@@ -225,6 +226,20 @@ fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
     })
 }
 
+/// Sets the atoms of the conditions that hold in a packed state; false if one has no value.
+pub(super) fn read_state(meanings: &[Meaning], layout: &Layout, words: &[u64], letter: &mut [u64]) -> bool {
+    let mut is_defined = true;
+    for (atom, meaning) in (0u32..).zip(meanings) {
+        let Meaning::State(code) = meaning else { continue };
+        match code.value(&mut |field| Some(layout.get(words, field))) {
+            Some(0) => {}
+            Some(_) => set(letter, Atom(atom)),
+            None => is_defined = false,
+        }
+    }
+    is_defined
+}
+
 /// A question about the system of an engine.
 #[derive(Debug)]
 pub struct Checked<'e, 'a> {
@@ -254,13 +269,8 @@ impl system::System for Checked<'_, '_> {
 
     fn state_letter(&self, state: &u32, letter: &mut [u64]) {
         let (layout, words) = (&self.engine.program.layout, self.engine.states.get(*state));
-        for (atom, meaning) in (0u32..).zip(&self.question.meanings) {
-            let Meaning::State(code) = meaning else { continue };
-            match code.value(&mut |field| Some(layout.get(words, field))) {
-                Some(0) => {}
-                Some(_) => set(letter, Atom(atom)),
-                None => self.question.is_undefined.set(true),
-            }
+        if !read_state(&self.question.meanings, layout, words, letter) {
+            self.question.is_undefined.set(true);
         }
     }
 

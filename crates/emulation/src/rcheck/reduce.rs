@@ -5,8 +5,9 @@
 //! so whoever asks sees states and moves of their own engine only. Where that settles nothing (an error of the
 //! model, a run that is not fair), the system itself is searched.
 
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::model::{Formula, Observation};
-use paramcheck_temporal::check::{Answer, Options, Reason, check};
+use paramcheck_temporal::check::{Answer, Options, Reason};
 use paramcheck_temporal::replay::violates;
 use paramcheck_temporal::system::{End, Fairness, Run, System};
 use paramcheck_text::limits::Budget;
@@ -14,6 +15,7 @@ use paramcheck_text::random::Random;
 use rustc_hash::FxHashMap;
 
 use super::symmetry::Classes;
+use super::together::safety::check_on;
 use super::{Checked, Engine, Explored, Halt, Question, Way};
 
 mod parts;
@@ -39,6 +41,7 @@ pub struct Reducer<'a> {
     /// The last quotient: the next property often names the same instances.
     quotient: Option<Engine<'a>>,
     states: usize,
+    job: Option<Job<'a>>,
 }
 
 impl<'a> Reducer<'a> {
@@ -46,10 +49,21 @@ impl<'a> Reducer<'a> {
     pub fn new(engine: &Engine<'a>) -> Reducer<'a> {
         let classes = Classes::new(engine.system, &engine.program);
         let pays = classes.members.iter().any(|class| class.len() >= LEAST_ALIKE);
-        Reducer { classes: if pays { classes } else { Classes::default() }, quotient: None, states: 0 }
+        Reducer {
+            classes: if pays { classes } else { Classes::default() },
+            quotient: None,
+            states: 0,
+            job: None,
+        }
     }
 
-    /// The most states that were met in a quotient; 0 if none was searched.
+    /// From now on all states, and safety properties, are searched together with the other processes of `job`. Its
+    /// name must determine the system.
+    pub fn work_on(&mut self, job: Option<Job<'a>>) {
+        self.job = job;
+    }
+
+    /// The most states that were met in a quotient, or together with others; 0 if there was no such search.
     pub fn states(&self) -> usize {
         self.states
     }
@@ -64,7 +78,19 @@ impl<'a> Reducer<'a> {
     ) -> Answer<u32, u32, Halt> {
         let question = checked.question;
         let reduced = self.by_parts(checked.engine, (formula, question.observations), options, budget);
-        reduced.unwrap_or_else(|| check(checked, question.formula(), options, budget).answer)
+        reduced.unwrap_or_else(|| self.search(checked, formula, options, budget))
+    }
+
+    fn search(
+        &mut self,
+        checked: &mut Checked<'_, 'a>,
+        formula: &Formula,
+        options: &Options,
+        budget: &Budget,
+    ) -> Answer<u32, u32, Halt> {
+        let (answer, states) = check_on(self.job, checked, formula, options, budget);
+        self.states = self.states.max(states);
+        answer
     }
 
     /// `None` if symmetry does not settle it.
@@ -81,8 +107,7 @@ impl<'a> Reducer<'a> {
         let mut open = None;
         for part in parts::parts(formula, observations, &self.classes) {
             let question = Question::new(engine, &part.formula, observations);
-            let answer =
-                self.part(&mut Checked { engine, question: &question }, &part.named, options, budget);
+            let answer = self.part(&mut Checked { engine, question: &question }, &part, options, budget);
             match answer.filter(|_| !question.is_undefined()) {
                 Some(Answer::Holds) => {}
                 // Another part may be violated all the same.
@@ -100,7 +125,7 @@ impl<'a> Reducer<'a> {
     fn part(
         &mut self,
         checked: &mut Checked<'_, 'a>,
-        named: &[usize],
+        parts::Part { formula, named }: &parts::Part,
         options: &Options,
         budget: &Budget,
     ) -> Option<Answer<u32, u32, Halt>> {
@@ -120,7 +145,7 @@ impl<'a> Reducer<'a> {
         let mut reduced = Checked { engine: &mut quotient, question };
         // Instances change places in a quotient, so it can't tell who is left out. What all runs have, fair ones have.
         let unfair = Options { fairness: Fairness::None, ..options.clone() };
-        let answer = match check(&mut reduced, question.formula(), &unfair, budget).answer {
+        let answer = match self.search(&mut reduced, formula, &unfair, budget) {
             Answer::Violated(run) => {
                 followed(checked, &reduced, &run).filter(|run| counts(checked, run)).map(Answer::Violated)
             }
@@ -141,7 +166,7 @@ impl<'a> Reducer<'a> {
         let mut reduced = || {
             self.classes.members.first()?;
             let mut quotient = self.quotient(engine, &[])?;
-            let mut explored = quotient.explore(max_states, memory, budget);
+            let mut explored = quotient.explore_on(self.job, max_states, memory, budget);
             let question = &Question::new(engine, &Formula::All(Vec::new()), &[]);
             for way in explored.deadlock.iter_mut().chain(&mut explored.fault) {
                 let reduced = Checked { engine: &mut quotient, question };
@@ -152,7 +177,11 @@ impl<'a> Reducer<'a> {
             self.keep(quotient);
             Some(explored)
         };
-        reduced().unwrap_or_else(|| engine.explore(max_states, memory, budget))
+        let explored = reduced().unwrap_or_else(|| engine.explore_on(self.job, max_states, memory, budget));
+        if self.job.is_some() {
+            self.states = self.states.max(explored.counts.states);
+        }
+        explored
     }
 
     /// The quotient in which these instances keep their places.

@@ -76,7 +76,7 @@ pub enum End {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GoalFound<S> {
     /// In how many of the states seen it holds.
-    pub(crate) count: u64,
+    pub count: u64,
     /// In how many it could not be decided.
     pub(crate) undecided: u64,
     /// The greatest state of the first level in which it holds in one, and that level.

@@ -196,9 +196,7 @@ impl<'a, S: System> Product<'a, S> {
         }
         self.read_state(pair);
         self.automaton.states[pair.automaton as usize].iter().any(|one| {
-            self.reads_all[one.target as usize]
-                && !one.cube.names_any(&self.step_atoms)
-                && one.cube.has(&self.base)
+            self.reads_all[one.target as usize] && one.cube.has_without(&self.base, &self.step_atoms)
         })
     }
 

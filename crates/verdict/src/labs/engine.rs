@@ -12,12 +12,13 @@ use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use super::recheck::proof::is_implied;
 use super::recheck::{gone_round, recheck};
-use super::{NoAnswer, NoStart, Options};
+use super::{NoAnswer, NoStart, Options, is_shared};
 
 /// What was explored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -77,6 +78,8 @@ pub(super) struct Claims {
 
 /// A search of packed states.
 struct Search<'a> {
+    /// While processes search together.
+    job: Option<Job<'a>>,
     system: &'a System,
     rules: Rules,
     options: &'a Options,
@@ -90,6 +93,7 @@ struct Search<'a> {
 /// # Errors
 /// There is no initial state.
 pub(super) fn search(
+    job: Option<Job<'_>>,
     system: &System,
     properties: &[Property],
     rules: Rules,
@@ -104,12 +108,13 @@ pub(super) fn search(
         }
     };
     let explored = Explored { is_complete: true, ..Explored::default() };
-    let mut search = Search { system, rules, options, engine, explored, fault: None };
+    let job = job.map(|job| job.part(format!("{rules:?}")));
+    let mut search = Search { job, system, rules, options, engine, explored, fault: None };
     if properties.is_empty() {
         search.count()?;
         return Ok(Claims { explored: search.explored, fault: search.fault, answers: Vec::new() });
     }
-    let answers = search.claims(properties)?;
+    let answers = search.shared_first(properties)?;
     search.explored.is_complete =
         answers.iter().all(|(claim, _)| matches!(claim, Claim::Holds | Claim::Implied));
     Ok(Claims { explored: search.explored, fault: search.fault, answers })
@@ -130,6 +135,13 @@ pub(crate) fn share(budget: &Budget, questions: usize) -> Budget {
         (Some(left), Ok(questions @ 2..)) => budget.within(left / questions),
         _ => budget.clone(),
     }
+}
+
+/// That all processes of `job`, if there is one, are there and may go on: so they give up a question together.
+pub(crate) fn roll_call(job: Option<Job<'_>>, budget: &Budget) -> Result<(), Stop> {
+    job.map_or(Ok(()), |job| {
+        job.part("roll call").gather(budget.check().map(|()| Vec::new()), budget).map(drop)
+    })
 }
 
 /// Why there is no answer.
@@ -156,6 +168,7 @@ impl Search<'_> {
 
     /// Counts the states; where a run leaves the language, it is looked for.
     fn count(&mut self) -> Result<(), NoStart> {
+        self.engine.work_on(self.job);
         let counted = match self.engine.explore(None, &self.options(), &self.options.budget) {
             Ok(counted) => counted,
             Err(unfit) => {
@@ -189,9 +202,35 @@ impl Search<'_> {
         Ok(())
     }
 
+    /// As [`Search::claims`]. What processes search together comes first, and gets no share of the time: their
+    /// clocks would end it at different points.
+    fn shared_first(&mut self, properties: &[Property]) -> Result<Vec<(Claim, Duration)>, NoStart> {
+        let Options { max_steps, budget, .. } = self.options;
+        let stopped = |stop| Claim::Unknown(NoAnswer::Stopped(stop));
+        let (mut shared, mut rest) = (Vec::new(), Vec::new());
+        for (at, property) in properties.iter().enumerate() {
+            if self.job.is_none() || !is_shared(property, *max_steps) {
+                rest.push(property);
+                continue;
+            }
+            let begin = Instant::now();
+            let claim = match roll_call(self.job, budget) {
+                Ok(()) => self.claim(property, budget)?,
+                Err(stop) => stopped(stop),
+            };
+            shared.push((at, (claim, begin.elapsed())));
+        }
+        let mut claims = match roll_call(self.job.take(), budget) {
+            Ok(()) => self.claims(&rest)?,
+            Err(stop) => rest.iter().map(|_| (stopped(stop), Duration::ZERO)).collect(),
+        };
+        shared.into_iter().for_each(|(at, claim)| claims.insert(at, claim));
+        Ok(claims)
+    }
+
     /// What is claimed of each property, and how long that took. A hard question leaves time to the others; it is
     /// asked again with what is left at the end.
-    fn claims(&mut self, properties: &[Property]) -> Result<Vec<(Claim, Duration)>, NoStart> {
+    fn claims(&mut self, properties: &[&Property]) -> Result<Vec<(Claim, Duration)>, NoStart> {
         let budget = &self.options.budget;
         let mut claims: Vec<(Claim, Duration)> = Vec::new();
         for (at, property) in properties.iter().enumerate() {
@@ -222,6 +261,7 @@ impl Search<'_> {
             return Ok(Claim::Implied);
         }
         let steps = self.options.max_steps.filter(|_| !property.modality.is_unbounded());
+        self.engine.work_on(self.job.map(|job| job.part(format!("{property:?}"))));
         let outcome = match steps {
             None => self.engine.decide(property, &options, budget),
             Some(steps) => self.engine.decide_within(property, steps as u64, &options, budget),

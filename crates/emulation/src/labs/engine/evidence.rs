@@ -143,9 +143,9 @@ impl<'a, S: State> Stores<'a, S> {
         self.known.push(store);
     }
 
-    pub(super) fn count(mut self) -> u64 {
-        self.known.sort_unstable();
-        self.known.dedup();
-        self.count + self.known.len() as u64
+    /// How many all processes that search `space` have added; `name` tells these stores from others.
+    pub(super) fn count(self, space: &Space<'_, S>, name: &str) -> u64 {
+        space.gathered(name, vec![self.count]).iter().sum::<u64>()
+            + if self.is_divided { space.distinct(name, self.known) } else { 0 }
     }
 }

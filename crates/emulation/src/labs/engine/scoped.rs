@@ -1,7 +1,6 @@
 //! Properties about scopes: where a run stands is written down in the state.
 
 use paramcheck_labs::model::Property;
-use paramcheck_nets::explore::engine::explore;
 use paramcheck_nets::explore::system::{Goal, State};
 use paramcheck_text::limits::Budget;
 
@@ -65,11 +64,13 @@ impl Engine<'_> {
         options: &Options,
         budget: &Budget,
     ) -> Result<Outcome, Unfit> {
-        let space = self.reduced::<S>(machine, Some(monitor), options, budget)?;
+        let mut space = self.reduced::<S>(machine, Some(monitor), options, budget)?;
+        // The search for cycles below needs all states in this process.
+        space.job = space.job.filter(|_| !monitor.judges_open());
         let place = |state: &S| machine.layout.get(state, machine.scope);
         let is_bad = |state: &S| machine.layout.fault(state).is_none() && place(state) >= VIOLATED;
         let goal = Goal::new(|state: &S, _| Some(is_bad(state)));
-        let found = explore(&space, &[goal], &search(options, true), budget);
+        let found = space.search("scopes", goal, &search(options, true));
         space.check()?;
         if let Some(steps) = found.trace_to_goal(&space, 0, options.threads) {
             let evidence = Evidence::of_run(&space, &steps, Ending::Open)?;
@@ -81,7 +82,7 @@ impl Engine<'_> {
                 None => Outcome::Violated(evidence),
             });
         }
-        let outcome = self.unless_fault(&space, &found, options, budget)?;
+        let outcome = self.unless_fault(&space, &found, options)?;
         if !matches!(outcome, Outcome::Holds(_)) || !monitor.judges_open() {
             return Ok(outcome);
         }

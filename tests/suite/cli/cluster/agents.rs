@@ -1,0 +1,121 @@
+//! LAbS and R-CHECK: several processes answer as one does.
+
+mod random;
+
+use serde_json::{Value, json};
+
+use super::together;
+use crate::suite::cli::{Run, file, folder, run};
+
+/// Of 40 states one leaves the language, so one process alone meets the fault.
+const FAULTY_LABS: &str = "system { spawn = A: 1 }
+agent A { interface = x: 0; y: 0
+    Behavior = x < 30 -> x <- x + 1; y <- 100 / (20 - x); Behavior }
+check { Small = always y of 0 < 200 }";
+
+const FAULTY_RCHECK: &str = "agent A local: x : 0..20 init: x = 0 repeat: {true} *! (false)()[x := x + 1]
+system = A(a, true)
+SPEC G a-x <= 20;";
+
+/// The condition has no value in one state, where it would be taken for false.
+const UNDEFINED_RCHECK: &str =
+    "agent A local: x : 0..20 init: x = 0 repeat: up: {x < 20} *! (false)()[x := x + 1]
+system = A(a, true)
+SPEC G (a-up -> X ((100 / (a-x - 7)) > 200)) | G a-x < 21;";
+
+const ALIKE_RCHECK: &str = "agent A local: x : 0..3 init: x = 0 repeat: up: {x < 3} *! (false)()[x := x + 1]
+system = A(a, true) || A(b, true) || A(c, true) || A(d, true) || A(e, true)
+SPEC forall k : A . G (k-x = 3 -> !k-up);
+SPEC G (d-x = 2 -> b-x < 2);";
+
+/// The exit code, the counts, and the answers with the lengths of their runs.
+fn essence(run: &Run) -> Value {
+    let document: Value = serde_json::from_str(&run.output).unwrap_or_else(|_| panic!("{}", run.errors));
+    let results = document["results"].as_array().unwrap();
+    let answer = |one: &Value| {
+        let steps = one["run"]["steps"].as_array().map(Vec::len);
+        json!([one["check"], one["verdict"], one["reason"]["code"], one["remarks"], steps])
+    };
+    // How far a search has come when it ends early is its own matter.
+    let is_whole = run.code != 3 && document["command"] == "explore" || run.code == 0;
+    let counts = ["initial", "states", "stores", "stuck_stores", "transitions", "deadlocks", "faults"];
+    let counts = is_whole.then(|| counts.map(|name| &document["files"][0][name]));
+    json!([run.code, counts, results.iter().map(answer).collect::<Vec<_>>()])
+}
+
+/// Gives the exit code.
+fn assert_same(arguments: &[&str]) -> i32 {
+    let arguments = [arguments, &["--json"]].concat();
+    let plain = run(&arguments);
+    assert_ne!(plain.code, 2, "{}{}", plain.output, plain.errors);
+    for (processes, workers) in [(1, 2), (2, 2), (3, 1)] {
+        for one in together(&arguments, processes, workers) {
+            assert_eq!(essence(&one), essence(&plain), "{arguments:?} by {processes}");
+        }
+    }
+    plain.code
+}
+
+fn examples(folder: &str, extension: &str) -> Vec<String> {
+    let all = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path().display().to_string());
+    let found: Vec<String> = all.filter(|path| path.ends_with(extension)).collect();
+    assert!(found.len() > 10);
+    found
+}
+
+#[test]
+fn examples_of_labs_have_the_same_answers() {
+    for path in examples("examples/labs", ".labs") {
+        assert_same(&["verify", &path]);
+        assert_same(&["explore", &path, "--max-states", "50000"]);
+    }
+}
+
+#[test]
+fn examples_of_rcheck_have_the_same_answers() {
+    for path in examples("examples/rcheck", ".rcp") {
+        assert_same(&["verify", &path, "--error", "deadlock"]);
+        assert_same(&["explore", &path]);
+    }
+}
+
+#[test]
+fn instances_that_are_alike_are_exchanged() {
+    let path = file(&folder("cluster-alike"), "alike.rcp", ALIKE_RCHECK);
+    assert_eq!(assert_same(&["verify", &path, "--check", "1", "--max-states", "200"]), 0);
+    assert_eq!(assert_same(&["verify", &path, "--error", "deadlock"]), 1);
+}
+
+#[test]
+fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
+    let folder = folder("cluster-met");
+    for (name, text, code) in
+        [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)]
+    {
+        let path = file(&folder, name, text);
+        assert_eq!(assert_same(&["verify", &path]), code, "{name}");
+        for command in ["verify", "explore"] {
+            let kept = tempfile::tempdir().unwrap();
+            let call = [command, &path, "--json", "--checkpoint", kept.path().to_str().unwrap()];
+            let with = |more: &[&str]| together(&[&call, more].concat(), 2, 1);
+            with(&["--max-states", "12"]).iter().for_each(|one| assert_eq!(one.code, 3, "{call:?}"));
+            let plain = essence(&run(&call[..3]));
+            // From the middle, then from the end.
+            for one in [with(&["--resume"]), with(&["--resume"])].iter().flatten() {
+                assert_eq!(essence(one), plain, "{call:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn what_each_process_decides_alone_is_named() {
+    for (path, alone, shared) in [
+        ("examples/labs/robots.labs", "`Moves`", "NoCollision"),
+        ("examples/rcheck/lock.rcp", "`SPEC 2`", "SPEC 3"),
+    ] {
+        for Run { errors, .. } in together(&["verify", path], 2, 1) {
+            assert!(errors.contains(alone) && !errors.contains(shared), "{errors}");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Random systems through the library: several workers answer as one does, and a loss proves nothing.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use paramcheck_distributed::Dataflow;
+use paramcheck_labs::model::{Modality, Property};
+use paramcheck_labs::semantics::step::Rules;
+use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Job, Parcel, Shape, Stamp};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::{Status, labs, rcheck};
+
+use super::{ALIKE_RCHECK, FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK};
+use crate::suite::emulation::rcheck::random::Systems;
+use crate::suite::support::scale::seeds;
+
+#[path = "../../../../../crates/labs/tests/support/random.rs"]
+mod of_labs;
+
+const MAX_STATES: usize = 2_000;
+/// In place of the length of a run that stops.
+const STOPS: &str = "stops";
+
+/// Counts, and per question the length of its run or the reason; nothing of a system that is of no use here.
+type Answers = Option<(String, Vec<String>)>;
+
+fn labs_answers(job: Option<Job<'_>>, text: &str) -> Answers {
+    let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
+    let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
+    let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
+    let options = labs::Options { max_states: MAX_STATES, ..labs::Options::default() };
+    let decided = |properties| labs::decide_on(job, &system, properties, Rules::default(), &options).ok();
+    if job.is_none() && !decided(&[])?.explored.is_complete {
+        return None;
+    }
+    let answers = decided(&properties)?.answers.into_iter().map(|answer| {
+        assert_eq!(answer.bug, None, "{text}");
+        match answer.status {
+            Status::Proved(_) => "proved".to_owned(),
+            Status::Violated(found) => found.run.labels.len().to_string(),
+            Status::Unknown(reason) => reason.code().to_owned(),
+        }
+    });
+    let labs::Decision { explored, fault, .. } = decided(&[])?;
+    let counts =
+        explored.is_complete.then(|| format!("{explored:?} {:?}", fault.map(|one| one.run.labels.len())));
+    Some((counts.unwrap_or_default(), answers.collect()))
+}
+
+fn rcheck_answers(job: Option<Job<'_>>, text: &str) -> Answers {
+    let system = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default()).system?;
+    let options = rcheck::Options { max_states: MAX_STATES, deadlock: true, ..rcheck::Options::default() };
+    let rcheck::Decision { answers, deadlock, fault, .. } = rcheck::decide_on(job, &system, &options).ok()?;
+    let answers = answers.into_iter().chain(deadlock).chain(fault).enumerate().map(|(at, answer)| {
+        assert_eq!(answer.bug, None, "{text}");
+        match answer.status {
+            Status::Proved(_) => "proved".to_owned(),
+            // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
+            Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => {
+                STOPS.to_owned()
+            }
+            Status::Violated(found) => found.run.steps.len().to_string(),
+            Status::Unknown(reason) => reason.code().to_owned(),
+        }
+    });
+    let counted = rcheck::count_on(job, &system, &options).ok()?;
+    let counts = counted.incomplete.is_none().then(|| format!("{:?}", counted.counts));
+    Some((counts.unwrap_or_default(), answers.collect()))
+}
+
+fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<Job<'_>>, &str) -> Answers) {
+    let (cluster, mut compared) = (Dataflow::local(3), 0);
+    for seed in seeds(40, 200) {
+        let text = text(seed);
+        let is_whole = |(counts, all): &(String, Vec<String>)| {
+            !counts.is_empty() && all.iter().all(|one| one != "state-limit")
+        };
+        let Some(plain) = answers(None, &text).filter(is_whole) else { continue };
+        let found = answers(Some(Job::of(&cluster).part(seed)), &text).unwrap();
+        let is_like = |one: &str, other: &str| one == other || one == STOPS && other.parse::<usize>().is_ok();
+        let agree =
+            found.1.iter().zip(&plain.1).all(|(one, other)| is_like(one, other) || is_like(other, one));
+        assert!(
+            agree && found.0 == plain.0 && found.1.len() == plain.1.len(),
+            "seed {seed}: {found:?}, alone {plain:?}\n{text}"
+        );
+        compared += 1;
+    }
+    assert!(compared > 0);
+}
+
+#[test]
+fn systems_of_labs_have_the_same_answers() {
+    assert_same(of_labs::system, labs_answers);
+}
+
+#[test]
+fn systems_of_rcheck_have_the_same_answers() {
+    assert_same(|seed| Systems::new(seed).text(6), rcheck_answers);
+}
+
+/// One worker, whose rounds fail after so many.
+#[derive(Debug)]
+struct Failing(AtomicUsize);
+
+impl Cluster for Failing {
+    fn shape(&self) -> Shape {
+        Shape { process: 0, processes: 1, workers: 1 }
+    }
+
+    fn exchange(&self, _: Stamp, parcels: Vec<Vec<Parcel>>, _: &Budget) -> Result<Vec<Vec<Parcel>>, Stop> {
+        let left = self.0.load(Ordering::Relaxed).checked_sub(1).ok_or(Stop::Lost)?;
+        self.0.store(left, Ordering::Relaxed);
+        Ok(parcels)
+    }
+
+    fn checkpoints(&self) -> Option<&dyn Checkpoints> {
+        None
+    }
+}
+
+#[test]
+fn a_loss_in_any_round_makes_no_other_answer() {
+    for text in [FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK, ALIKE_RCHECK] {
+        let answers = if text == FAULTY_LABS { labs_answers } else { rcheck_answers };
+        let (_, plain) = answers(None, text).unwrap();
+        for rounds in 0.. {
+            let cluster = Failing(rounds.into());
+            let (_, found) = answers(Some(Job::of(&cluster)), text).unwrap();
+            if found == plain {
+                assert!(rounds > 10, "{text}");
+                break;
+            }
+            let is_right = found.iter().zip(&plain).all(|(one, plain)| one == plain || one == "process-lost");
+            assert!(is_right && cluster.0.into_inner() == 0, "after {rounds} rounds: {found:?}\n{text}");
+        }
+    }
+}
