@@ -433,3 +433,15 @@ pub fn time(ms: f64) -> String {
         format!("{} min {} s", seconds / 60, seconds % 60)
     }
 }
+
+/// What can be done where a search of one system ended for the reason `code`.
+pub(crate) fn after_limit(code: &str) -> &'static str {
+    match code {
+        "state-limit" => "allow more with --max-states",
+        "time-limit" => "allow more with --time-limit",
+        "memory-limit" => "allow more with --memory-limit",
+        "interrupted" => "let it run",
+        "process-lost" => "start all processes again; where they keep checkpoints, with --resume",
+        _ => "a smaller system may show the same",
+    }
+}

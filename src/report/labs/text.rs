@@ -350,15 +350,11 @@ fn end(result: &LabsResult, run: &RunReport) -> String {
 /// What can be done where there is no answer.
 fn next(code: &str) -> &'static str {
     match code {
-        "state-limit" => "allow more with --max-states",
-        "time-limit" => "allow more with --time-limit",
-        "memory-limit" => "allow more with --memory-limit",
         "step-bound" => "allow more with --steps, or leave it out to ask about all runs",
         "simulated" => "leave out --simulate to have all runs looked at",
-        "interrupted" => "let it run",
         "tool-failed" | "not-replayed" | "no-run" => "leave out --backend: this program answers itself",
         "refused" | "tool-inconclusive" => "ask another back end, or leave out --backend",
         "fault" => "mend the fault first; --wrap lets numbers wrap around",
-        _ => "a smaller system may show the same",
+        _ => crate::report::text::after_limit(code),
     }
 }

@@ -174,12 +174,8 @@ fn what(step: &StepReport) -> String {
 /// What can be done about a limit.
 fn next(code: &str) -> &'static str {
     match code {
-        "state-limit" => "allow more with --max-states",
-        "time-limit" => "allow more with --time-limit",
-        "memory-limit" => "allow more with --memory-limit",
         "refused" | "tool-inconclusive" | "tool-failed" | "not-replayed" | "no-run" => "ask another back end",
-        "interrupted" => "let it run",
         "formula-too-large" => "ask in parts: each operand of `&` as a check of its own",
-        _ => "a smaller system may show the same",
+        _ => crate::report::text::after_limit(code),
     }
 }

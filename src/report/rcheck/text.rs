@@ -81,16 +81,12 @@ impl RcheckCounts {
 /// What can be done about it.
 fn next(code: &str) -> &'static str {
     match code {
-        "state-limit" => "allow more with --max-states",
-        "time-limit" => "allow more with --time-limit",
-        "memory-limit" => "allow more with --memory-limit",
         "refused" | "tool-inconclusive" | "tool-failed" | "not-replayed" | "no-run" => {
             "try another --backend, or none"
         }
-        "interrupted" => "let it run",
         "fault" => "mend the error of the model first: the answer `fault` has a run to it",
         "no-value" => "see that nothing is divided by 0, and that property variables keep to their types",
-        _ => "a smaller system may show the same",
+        _ => crate::report::text::after_limit(code),
     }
 }
 
