@@ -1,6 +1,5 @@
 //! Rounds and checkpoints, without a search. Threads play the processes.
 #![cfg(all(test, target_os = "linux"))]
-
 // Always true here; it lets clippy know that helpers may unwrap.
 #![cfg(test)]
 

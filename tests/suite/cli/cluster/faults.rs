@@ -22,7 +22,7 @@ const ENDLESS: [&str; 6] =
 
 /// Waits for something that must happen.
 #[track_caller]
-pub(super) fn until(has_happened: impl Fn() -> bool) {
+pub(super) fn until(mut has_happened: impl FnMut() -> bool) {
     let begin = Instant::now();
     while !has_happened() {
         assert!(begin.elapsed() < Duration::from_secs(300));
@@ -115,18 +115,26 @@ fn a_slow_process_does_no_harm() {
 
 #[test]
 fn a_silent_process_is_given_up() {
+    // On a slow machine a short patience may be over before the two have met.
+    assert!(["2", "16", "128"].into_iter().any(is_given_up_after));
+}
+
+fn is_given_up_after(seconds: &str) -> bool {
     let (hosts, folder) = (Hosts::new(2), folder("cluster-silent"));
     let call = resuming(&ENDLESS, &folder);
     let silent = hosts.start(&call, 0);
-    // So that no patience is spent on its start.
-    until(|| std::net::TcpStream::connect(&hosts.addresses[0]).is_ok());
-    let impatient = hosts.start(&[&call[..], &["--patience", "3"]].concat(), 1);
-    until(|| kept(&folder, 0, 0).is_some());
+    let mut impatient = hosts.start(&[&call[..], &["--patience", seconds]].concat(), 1);
+    until(|| kept(&folder, 0, 0).is_some() || impatient.try_wait().unwrap().is_some());
+    let have_met = kept(&folder, 0, 0).is_some();
     kill_process(Pid::from_child(&silent), Signal::STOP).unwrap();
     let runs = wait([impatient]);
-    kill_process(Pid::from_child(&silent), Signal::CONT).unwrap();
-    assert_undecided(&runs, 3, "process 0 was silent for 3 s");
-    assert_undecided(&wait([silent]), 3, "broke off");
+    kill_process(Pid::from_child(&silent), if have_met { Signal::CONT } else { Signal::KILL }).unwrap();
+    let late = wait([silent]);
+    if have_met {
+        assert_undecided(&runs, 3, &format!("process 0 was silent for {seconds} s"));
+        assert_undecided(&late, 3, "broke off");
+    }
+    have_met
 }
 
 #[test]
