@@ -255,6 +255,17 @@ impl<S: State> Shard<S> {
     }
 }
 
+/// An empty array that will grow without leaving holes. A thousand arrays that grow in turns on the heap waste two
+/// thirds as much as they hold. But glibc gives a very large one pages of its own, and it keeps these whatever its
+/// size becomes. With other allocators this is just an array.
+fn mapped<T>() -> Vec<T> {
+    let mut array = Vec::new();
+    if array.try_reserve_exact((1 << 28) / size_of::<T>()).is_ok() {
+        array.shrink_to(1);
+    }
+    array
+}
+
 fn grown_states(capacity: usize) -> usize {
     capacity + capacity / 32 + 8
 }
@@ -507,6 +518,10 @@ impl<S: State> Visited<S> {
                 }
                 let number = Hash(state.hash()).shard(wanted);
                 if new[number].states.capacity() == 0 {
+                    if wanted == SHARDS[SHARDS.len() - 1].1 {
+                        let shard = &mut new[number];
+                        (shard.states, shard.lasts, shard.lasts_before) = (mapped(), mapped(), mapped());
+                    }
                     new[number].states.reserve_exact(counts[number >> old_bits]);
                     own.push(number);
                 }
