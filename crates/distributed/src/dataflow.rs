@@ -133,7 +133,10 @@ impl Dataflow {
                         .map(|one| one.from)
                         .eq(0..self.shape.peers())
                     {
-                        return Err((Stop::Lost, "the processes went on to different questions".to_owned()));
+                        return Err((
+                            Stop::Lost,
+                            "the processes are out of step, as after a limit in one of them".to_owned(),
+                        ));
                     }
                     let worker = all[0].to % workers;
                     got[worker] = all.into_iter().map(|one| one.parcel).collect();

@@ -5,14 +5,16 @@ use std::time::Duration;
 
 use clap::{Args, ValueHint};
 
-use super::explore::parse_threads;
 use super::{parse_count, parse_seconds};
+
+/// Each pair of workers has a channel: many more take gigabytes before any limit is watched.
+const MAX_WORKERS: usize = 128;
 
 /// Who explores together, and where levels are kept.
 #[derive(Debug, Default, PartialEq, Eq, Args)]
 pub(crate) struct ClusterArguments {
     /// Divide the states among so many workers in each process (see docs/distributed.md)
-    #[arg(long, value_name = "N", value_parser = parse_threads, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_workers, allow_negative_numbers = true)]
     pub workers: Option<usize>,
 
     /// Explore together with other processes: a file with a line HOST:PORT for each
@@ -46,4 +48,9 @@ impl ClusterArguments {
 fn parse_patience(text: &str) -> Result<Duration, String> {
     let patience = parse_seconds(text)?;
     if patience.as_secs() == 0 { Err("give at least 1 second".to_owned()) } else { Ok(patience) }
+}
+
+fn parse_workers(text: &str) -> Result<usize, String> {
+    let workers = text.parse().ok().filter(|workers| (1..=MAX_WORKERS).contains(workers));
+    workers.ok_or_else(|| format!("give a number of workers from 1 to {MAX_WORKERS}"))
 }

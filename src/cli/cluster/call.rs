@@ -2,10 +2,12 @@
 //!
 //! The arguments are taken apart without `..`: whoever adds an option has to say here whether it counts.
 
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::path::Path;
 
 use super::{Command, ExploreArguments, VerifyArguments};
+use crate::cli::args::labs::Parameter;
 use crate::cli::session::Style;
 
 /// A call, as far as a cluster cares.
@@ -13,6 +15,8 @@ pub(super) struct Call<'a> {
     pub style: Style,
     pub model: &'a Path,
     pub candidate: Option<&'a Path>,
+    /// Their order is no matter.
+    pub parameters: BTreeSet<&'a Parameter>,
     /// By what messages call them.
     pub options: Vec<(&'static str, &'a dyn Debug)>,
     /// Processes must agree on it, but a run may be resumed with another.
@@ -54,16 +58,16 @@ impl<'a> Call<'a> {
         Call {
             style: Style { command: "explore", is_json: *json, is_quiet: *quiet },
             model: file,
+            parameters: parameters.iter().collect(),
             candidate: candidate.as_deref(),
             options: vec![
-                ("the parameters", parameters),
                 ("the choice of instances", which),
                 ("--marking", marking),
                 ("--error", errors),
                 ("--live or --fairness", live),
                 ("--reduction", reduction),
                 ("the schedule", schedule),
-                ("the rules", rules),
+                ("the rules of agents (--semantics, --sync, --wrap, …)", rules),
                 ("--steps", steps),
             ],
             max_states: *max_states,
@@ -98,9 +102,9 @@ impl<'a> Call<'a> {
         Call {
             style: Style { command: "verify", is_json: *json, is_quiet: *quiet },
             model: file,
+            parameters: parameters.iter().collect(),
             candidate: None,
             options: vec![
-                ("the parameters", parameters),
                 ("--size", size),
                 ("--instance", instance),
                 ("--tree", tree),
@@ -108,8 +112,8 @@ impl<'a> Call<'a> {
                 ("--live or --fairness", live),
                 ("--ltl", properties),
                 ("--check", checks),
-                ("the schedule", runs),
-                ("the rules", rules),
+                ("the schedule or its fairness", runs),
+                ("the rules of agents (--semantics, --sync, --wrap, …)", rules),
                 ("--steps", steps),
                 ("--language", language),
                 ("--as-rcheck", as_rcheck),

@@ -94,6 +94,7 @@ fn join(
     identity.add("the model", &inputs.model);
     identity.add("the ending of the model's file", &format!("{:?}", call.model.extension()));
     identity.add("--candidate", &inputs.candidate);
+    identity.add("the parameters", &format!("{:?}", call.parameters));
     call.options.iter().for_each(|(name, value)| identity.add(name, &format!("{value:?}")));
     let open = |path| Folder::open(path, identity.clone(), shape, cluster.resume);
     let folder = cluster.checkpoint.as_deref().map(open).transpose();

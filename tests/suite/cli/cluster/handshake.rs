@@ -95,6 +95,7 @@ fn wrong_calls_are_refused() {
         (call(&["--hosts", &bad, "--process", "0"]), "bad:2:1"),
         (call(&["--hosts", &good, "--process", "2"]), "at most 1"),
         (call(&["--hosts", &good]), "--process"),
+        (call(&["--workers", "1024"]), "from 1 to 128"),
         (call(&["--resume"]), "--checkpoint"),
         (call(&["--checkpoint", &good]), "cannot write"),
         (call(&["--workers", "2", "--watch"]), "cannot be used with"),
@@ -103,5 +104,16 @@ fn wrong_calls_are_refused() {
         (vec!["verify", CALL[1], "--workers", "2", "--backend", "all"], "another --backend"),
     ] {
         assert_says(&[run(&call)], 2, message);
+    }
+}
+
+#[test]
+fn parameters_must_agree_but_not_their_order() {
+    let call = |one, other| ["explore", "tests/cases/labs/examples/majority.labs", one, other];
+    for (other, code, text) in
+        [(call("no=2", "yes=1"), 0, "level"), (call("no=1", "yes=2"), 2, "the parameters")]
+    {
+        let hosts = Hosts::new(2);
+        assert_says(&wait([hosts.start(&call("yes=1", "no=2"), 0), hosts.start(&other, 1)]), code, text);
     }
 }
