@@ -184,7 +184,7 @@ fn a_dropped_triple_is_found() {
         assert!(matches!(verdict.bug, Some(InternalBug::Proof(_))), "{:?}", verdict.bug);
     }
     // Where the verdict is right all the same, the rules have given it.
-    for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can t1);", drop_b) {
+    for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can c);", drop_b) {
         assert_eq!(verdict.bug, None);
         assert!(matches!(verdict.answer().unwrap().status, Status::Proved(ProcessProof::Explored)));
     }
