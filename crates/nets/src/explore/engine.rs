@@ -134,6 +134,11 @@ const WORK_PER_CHECK: usize = 1 << 12;
 /// How many words of successors of one state are kept between two looks at the budget: some milliseconds.
 const WORDS_PER_CHECK: usize = 1 << 17;
 
+/// How many actions may be enabled in the states that are only evaluated, after so much work.
+fn far_more(work: u64) -> u64 {
+    work.saturating_mul(MAX_JUDGED).max(MIN_JUDGED)
+}
+
 /// A part of a batch, and its results.
 struct Lane<S: State, M> {
     parts: Vec<Part>,
@@ -252,6 +257,9 @@ where
                 return Ok(End::Exhausted);
             }
             self.found.levels = level + 1;
+            if self.system.max_depth() == Some(level) {
+                return self.judge_last();
+            }
             // At most what this level has as successors will come: better divide early than often.
             let level_len = self.found.visited.level_len(level);
             let more = level_len.saturating_mul(self.made.max(1)).div_ceil(self.expanded.max(1));
@@ -332,11 +340,19 @@ where
         }
     }
 
+    /// Visits the level at which runs end.
+    fn judge_last(&mut self) -> Result<End, End> {
+        while self.next_batch() {
+            self.visit(false)?;
+        }
+        self.judge_end()?;
+        Ok(if self.system.is_cut() { End::StateLimit } else { End::Exhausted })
+    }
+
     /// When no more states may be found: visits those found that were not visited, unless that takes far more
     /// work than finding them did.
     fn judge_rest(&mut self) -> Result<End, End> {
-        let more = (self.found.visited.len() as u64).saturating_mul(MAX_JUDGED).max(MIN_JUDGED);
-        let most = self.found.transitions.saturating_add(more);
+        let most = self.found.transitions.saturating_add(far_more(self.found.visited.len() as u64));
         while self.found.visited.level_len(self.level) > 0 {
             self.found.levels = self.level + 1;
             while self.next_batch() {
@@ -552,9 +568,19 @@ impl<S: State> Exploration<S> {
         }
     }
 
-    /// How many states were found.
+    /// How many states were found. Where the search ended at its goals, those beyond the last goal's level do not
+    /// count: which of them were found is chance.
     pub fn states(&self) -> usize {
-        self.share.as_ref().map_or_else(|| self.visited.len(), |share| share.states)
+        match (&self.share, self.end) {
+            (Some(share), _) => share.states,
+            (None, End::Reached) => (0..self.levels).map(|level| self.visited.level_len(level)).sum(),
+            (None, _) => self.visited.len(),
+        }
+    }
+
+    /// The distance of the last level that was evaluated.
+    pub fn depth(&self) -> usize {
+        self.levels.saturating_sub(1)
     }
 
     /// The states that this process keeps: all, unless it explored with others.

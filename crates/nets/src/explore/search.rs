@@ -233,7 +233,7 @@ fn of_net<S: State>(
         transitions: found.transitions,
         dead: found.dead,
         terminated: found.goals.get(errors).map_or(0, |goal| goal.count),
-        depth: found.levels.saturating_sub(1),
+        depth: found.depth(),
         errors: reach.collect(),
         bits: layout.bits(),
         peak_bytes: found.peak_bytes,

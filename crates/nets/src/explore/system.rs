@@ -213,6 +213,12 @@ pub trait TransitionSystem: Sync {
         false
     }
 
+    /// How many steps its runs have at most, where they are bounded. States at that distance are evaluated, but
+    /// their successors do not count as reachable.
+    fn max_depth(&self) -> Option<usize> {
+        None
+    }
+
     /// Called with the number of states found when the search goes on: what makes large searches quicker may
     /// be prepared.
     fn expect_more(&self, found: usize) {

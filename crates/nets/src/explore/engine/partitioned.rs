@@ -5,15 +5,16 @@
 //! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
 //! A checkpoint is a whole level with the tally of those before it.
 //!
-//! A search that sees everything finds the same numbers and traces as [`explore`]. One that ends early evaluates
-//! whole levels where [`explore`] may go part of a level further.
+//! A search that no limit ends finds the same numbers and traces as [`explore`]. At the limit of states, the level
+//! that does not fit is only looked through for goals ([`beyond`]).
 
 use super::backwards::predecessor;
-use super::{End, Exploration, GoalFound, SearchOptions, Seen, Step, Visited, explore, parallel};
+use super::{End, Exploration, GoalFound, SearchOptions, Seen, Step, Visited, explore, far_more, parallel};
 use crate::explore::cluster::{Checkpoints, Job, Stamp};
 use crate::explore::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
 
+mod beyond;
 mod partition;
 mod tally;
 #[cfg(test)]
@@ -59,7 +60,8 @@ where
     let width = initial.first().map_or(1, |state| state.words().len());
     let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
     let shape = job.shape();
-    let job = job.part((shape.processes, shape.workers, width, hash, goals.len(), options.stops_at_goals));
+    let question = (width, hash, system.max_depth(), goals.len(), options.stops_at_goals);
+    let job = job.part((shape.processes, shape.workers, question));
     let memory = options.memory.map(|bytes| bytes / shape.workers);
     let partitions =
         (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();
@@ -110,12 +112,13 @@ impl<T: TransitionSystem> Search<'_, T> {
                 });
             }
             self.evaluated = self.tally.states;
-            self.go_through_level()?;
+            let is_whole = self.go_through_level()?;
             self.add_up()?;
-            if let Some(end) = self.conclusion() {
-                return Ok(end);
+            match self.conclusion() {
+                Some(End::StateLimit) if is_whole => return self.look_beyond(),
+                Some(end) => return Ok(end),
+                None => self.level += 1,
             }
-            self.level += 1;
         }
         Err(self.tally.stop.unwrap_or(Stop::Lost))
     }
@@ -139,14 +142,18 @@ impl<T: TransitionSystem> Search<'_, T> {
         if is_small { 1 } else { self.partitions.len() }
     }
 
-    /// Evaluates the states of the level and finds those of the next, until one process must stop.
-    fn go_through_level(&mut self) -> Result<(), Stop> {
+    /// Evaluates the states of the level and finds those of the next, until one process must stop. Whether
+    /// all were evaluated.
+    fn go_through_level(&mut self) -> Result<bool, Stop> {
         let Search { job, system, goals, budget, level, .. } = *self;
         self.partitions.iter_mut().for_each(|one| one.visited.begin_level());
         system.expect_more(self.tally.states);
         let (threads, mut states) = (self.threads(), self.tally.states);
+        // Twice what one machine allows itself: it has come to the limit in another order.
+        let (more, mut at_limit) = (far_more(self.options.max_states as u64).saturating_mul(2), 0);
         loop {
-            let keeps = states <= self.options.max_states;
+            let fits = states <= self.options.max_states;
+            let keeps = fits && system.max_depth() != Some(level);
             parallel::each(threads, &mut self.partitions, |one| {
                 one.expand((system, goals), level, job.shape(), keeps, budget);
             });
@@ -154,14 +161,17 @@ impl<T: TransitionSystem> Search<'_, T> {
             let got = job.cluster.exchange(Stamp { job: job.name, level: Some(level) }, sent, budget)?;
             let news = partition::News::of(&got[0]).ok_or(Stop::Lost)?;
             if news.is_stopped {
-                return Ok(());
+                return Ok(false);
             }
             self.partitions.iter_mut().zip(got).for_each(|(one, parcels)| one.parcels = parcels);
             parallel::each(threads, &mut self.partitions, Partition::take_in);
             states = news.states;
             budget.progress.set(states as u64);
-            if news.left == 0 {
-                return Ok(());
+            if fits {
+                at_limit = news.transitions;
+            }
+            if news.left == 0 || news.transitions - at_limit > more {
+                return Ok(news.left == 0);
             }
         }
     }
@@ -172,13 +182,20 @@ impl<T: TransitionSystem> Search<'_, T> {
         let (stop, is_cut) = (self.budget.check().err(), self.system.is_cut());
         let mut own = Tally { stop, is_cut, ..Tally::new(self.goals.len()) };
         self.partitions.iter_mut().for_each(|one| own.add(one.tally(self.level)));
-        let own = vec![own.to_words(); self.job.shape().processes];
-        let all = self.job.part("tally").scatter(Some(self.level), Ok(own), self.budget)?;
+        let all = self.sum("tally", &own)?;
         (self.tally.states, self.tally.peak_bytes) = (0, 0);
-        for words in all {
-            self.tally.add(Tally::of_words(&words).ok_or(Stop::Lost)?);
-        }
+        self.tally.add(all);
         Ok(())
+    }
+
+    /// The sum of `own` and what the other processes bring under this name.
+    fn sum(&self, name: &str, own: &Tally) -> Result<Tally, Stop> {
+        let own = vec![own.to_words(); self.job.shape().processes];
+        let mut sum = Tally::new(self.goals.len());
+        for words in self.job.part(name).scatter(Some(self.level), Ok(own), self.budget)? {
+            sum.add(Tally::of_words(&words).ok_or(Stop::Lost)?);
+        }
+        Ok(sum)
     }
 
     /// Why the search ends after a level, if it does.
@@ -219,6 +236,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let Tally { transitions, dead, peak_bytes, states, .. } = self.tally;
         let partitions = self.partitions.into_iter().map(|one| one.visited).collect();
         let levels = self.level + usize::from(states > 0);
+        let states = if end == End::Reached { self.evaluated } else { states };
         let share = Some(Share { partitions, states: states.min(self.options.max_states), traces });
         Exploration { end, transitions, dead, levels, goals, visited: Visited::new(), peak_bytes, share }
     }

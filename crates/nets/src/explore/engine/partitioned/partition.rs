@@ -3,7 +3,7 @@
 //! A parcel holds states, then the actions that led to them (for the sleep-set rule; four in a word), then how
 //! many states these are, and the sender's [`News`].
 
-use super::{GoalFound, Seen, Tally};
+use super::{Seen, Tally};
 use crate::explore::cluster::{Checkpoints, Parcel, Shape};
 use crate::explore::engine::visited::{Bucket, Last, Visited, last};
 use crate::explore::engine::{WORDS_PER_CHECK, WORK_PER_CHECK};
@@ -26,15 +26,22 @@ pub(super) struct News {
     pub(super) states: usize,
     /// How many of the level are still to be expanded.
     pub(super) left: u64,
+    /// How many actions are enabled in the others of the level.
+    pub(super) transitions: u64,
     pub(super) is_stopped: bool,
 }
 
 impl News {
     pub(super) fn of(parcels: &[Parcel]) -> Option<News> {
         parcels.iter().try_fold(News::default(), |sum, parcel| {
-            let [states, left, is_stopped] = *parcel.last_chunk()?;
+            let [states, left, transitions, is_stopped] = *parcel.last_chunk()?;
             let is_stopped = sum.is_stopped || is_stopped != 0;
-            Some(News { states: sum.states + states as usize, left: sum.left + left, is_stopped })
+            Some(News {
+                states: sum.states + states as usize,
+                left: sum.left + left,
+                transitions: sum.transitions + transitions,
+                is_stopped,
+            })
         })
     }
 }
@@ -49,7 +56,8 @@ pub(super) struct Partition<S> {
     width: usize,
     memory: Option<usize>,
     buckets: Vec<Bucket<S>>,
-    seen: Seen<S>,
+    /// Since the last tally.
+    pub(super) seen: Seen<S>,
     stop: Option<Stop>,
     is_full: bool,
     peak_bytes: usize,
@@ -127,6 +135,8 @@ impl<S: State> Partition<S> {
                         break 'round;
                     }
                     work += weight + count + 1;
+                    // A round in which nothing is sent must end too.
+                    words += if keeps { 0 } else { count };
                     seen.look(goals, state, count);
                 }
                 expanded += part.len();
@@ -137,7 +147,12 @@ impl<S: State> Partition<S> {
 
     /// Adds to each parcel what comes behind its states.
     fn seal(&mut self, lasts: &[Vec<Last>], level: usize) {
-        let news = [self.visited.len() as u64, self.visited.left(level) as u64, self.stop.is_some().into()];
+        let news = [
+            self.visited.len() as u64,
+            self.visited.left(level) as u64,
+            self.seen.transitions,
+            self.stop.is_some().into(),
+        ];
         for (parcel, lasts) in self.parcels.iter_mut().zip(lasts) {
             let word =
                 |some: &[Last]| some.iter().rfold(0, |word, &last| word << Last::BITS | u64::from(last));
@@ -150,7 +165,7 @@ impl<S: State> Partition<S> {
     /// Adds what is new in the parcels, and empties them.
     pub(super) fn take_in(&mut self) {
         let (mut parcels, width) = (std::mem::take(&mut self.parcels), self.width);
-        let count = |parcel: &Parcel| parcel.last_chunk().map_or(0, |&[count, _, _, _]| count as usize);
+        let count = |parcel: &Parcel| parcel.last_chunk().map_or(0, |&[count, _, _, _, _]| count as usize);
         let states = parcels.iter().flat_map(|parcel| {
             let (states, lasts) = parcel.split_at(count(parcel) * width);
             states.chunks_exact(width).enumerate().map(|(number, words)| {
@@ -183,22 +198,9 @@ impl<S: State> Partition<S> {
     /// Where it stands, and what it has seen since the last time, which was in this level.
     pub(super) fn tally(&mut self, level: usize) -> Tally {
         let fresh = Seen::new(self.seen.goals.len());
-        let Seen { transitions, dead, goals } = std::mem::replace(&mut self.seen, fresh);
-        let goals = goals.into_iter().map(|(count, undecided, greatest)| GoalFound {
-            count,
-            undecided,
-            first: greatest.map(|state| (level, state.words().to_vec())),
-        });
+        let seen = Tally::of(level, std::mem::replace(&mut self.seen, fresh));
         let Partition { stop, is_full: is_cut, peak_bytes, .. } = *self;
-        Tally {
-            stop,
-            is_cut,
-            states: self.visited.len(),
-            peak_bytes,
-            transitions,
-            dead,
-            goals: goals.collect(),
-        }
+        Tally { stop, is_cut, states: self.visited.len(), peak_bytes, ..seen }
     }
 
     /// Keeps the length of `tally`, its words, and the states of a level.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use itertools::Itertools;
 
-use super::GoalFound;
+use super::{GoalFound, Seen, State};
 use paramcheck_text::limits::Stop;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +23,16 @@ pub(super) struct Tally {
 impl Tally {
     pub(super) fn new(goals: usize) -> Self {
         Tally { goals: vec![GoalFound { count: 0, undecided: 0, first: None }; goals], ..Tally::default() }
+    }
+
+    /// Of what was seen in a level.
+    pub(super) fn of<S: State>(level: usize, Seen { transitions, dead, goals }: Seen<S>) -> Self {
+        let goals = goals.into_iter().map(|(count, undecided, greatest)| GoalFound {
+            count,
+            undecided,
+            first: greatest.map(|state| (level, state.words().to_vec())),
+        });
+        Tally { transitions, dead, goals: goals.collect(), ..Tally::default() }
     }
 
     pub(super) fn add(&mut self, more: Tally) {

@@ -20,13 +20,23 @@ struct Graph<S> {
     width: usize,
     /// A state whose successors are left out.
     cut_at: Option<S>,
+    max_depth: Option<usize>,
     is_cut: AtomicBool,
     made: AtomicUsize,
 }
 
 impl<S: State> Graph<S> {
     fn new(seed: u64, nodes: u64, bits: u32, width: usize) -> Self {
-        Graph { seed, nodes, bits, width, cut_at: None, is_cut: false.into(), made: 0.into() }
+        Graph {
+            seed,
+            nodes,
+            bits,
+            width,
+            cut_at: None,
+            max_depth: None,
+            is_cut: false.into(),
+            made: 0.into(),
+        }
     }
 
     fn state(&self, node: u64, bits: u64) -> S {
@@ -59,6 +69,10 @@ impl<S: State> TransitionSystem for Graph<S> {
         (0..edges)
             .for_each(|edge| each(self.bits + edge, self.state([self.seed, node, edge.into()].hash(), bits)));
         (self.bits - bits.count_ones() + edges) as usize
+    }
+
+    fn max_depth(&self) -> Option<usize> {
+        self.max_depth
     }
 
     fn is_cut(&self) -> bool {
@@ -223,17 +237,16 @@ fn all_shapes_and_widths_find_what_one_machine_finds() {
 }
 
 #[test]
-fn a_search_ends_at_its_goals_with_the_same_traces() {
+fn a_search_ends_at_its_goals_with_the_same_counts_and_traces() {
     let options = SearchOptions { stops_at_goals: true, ..SearchOptions::default() };
     for (range, end) in [(0..2, End::Reached), (1..2, End::Reached), (2..3, End::Undecided)] {
         let find = |job: Option<Job<'_>>| {
-            let found = report(
+            report(
                 &small(),
                 &explore_on(job, &small(), &goals()[range.clone()], &options, &Budget::unlimited()),
-            );
-            (found.end, found.goals, found.traces)
+            )
         };
-        assert_eq!(find(None).0, end);
+        assert_eq!(find(None).end, end);
         assert_eq!(simulate(2, 2, |cluster| find(Some(Job::of(cluster)))), vec![find(None); 2]);
     }
 }
@@ -290,6 +303,48 @@ fn the_limit_of_states_is_exact_and_may_be_raised() {
         assert_eq!((found.end, found.states), (End::StateLimit, max_states));
     }
     assert_eq!(within(plain.states), plain);
+}
+
+#[test]
+fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
+    let mut in_the_last_level = 0;
+    for (seed, stops_at_goals) in iproduct!(0..6, [false, true]) {
+        let graph = Graph::<[u64; 1]>::new(seed, 60, seed as u32 % 3, 1);
+        let find = |job: Option<Job<'_>>, max_states| {
+            let options = SearchOptions { max_states, stops_at_goals, ..SearchOptions::default() };
+            report(&graph, &explore_on(job, &graph, &goals()[..2], &options, &Budget::unlimited()))
+        };
+        let whole = find(None, usize::MAX);
+        for max_states in 1..whole.states.min(70) {
+            let all = [(1, 1), (3, 2)].into_iter().flat_map(|(processes, workers)| {
+                simulate(processes, workers, |cluster| find(Some(Job::of(cluster)), max_states))
+            });
+            let (alone, shared) = (find(None, max_states), { all }.all_equal_value().unwrap());
+            assert_eq!((shared.states, shared.counts.2), (alone.states, alone.counts.2));
+            assert_eq!(shared.counts.1, shared.goals[0].count, "a witness is counted once");
+            let is_over = stops_at_goals && shared.traces.iter().all(Option::is_some);
+            assert_eq!(shared.end, if is_over { End::Reached } else { End::StateLimit });
+            for (one, trace, right) in itertools::izip!(&alone.traces, &shared.traces, &whole.traces) {
+                assert!(trace == right || one.is_none() && trace.is_none(), "{seed} {max_states}");
+                in_the_last_level += usize::from(one.as_ref().map(Vec::len) == Some(alone.counts.2));
+            }
+        }
+    }
+    assert!(in_the_last_level > 10);
+}
+
+#[test]
+fn bounded_runs_reach_the_levels_up_to_the_bound() {
+    let whole = explore(&small(), &[], &SearchOptions::default(), &Budget::unlimited());
+    for depth in 0..whole.levels + 1 {
+        let graph = Graph { max_depth: Some(depth), ..small() };
+        let max_states = (0..=depth).map(|level| whole.visited.level_len(level)).sum();
+        let found = search(None, &graph, SearchOptions { max_states, ..SearchOptions::default() });
+        assert_eq!((found.end, found.states), (End::Exhausted, max_states));
+        let near = plain().traces.into_iter().map(|trace| trace.filter(|trace| trace.len() <= depth + 1));
+        assert!(near.eq(found.traces));
+        assert_same(&graph, 2, 2);
+    }
 }
 
 #[test]
