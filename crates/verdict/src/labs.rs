@@ -15,6 +15,7 @@ use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_nets::explore::cluster::Job;
+use paramcheck_temporal::check::is_safety;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
@@ -223,16 +224,16 @@ pub fn decide(
     decide_on(None, system, properties, rules, options)
 }
 
-/// Whether processes divide the search for a property among them: it needs no cycle, and runs have no bound.
+/// Whether processes divide the search for a property among them: it asks which states are reached, no more.
 pub fn is_shared(property: &Property, max_steps: Option<usize>) -> bool {
-    max_steps.is_none()
-        && match &property.modality {
-            Modality::Always => true,
-            Modality::Scope { is_open, within, .. } => !(*is_open && matches!(within, Within::ThereIs)),
-            Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite | Modality::Ltl(_) => {
-                false
-            }
-        }
+    match &property.modality {
+        Modality::Always => true,
+        // A bounded run can't stay in a scope for ever.
+        Modality::Scope { is_open: true, within: Within::ThereIs, .. } => max_steps.is_some(),
+        Modality::Scope { .. } => true,
+        Modality::Ltl(temporal) => is_safety(&temporal.formula),
+        Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => false,
+    }
 }
 
 /// As [`decide`], together with the other processes of `job` where there is one; its name must determine the

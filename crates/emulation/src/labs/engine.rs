@@ -32,6 +32,7 @@ mod bounded;
 pub(crate) mod evidence;
 pub(crate) mod initial;
 mod live;
+mod pruned;
 mod scoped;
 mod temporal;
 
@@ -141,8 +142,8 @@ impl<'a> Engine<'a> {
         Ok(Engine { system, rules, triples, values, machine, is_alike: false, job: None })
     }
 
-    /// From now on counts, `always`, and scopes that need no cycle are searched together with the other processes
-    /// of `job`. Its name must determine the system, the rules and the next question.
+    /// From now on counts, `always`, and scopes and `ltl` that need no cycle are searched together with the other
+    /// processes of `job`. Its name must determine the system, the rules and the next question.
     pub fn work_on(&mut self, job: Option<Job<'a>>) {
         self.job = job;
     }

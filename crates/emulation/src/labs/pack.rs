@@ -214,6 +214,11 @@ impl Layout {
 
     /// The state of a run that has left the language.
     pub(crate) fn left<S: State>(&self, fault: Fault) -> S {
+        self.left_with(fault, 0)
+    }
+
+    /// The same with a [`note`](Layout::note), for such a state has no fields.
+    pub(crate) fn left_with<S: State>(&self, fault: Fault, note: u32) -> S {
         let mut state = S::zero(self.words);
         let code = match fault {
             Fault::Overflow => 0,
@@ -221,8 +226,13 @@ impl Layout {
             Fault::Index => 2,
             Fault::NoAgent => 3,
         };
-        state.words_mut()[self.words - 1] = 1 << 63 | code;
+        state.words_mut()[self.words - 1] = 1 << 63 | u64::from(note) << 2 | code;
         state
+    }
+
+    /// What was noted when a run left the language, if it has.
+    pub(crate) fn note<S: State>(&self, state: &S) -> Option<u32> {
+        self.fault(state).map(|_| (state.words()[self.words - 1] >> 2) as u32)
     }
 
     /// The fault by which a run has left the language, if it has.

@@ -1,5 +1,6 @@
 //! LAbS and R-CHECK: several processes answer as one does.
 
+mod prefixes;
 mod random;
 
 use serde_json::{Value, json};

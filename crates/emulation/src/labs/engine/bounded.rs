@@ -1,14 +1,16 @@
 //! Runs of at most so many steps.
 //!
 //! `always` goes through states in the order of their distance. For `eventually` and `finally` it matters how long
-//! a run is: level by level, the states that runs of just so many steps lead to.
+//! a run is: level by level, the states that runs of just so many steps lead to. Where it does not matter,
+//! several processes can share the search ([`together`]).
 
 use paramcheck_labs::model::{Modality, Property};
 use paramcheck_labs::number::Fault;
-use paramcheck_nets::explore::system::State;
+use paramcheck_nets::explore::system::{State, TransitionSystem};
 use paramcheck_text::limits::Budget;
 
 use super::live::kind_of;
+use super::pruned::{Found, Pruned};
 use super::{Engine, Evidence, Options, Outcome, Reason, of_all};
 use crate::labs::Unfit;
 use crate::labs::code::Code;
@@ -123,8 +125,47 @@ pub(super) fn within<S: State>(
     options: &Options,
     budget: &Budget,
 ) -> Result<Outcome, Unfit> {
-    let outcome = search(space, wrong, steps, options, budget).unwrap_or_else(Outcome::Unknown);
+    let outcome = match space.job.is_some() && !wrong.counts_steps() {
+        true => together(space, wrong, steps, options)?,
+        false => search(space, wrong, steps, options, budget).unwrap_or_else(Outcome::Unknown),
+    };
     space.check().map(|()| of_all(space, outcome))
+}
+
+/// As [`search`], by all processes of the job of the space, where only the distance of a state matters.
+fn together<S: State>(
+    space: &Space<'_, S>,
+    wrong: &Wrong<'_>,
+    steps: u64,
+    options: &Options,
+) -> Result<Outcome, Unfit> {
+    let look = |state: &S| {
+        let look = space.machine.layout.fault(state).map_or_else(|| Ok(wrong.look(space, state)), Err)?;
+        look.without_value.map_or(Ok(look), Err)
+    };
+    let max_depth = usize::try_from(steps).unwrap_or(usize::MAX);
+    let pruned = Pruned {
+        space,
+        initial: &space.initial,
+        max_depth: Some(max_depth),
+        successors: &|state, scratch, mut each| match look(state) {
+            Ok(look) if !look.is_violated => space.successors_while(state, None, scratch, &mut each),
+            _ => 0,
+        },
+        is_violated: &|state| look(state).is_ok_and(|look| look.is_violated || look.ends_violated),
+        is_faulty: &|state| look(state).is_err(),
+    };
+    Ok(match pruned.search(options)? {
+        Found::Violation(path, _) => Outcome::Violated(Evidence::along(space, &path)),
+        Found::Fault(path) => {
+            let fault = path.last().and_then(|(_, state)| look(state).err());
+            space.check()?;
+            Outcome::Fault(fault.ok_or(Unfit::NoRoom)?, Evidence::along(space, &path))
+        }
+        Found::Nothing(found) if found.depth() < max_depth => Outcome::Holds(found.states() as u64),
+        Found::Nothing(found) => Outcome::Within(steps, found.states() as u64),
+        Found::Unknown(reason) => Outcome::Unknown(reason),
+    })
 }
 
 fn search<S: State>(

@@ -1,14 +1,14 @@
 //! `ltl`: packed states as a system of the crate *temporal*, and its runs as evidence.
 //!
 //! A run ends where it leaves the language, or where a condition has no value. What is found by way of such a state
-//! is a fault, never a violation.
+//! is a fault, never a violation. Several processes share the search for a safety property ([`safety`]).
 
 use std::hash::{Hash, Hasher};
 
 use paramcheck_labs::model::Temporal;
 use paramcheck_labs::number::Fault;
 use paramcheck_nets::explore::system::{State, TransitionSystem};
-use paramcheck_temporal::check::{self, Answer, check};
+use paramcheck_temporal::check::{self, Answer, bad_prefixes, check};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
 use paramcheck_temporal::system::{End, Kind, Run, System};
@@ -23,6 +23,8 @@ use crate::labs::reduce::unfold::Ending;
 use crate::labs::space::Space;
 use crate::labs::step::Scratch;
 use crate::labs::word::{fault, is_true};
+
+mod safety;
 
 impl Engine<'_> {
     /// Whether all runs that count satisfy a temporal formula.
@@ -42,13 +44,32 @@ impl Engine<'_> {
             return Err(Unfit::Foreign);
         }
         let kinds = vec![Kind::State; atoms.len()];
+        let shared = match self.job.and_then(|_| bad_prefixes(&temporal.formula, budget)).transpose() {
+            Ok(automaton) => automaton,
+            Err(reason) => return unknown(reason),
+        };
         self.sliced(&atoms.iter().collect::<Vec<_>>(), budget, |machine| {
+            let with_places = |automaton| self.prepared(safety::places(automaton), machine.kept.as_deref());
+            let paired = shared.as_ref().map(with_places).transpose()?;
+            let machine = paired.as_ref().unwrap_or(machine);
             for_states_of!(machine, S => {
                 let space = self.reduced::<S>(machine, None, options, budget)?;
                 let mut runs = Runs { space, atoms: &atoms, kinds: &kinds, scratch: Scratch::default() };
-                runs.decide(temporal, options, budget)
+                match &shared {
+                    Some(automaton) => runs.decide_together(temporal, automaton, options, budget),
+                    None => runs.decide(temporal, options, budget),
+                }
             })
         })
+    }
+}
+
+/// That there is no answer, and why.
+fn unknown(reason: check::Reason) -> Result<Outcome, Unfit> {
+    match reason {
+        check::Reason::States => Ok(Outcome::Unknown(Reason::States)),
+        check::Reason::Stopped(stop) => Ok(Outcome::Unknown(Reason::Stopped(stop))),
+        check::Reason::Formula => Err(Unfit::Automaton),
     }
 }
 
@@ -80,9 +101,7 @@ impl<S: State> Runs<'_, S> {
         let outcome = match report.answer {
             Answer::Holds => of_all(&self.space, Outcome::Holds(report.states as u64)),
             Answer::Violated(run) | Answer::Fault(_, run) => self.shown(&run)?,
-            Answer::Unknown(check::Reason::States) => Outcome::Unknown(Reason::States),
-            Answer::Unknown(check::Reason::Stopped(stop)) => Outcome::Unknown(Reason::Stopped(stop)),
-            Answer::Unknown(check::Reason::Formula) => return Err(Unfit::Automaton),
+            Answer::Unknown(reason) => unknown(reason)?,
         };
         self.space.check().map(|()| outcome)
     }

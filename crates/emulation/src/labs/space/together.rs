@@ -7,18 +7,48 @@ use std::sync::atomic::Ordering;
 
 use paramcheck_labs::number::Fault;
 use paramcheck_nets::explore::engine::{Exploration, SearchOptions, explore_on};
-use paramcheck_nets::explore::system::{Goal, State};
+use paramcheck_nets::explore::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::Stop;
 
 use super::Space;
 use crate::distinct::distinct;
+use crate::labs::Unfit;
+use crate::labs::step::Scratch;
 
 impl<S: State> Space<'_, S> {
     /// Searches for a goal, which `name` tells from the others of this space.
     pub(crate) fn search(&self, name: &str, goal: Goal<'_, S>, options: &SearchOptions) -> Exploration<S> {
-        let found = explore_on(self.job.map(|job| job.part(name)), self, &[goal], options, &self.budget);
+        self.search_in(self, name, goal, options)
+    }
+
+    /// The same in a system whose successors are made from those of this space.
+    pub(crate) fn search_in(
+        &self,
+        system: &impl TransitionSystem<State = S, Scratch = Scratch>,
+        name: &str,
+        goal: Goal<'_, S>,
+        options: &SearchOptions,
+    ) -> Exploration<S> {
+        let found = explore_on(self.job.map(|job| job.part(name)), system, &[goal], options, &self.budget);
         self.gathered(name, Vec::new());
         found
+    }
+
+    /// Whether any process has found such a state.
+    ///
+    /// # Errors
+    /// As [`Space::check`].
+    pub(crate) fn has_found(
+        &self,
+        name: &str,
+        found: &Exploration<S>,
+        is_such: impl Fn(&S) -> bool,
+    ) -> Result<bool, Unfit> {
+        let mut pace = self.budget.pace();
+        let own =
+            found.own_states().any(|state| pace().map_err(|stop| self.stop(stop)).is_err() || is_such(state));
+        let all = self.gathered(name, vec![own.into()]);
+        self.check().map(|()| all.contains(&1))
     }
 
     /// The faults among the states that any process has found, each once.

@@ -14,7 +14,7 @@ use crate::suite::emulation::rcheck::random::Systems;
 use crate::suite::support::scale::seeds;
 
 #[path = "../../../../../crates/labs/tests/support/random.rs"]
-mod of_labs;
+pub(super) mod of_labs;
 
 const MAX_STATES: usize = 2_000;
 /// In place of the length of a run that stops.
@@ -100,7 +100,7 @@ fn systems_of_rcheck_have_the_same_answers() {
 
 /// One worker, whose rounds fail after so many.
 #[derive(Debug)]
-struct Failing(AtomicUsize);
+pub(super) struct Failing(pub(super) AtomicUsize);
 
 impl Cluster for Failing {
     fn shape(&self) -> Shape {

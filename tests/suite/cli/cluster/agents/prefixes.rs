@@ -1,0 +1,179 @@
+//! LAbS under `--steps`, and safety properties in `ltl`: several processes answer as one does.
+
+use paramcheck_labs::model::{Property, System};
+use paramcheck_labs::semantics::run::Ending;
+use paramcheck_labs::semantics::step::Rules;
+use paramcheck_nets::explore::cluster::{Job, simulate};
+use paramcheck_verdict::Status;
+use paramcheck_verdict::labs::{Options, Reductions, decide_on, is_shared};
+use serde_json::Value;
+
+use super::random::{Failing, of_labs};
+use super::{FAULTY_LABS, assert_same, essence, examples, together};
+use crate::suite::cli::{file, folder, run};
+use crate::suite::support::scale::seeds;
+
+/// All runs end after eight steps.
+const COUNTERS: &str = "system { spawn = A: 2 }
+agent A { interface = x: 0
+    Behavior = x < 4 -> x <- x + 1; Behavior }";
+
+const OPEN_SCOPE: &str = "from (x of 0 = 1) until (false), thereIs x of 1 = 7";
+const TRUE_SCOPE: &str = "from (x of 0 = 2) until (false), always x of 0 > 1";
+
+/// A system, a property, the most steps, and how the [`answer`] begins.
+const CASES: [(&str, &str, Option<usize>, &str); 16] = [
+    (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "step-bound, 22 states"),
+    (COUNTERS, "always x of 0 + x of 1 < 7", Some(7), "violated in 7"),
+    (COUNTERS, "always 9 / (6 - x of 0 - x of 1) > 0", Some(8), "fault in 6"),
+    (COUNTERS, TRUE_SCOPE, Some(8), "step-bound, 25 states"),
+    (COUNTERS, TRUE_SCOPE, Some(9), "proved, 25 states"),
+    (COUNTERS, OPEN_SCOPE, Some(7), "step-bound"),
+    (COUNTERS, OPEN_SCOPE, Some(8), "violated in 8"),
+    (FAULTY_LABS, "always y of 0 < 200", Some(39), "step-bound"),
+    (FAULTY_LABS, "always y of 0 < 200", Some(40), "fault"),
+    (COUNTERS, "ltl G x of 0 + x of 1 < 9", None, "proved, 25 states"),
+    (COUNTERS, "ltl G x of 0 + x of 1 < 7", None, "violated in 7"),
+    (COUNTERS, "ltl G (x of 0 = 2 -> X x of 0 > 1)", None, "proved, 25 states"),
+    (COUNTERS, "ltl G (x of 0 + x of 1 = 8 -> X X x of 0 = 0)", None, "violated in 8"),
+    (COUNTERS, "ltl G !(9 / (6 - x of 0 - x of 1) < 0)", None, "fault in 6"),
+    (FAULTY_LABS, "ltl G y of 0 < 200", None, "fault"),
+    (FAULTY_LABS, "ltl G (x of 0 = 2 -> G !(y of 0 = 200))", None, "fault"),
+];
+
+/// The system of `text` with these checks instead of its own.
+fn with_checks(text: &str, checks: &str) -> String {
+    format!("{}\ncheck {{ {checks} }}", text.split("check {").next().unwrap())
+}
+
+fn load(text: &str) -> System {
+    paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.expect(text)
+}
+
+fn answer(job: Option<Job<'_>>, system: &System, property: &Property, options: &Options) -> Option<String> {
+    let decision = decide_on(job, system, std::slice::from_ref(property), Rules::default(), options).ok()?;
+    let (answer, states) = (&decision.answers[0], decision.explored.states);
+    assert_eq!(answer.bug, None, "{}", property.name);
+    Some(match (&answer.status, &decision.fault) {
+        (_, Some(fault)) => {
+            format!("fault in {}", fault.run.labels.len() + usize::from(fault.property.is_none()))
+        }
+        (Status::Proved(_), _) => format!("proved, {states} states"),
+        (Status::Violated(found), _) => {
+            let stops = if found.run.ending == Ending::Stuck { ", stops" } else { "" };
+            format!("violated in {}{stops}", found.run.labels.len())
+        }
+        (Status::Unknown(reason), _) => format!("{}, {states} states", reason.code()),
+    })
+}
+
+#[test]
+fn answers_take_rounds_and_a_loss_in_any_makes_no_other() {
+    for (text, property, max_steps, expected) in CASES {
+        let system = load(&with_checks(text, &format!("P = {property}")));
+        let answer = |job: Option<Job<'_>>| {
+            let options = Options { max_steps, reductions: Reductions::NONE, ..Options::default() };
+            answer(job, &system, &system.properties[0], &options).unwrap()
+        };
+        let plain = answer(None);
+        assert!(plain.starts_with(expected), "{property}: {plain}");
+        assert_eq!(simulate(3, 1, |cluster| answer(Some(Job::of(cluster)))), [&*plain; 3], "{property}");
+        let all = (0..).map(|rounds: usize| (rounds, answer(Some(Job::of(&Failing(rounds.into()))))));
+        let (rounds, found) = all.take(1_000).find(|(_, one)| !one.starts_with("process-lost")).unwrap();
+        assert!(found == plain && rounds > 12, "{property} after {rounds} rounds: {found}");
+    }
+}
+
+#[test]
+fn searches_are_resumed() {
+    let folder = folder("cluster-prefixes");
+    for (text, property, steps, _) in CASES {
+        let path = file(&folder, "a.labs", with_checks(text, &format!("P = {property}")));
+        let steps = steps.map(|steps| format!("--steps={steps}"));
+        let call: Vec<&str> = ["verify", &path, "--json"].into_iter().chain(steps.as_deref()).collect();
+        let kept = tempfile::tempdir().unwrap();
+        let keeps = ["--checkpoint", kept.path().to_str().unwrap(), "--resume"];
+        let with = |more: &[&str]| together(&[&call[..], &keeps, more].concat(), 2, 1);
+        assert!(
+            with(&["--max-states", "8"]).iter().all(|one| one.output.contains("state-limit")),
+            "{property}"
+        );
+        let plain = essence(&run(&call));
+        let [from_middle, from_end] = [with(&[]), with(&[])].map(|all| {
+            for one in &all {
+                assert_eq!(essence(one), plain, "{property}");
+                assert!(!one.errors.contains("alone"), "{}", one.errors);
+            }
+            serde_json::from_str::<Value>(&all[0].output).unwrap()["cluster"]["rounds"].as_u64()
+        });
+        assert!(from_end < from_middle, "{property}");
+    }
+}
+
+#[test]
+fn examples_have_the_same_answers_within_steps() {
+    let mut paths = examples("examples/labs", ".labs");
+    // Some ask what has no meaning of bounded runs.
+    paths.retain(|path| run(&["verify", path, "--steps", "1"]).code != 2);
+    assert!(paths.len() > 3);
+    for path in paths {
+        assert_same(&["verify", &path, "--steps", "4"]);
+    }
+}
+
+#[test]
+fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
+    let mut found = [(0, 1), (1, 0)].map(|(one, other)| {
+        let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
+        let system = load(&with_checks(COUNTERS, &check));
+        let answer =
+            |job: Option<Job<'_>>| answer(job, &system, &system.properties[0], &Options::default()).unwrap();
+        let plain = answer(None);
+        assert_eq!(simulate(2, 1, |cluster| answer(Some(Job::of(cluster)))), [&*plain; 2]);
+        plain
+    });
+    found.sort();
+    assert_eq!(found, ["fault in 3", "violated in 3"]);
+}
+
+/// A random system, with safety properties in `ltl` beside its own.
+fn with_ltl(seed: u64) -> String {
+    let text = of_labs::system(seed);
+    let own = text.split_once("check {").unwrap().1.trim_end().trim_end_matches('}');
+    let atoms: Vec<&str> = own.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).collect();
+    let [p, q, r, ..] = atoms[..] else { panic!("{own}") };
+    let more = format!(
+        "L0 = ltl G {p}\nL1 = ltl G !({q})\nL2 = ltl G (({p}) -> ({r}) W ({q}))\nL3 = ltl G (({r}) -> X X ({r}))
+        L4 = ltl (G {q}) | (G !({q}))\nL5 = ltl G (({p}) | !({p}))\nL6 = ltl G (({r}) | X (({p}) & !({p})))"
+    );
+    with_checks(&text, &format!("{own}{more}"))
+}
+
+#[test]
+fn random_systems_have_the_same_answers() {
+    let mut compared = 0;
+    for seed in seeds(30, 100) {
+        let text = with_ltl(seed);
+        let (system, max_steps) = (load(&text), Some(seed as usize % 7));
+        let reductions = Reductions { messages: true, symmetry: seed % 2 == 0 };
+        let options = Options { max_states: 500, max_steps, reductions, ..Options::default() };
+        let counted = decide_on(None, &system, &[], Rules::default(), &options);
+        let is_small = counted.is_ok_and(|counted| counted.explored.is_complete);
+        let options = Options { max_states: 20_000, ..options };
+        for property in system.properties.iter().filter(|one| is_small && is_shared(one, max_steps)) {
+            let plain = answer(None, &system, property, &options).unwrap();
+            let all = simulate(1 + seed as usize % 3, 2, |cluster| {
+                answer(Some(Job::of(cluster)), &system, property, &options).unwrap()
+            });
+            // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
+            let is_like = |one: &str, other: &str| match one.strip_suffix(", stops") {
+                Some(_) if property.modality.is_unbounded() => other.starts_with("violated"),
+                open => one == other || open == Some(other),
+            };
+            let agree = all.iter().all(|one| is_like(one, &plain) || is_like(&plain, one));
+            assert!(agree, "seed {seed}, {}: {all:?}, alone {plain}\n{text}", property.name);
+            compared += 1;
+        }
+    }
+    assert!(compared > 0);
+}
