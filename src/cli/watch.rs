@@ -13,7 +13,7 @@ pub(super) mod budgets;
 
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Condvar, LazyLock, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
@@ -21,7 +21,7 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use signal_hook::{SigId, flag, low_level};
 
 use paramcheck::report::text;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Stop, StopSwitch};
 
 use super::Failure;
 use super::args::LimitArguments;
@@ -209,6 +209,9 @@ fn is_ignored(signal: i32) -> bool {
     mask >> (signal - 1) & 1 == 1
 }
 
+/// Flipped by the first limit that has ended a question of this process: the others of a cluster are told.
+pub(super) static REACHED: LazyLock<StopSwitch> = LazyLock::new(StopSwitch::default);
+
 /// Limits and progress of a whole call.
 pub(super) struct Watch {
     /// Ctrl-C and its like.
@@ -265,7 +268,11 @@ impl Watch {
         }
         let work = |budget: Budget| {
             let result = work(budget.clone());
-            self.is_lost.fetch_or(budget.check() == Err(Stop::Lost), Ordering::Relaxed);
+            match budget.check() {
+                Ok(()) => {}
+                Err(Stop::Lost) => self.is_lost.store(true, Ordering::Relaxed),
+                Err(limit) => REACHED.stop(limit),
+            }
             result
         };
         // Full memory also ends the questions that follow, before they begin.

@@ -2,6 +2,9 @@
 //!
 //! A round counts only if every worker has a parcel of that very round from every peer. After one that fails, the
 //! process leaves the run and tells the others why.
+//!
+//! A limit may strike one process between two rounds, which then leaves, or comes with another question. So parcels
+//! and farewells say which limit their sender has reached, and the round fails for that reason everywhere.
 
 use std::fmt;
 use std::io;
@@ -12,14 +15,14 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Stop, StopSwitch, Work};
 use timely::WorkerConfig;
 use timely::communication::allocator::ProcessBuilder;
 use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
 use timely::communication::{AllocatorBuilder, Hooks, WorkerGuards};
 
 use crate::link::{Farewell, Link, LinkStream};
-use crate::worker::{self, Event, Order, Round};
+use crate::worker::{self, Envelope, Event, Order, Round};
 use crate::{Folder, Problem, lock};
 
 /// How often a process that waits looks at its budget.
@@ -34,6 +37,8 @@ pub struct Dataflow {
     shape: Shape,
     links: Vec<Arc<Link>>,
     folder: Option<Folder>,
+    /// Flipped once this process has reached a limit.
+    reached: StopSwitch,
     state: Mutex<State>,
 }
 
@@ -63,6 +68,10 @@ struct State {
 
 /// Why a round failed, for the search and in words.
 type Failure = (Stop, String);
+
+fn at_limit(process: usize, stop: Stop) -> Failure {
+    (stop, format!("process {process}: {stop}"))
+}
 
 impl Dataflow {
     /// A run of one process with so many workers, at least one, and without checkpoints.
@@ -96,7 +105,14 @@ impl Dataflow {
         let links = links.collect::<io::Result<Vec<_>>>().map_err(failed)?;
         let workers = Some(spawn_workers(shape, &links, report).map_err(failed)?);
         let state = State { workers, events, round: Round::default(), farewells: Vec::new(), failure: None };
-        Ok(Dataflow { shape, links, folder, state: Mutex::new(state) })
+        Ok(Dataflow { shape, links, folder, reached: StopSwitch::default(), state: Mutex::new(state) })
+    }
+
+    /// The same, told by `reached` of limits that the budget of no round shows.
+    #[must_use]
+    pub fn watching(mut self, reached: StopSwitch) -> Dataflow {
+        self.reached = reached;
+        self
     }
 
     /// How far the run has come.
@@ -115,13 +131,33 @@ impl Dataflow {
         self.folder.as_ref()?.problem()
     }
 
+    /// The limit that ends `budget`, or else one that this process has reached before.
+    fn limit(&self, budget: &Budget) -> Option<Stop> {
+        let earlier = || Budget { switch: self.reached.clone(), ..Budget::default() }.check().err();
+        end_of(budget).or_else(earlier).filter(|&stop| stop != Stop::Lost)
+    }
+
+    /// Why a round fails that another process has not stayed for.
+    fn left_by(&self, gone: &Farewell, budget: &Budget) -> Failure {
+        match (Stop::of_code(gone.stop), self.limit(budget)) {
+            (None, Some(own)) => at_limit(self.shape.process, own),
+            (stop, _) => (stop.unwrap_or(Stop::Lost), gone.reason.clone()),
+        }
+    }
+
+    /// Why these are not the parcels of one round.
+    fn out_of_step(&self, all: &[Envelope]) -> Failure {
+        let limit = all.iter().find_map(|one| Some(at_limit(one.from / self.shape.workers, one.limit?)));
+        limit.unwrap_or_else(|| (Stop::Lost, "the processes are out of step".to_owned()))
+    }
+
     /// Waits for what the workers get in the round that was begun.
     fn collect(&self, state: &mut State, budget: &Budget) -> Result<Vec<Vec<Parcel>>, Failure> {
         let Shape { process, workers, .. } = self.shape;
         let (mut got, mut ended) = (vec![Vec::new(); workers], None);
         while got.iter().any(Vec::is_empty) {
             if let Some(gone) = state.farewells.iter().find(|gone| gone.rounds < state.round.number) {
-                return Err((Stop::Lost, gone.reason.clone()));
+                return Err(self.left_by(gone, budget));
             }
             match state.events.recv_timeout(LOOK) {
                 Ok(Event::Left(farewell)) => state.farewells.push(farewell),
@@ -133,20 +169,16 @@ impl Dataflow {
                         .map(|one| one.from)
                         .eq(0..self.shape.peers())
                     {
-                        return Err((
-                            Stop::Lost,
-                            "the processes are out of step, as after a limit in one of them".to_owned(),
-                        ));
+                        return Err(self.out_of_step(&all));
                     }
                     let worker = all[0].to % workers;
                     got[worker] = all.into_iter().map(|one| one.parcel).collect();
                 }
                 Err(RecvTimeoutError::Timeout) if state.is_working() => {
-                    // Work is counted for parts of a run, and its end is not that of the run.
-                    if let Some(stop) = budget.check().err().filter(|&stop| stop != Stop::Work)
+                    if let Some(stop) = end_of(budget)
                         && ended.get_or_insert_with(Instant::now).elapsed() > GRACE
                     {
-                        return Err((stop, format!("process {process} stopped waiting ({})", stop.word())));
+                        return Err(at_limit(process, stop));
                     }
                 }
                 Err(_) => return Err((Stop::Lost, format!("a worker of process {process} has failed"))),
@@ -158,12 +190,15 @@ impl Dataflow {
     /// Says farewell, and ends workers and connections.
     fn leave(&self, state: &mut State) {
         let Some((orders, guards)) = state.workers.take() else { return };
-        let (reason, wait) = match &state.failure {
-            Some((_, reason)) => (reason.clone(), LAST_WORDS),
-            // The links end by themselves, if only because their patience does.
-            None => (format!("process {} has ended", self.shape.process), Duration::MAX),
+        let process = self.shape.process;
+        let limit = self.limit(&Budget::unlimited()).map(|stop| at_limit(process, stop));
+        let (stop, reason) = match state.failure.clone().or(limit) {
+            Some((stop, reason)) => (stop.code(), reason),
+            None => (0, format!("process {process} has ended")),
         };
-        let (farewell, links) = (Farewell { rounds: state.finished(), reason }, &self.links);
+        // Without a failure the links end by themselves, if only because their patience does.
+        let wait = if state.failure.is_some() { LAST_WORDS } else { Duration::MAX };
+        let (farewell, links) = (Farewell { rounds: state.finished(), reason, stop }, &self.links);
         let (leaving, left) = mpsc::channel::<()>();
         thread::scope(|scope| {
             let _ = thread::Builder::new().spawn_scoped(scope, move || {
@@ -195,14 +230,19 @@ impl State {
         self.round = Round { search, level, number, job: stamp.job, is_in_level: stamp.level.is_some() };
     }
 
-    fn send(&self, parcels: Vec<Vec<Parcel>>) {
+    fn send(&self, limit: Option<Stop>, parcels: Vec<Vec<Parcel>>) {
         let Some((orders, guards)) = &self.workers else { return };
         for (worker, parcels) in orders.iter().zip(parcels) {
             // A worker that has failed is noticed in the wait.
-            let _ = worker.send((self.round, parcels));
+            let _ = worker.send((self.round, limit, parcels));
         }
         wake(guards);
     }
+}
+
+/// Why a budget has ended. Work is counted for parts of a run: its end is not that of the run, and a look takes none.
+fn end_of(budget: &Budget) -> Option<Stop> {
+    Budget { work: Work::default(), ..budget.clone() }.check().err()
 }
 
 fn wake(guards: &WorkerGuards<()>) {
@@ -253,13 +293,15 @@ impl Cluster for Dataflow {
         let got = match self.problem() {
             Some(problem) => Err((Stop::Lost, format!("process {}: {problem}", self.shape.process))),
             None => {
-                state.send(parcels);
+                state.send(self.limit(budget), parcels);
                 self.collect(&mut state, budget)
             }
         };
         got.map_err(|(stop, reason)| {
             state.failure = Some((stop, reason));
             self.leave(&mut state);
+            // What this process would go on to do alone ends too.
+            budget.switch.stop(stop);
             stop
         })
     }

@@ -12,6 +12,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
+use paramcheck_text::limits::Stop;
 use serde::{Deserialize, Serialize};
 use timely::communication::allocator::zero_copy::stream::Stream;
 use timely::communication::networking::MessageHeader;
@@ -37,6 +38,8 @@ pub(crate) struct Farewell {
     pub(crate) rounds: u64,
     /// Why there are no more.
     pub(crate) reason: String,
+    /// The same as a [`Stop::code`]; 0 from one that has done all its work.
+    pub(crate) stop: u8,
 }
 
 #[derive(Debug)]
@@ -102,7 +105,7 @@ impl Link {
             }
             _ => format!("the connection to process {process} was lost"),
         };
-        let _ = self.events.send(Event::Left(Farewell { rounds: 0, reason }));
+        let _ = self.events.send(Event::Left(Farewell { rounds: 0, reason, stop: Stop::Lost.code() }));
     }
 }
 

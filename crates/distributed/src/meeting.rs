@@ -22,8 +22,10 @@ const MAGIC: [u8; 12] = *b"paramcheck 1";
 /// How often the listener is looked at, and the least and most time between two calls.
 const LOOK: Duration = Duration::from_millis(5);
 const MAX_PAUSE: Duration = Duration::from_millis(500);
-/// How long one call may ring; also how long a process that can't listen tries to tell the others.
+/// How long one call may ring.
 const RING: Duration = Duration::from_secs(5);
+/// For which part of its patience a process that can't listen tries to tell the others: its user waits to hear too.
+const TELLING: u32 = 12;
 /// After this time the user is told who is missing.
 const NOTICE: Duration = Duration::from_secs(3);
 
@@ -103,7 +105,7 @@ impl Meeting {
         waiting: impl FnOnce(&str),
     ) -> Result<Vec<Option<TcpStream>>, NotMet> {
         let (begin, addresses) = (Instant::now(), self.hosts.addresses());
-        let patience = if listener.is_some() { self.patience } else { RING };
+        let patience = if listener.is_some() { self.patience } else { RING.max(self.patience / TELLING) };
         let (found, greeted) = mpsc::channel();
         let greeter = Greeter { own: Arc::downgrade(own), patience, found };
         for (process, address) in addresses.iter().cloned().enumerate() {

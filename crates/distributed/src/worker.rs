@@ -6,6 +6,7 @@ use std::io::Write;
 use std::sync::mpsc::{Receiver, Sender, TryRecvError};
 
 use paramcheck_nets::explore::cluster::Parcel;
+use paramcheck_text::limits::Stop;
 use timely::Accountable;
 use timely::bytes::arc::Bytes;
 use timely::communication::Push;
@@ -55,13 +56,16 @@ pub(crate) struct Envelope {
     pub(crate) round: Round,
     pub(crate) from: usize,
     pub(crate) to: usize,
+    /// The limit that the sender has reached, if it has: that is why it may come with another round.
+    pub(crate) limit: Option<Stop>,
     pub(crate) parcel: Parcel,
 }
 
 impl Envelope {
-    fn head(&self) -> [u64; 7] {
+    fn head(&self) -> [u64; 8] {
         let Round { search, level, number, job, is_in_level } = self.round;
-        [search, level, number, job, is_in_level.into(), self.from as u64, self.to as u64]
+        let limit = self.limit.map_or(0, Stop::code).into();
+        [search, level, number, job, is_in_level.into(), self.from as u64, self.to as u64, limit]
     }
 }
 
@@ -74,10 +78,11 @@ impl Accountable for Envelope {
 impl ContainerBytes for Envelope {
     fn from_bytes(bytes: Bytes) -> Self {
         let mut words = words::of(&bytes);
-        let [search, level, number, job, is_in_level, from, to] =
+        let [search, level, number, job, is_in_level, from, to, limit] =
             std::array::from_fn(|_| words.next().unwrap_or(0));
         let round = Round { search, level, number, job, is_in_level: is_in_level != 0 };
-        Envelope { round, from: from as usize, to: to as usize, parcel: words.collect() }
+        let limit = Stop::of_code(limit as u8);
+        Envelope { round, from: from as usize, to: to as usize, limit, parcel: words.collect() }
     }
 
     fn length_in_bytes(&self) -> usize {
@@ -110,8 +115,8 @@ impl Distributor<Envelope> for ByPeer {
     fn flush<T: Clone, P: Push<Message<T, Envelope>>>(&mut self, _: &Stamp<T>, _: &mut [P]) {}
 }
 
-/// What a worker is to send: a parcel for each peer.
-pub(crate) type Order = (Round, Vec<Parcel>);
+/// What a worker is to send: the limit that its process has reached, and a parcel for each peer.
+pub(crate) type Order = (Round, Option<Stop>, Vec<Parcel>);
 
 /// Works until `orders` is closed. The thread sleeps in between: who orders or closes must unpark it.
 pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sender<Event>) {
@@ -130,10 +135,10 @@ pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sende
     });
     loop {
         match orders.try_recv() {
-            Ok((round, parcels)) => {
+            Ok((round, limit, parcels)) => {
                 input.advance_to(round.time());
                 for (to, parcel) in parcels.into_iter().enumerate() {
-                    input.send_batch(&mut Envelope { round, from, to, parcel });
+                    input.send_batch(&mut Envelope { round, from, to, limit, parcel });
                 }
                 input.advance_to(round.time() + 1);
             }

@@ -39,6 +39,8 @@ pub use recheck::proof::MAX_RECHECKED_STATES;
 pub struct Options {
     /// The most states.
     pub max_states: usize,
+    /// How many bytes the states and tables of a search may use.
+    pub memory: Option<usize>,
     /// Only runs of so many steps at most.
     pub max_steps: Option<usize>,
     /// The most threads; the answers do not depend on it.
@@ -53,6 +55,7 @@ impl Default for Options {
     fn default() -> Self {
         Options {
             max_states: 1_000_000,
+            memory: None,
             max_steps: None,
             threads: 1,
             reductions: Reductions::default(),

@@ -74,6 +74,9 @@ pub struct Decision {
     pub deadlock: Option<Answer>,
     /// Whether an error of the model is reachable; none where no answer depends on it, and none was met.
     pub fault: Option<Answer>,
+    /// The properties, by position, that are not [`unshared`] and that each process decided alone all the same: only
+    /// a whole run shows their violation.
+    pub alone: Vec<usize>,
 }
 
 /// An answer.
@@ -191,7 +194,7 @@ fn is_shared(engine: &Engine<'_>, spec: &Spec) -> bool {
 pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Decision, NoStart> {
     let engine = started(system, options)?;
     let reducer = Reducer::new(&engine);
-    let mut decider = Decider { system, options, engine, reducer, explored: None, space: None };
+    let mut decider = Decider { system, options, engine, reducer, explored: None, space: None, alone: Vec::new() };
     let (mut answers, deadlock) = match job {
         Some(job) => decider.shared_first(job),
         None => {
@@ -209,7 +212,7 @@ pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Re
             }
         }
     }
-    Ok(Decision { states, answers, deadlock, fault })
+    Ok(Decision { states, answers, deadlock, fault, alone: decider.alone })
 }
 
 /// What is counted of a system.
@@ -297,6 +300,8 @@ struct Decider<'a> {
     explored: Option<Explored>,
     /// All states by the rules as they are written, if they are few; once they were needed.
     space: Option<Option<Space>>,
+    /// See [`Decision::alone`].
+    alone: Vec<usize>,
 }
 
 impl<'a> Decider<'a> {
@@ -305,11 +310,15 @@ impl<'a> Decider<'a> {
         let (specs, budget) = (&self.system.specs, &self.options.budget);
         let stopped = |stop| Answer::new(Status::Unknown(NoAnswer::Stopped(stop)), Duration::ZERO, None);
         self.reducer.work_on(Some(job));
-        let together = |spec| {
-            is_shared(&self.engine, spec)
-                .then(|| roll_call(Some(job), budget).map_or_else(stopped, |()| self.property(spec)))
+        let together = |(at, spec)| {
+            let goes_on = is_shared(&self.engine, spec).then(|| roll_call(Some(job), budget))?;
+            Some(goes_on.map_or_else(stopped, |()| {
+                let answer = self.property(spec);
+                self.alone.extend(self.reducer.is_alone().then_some(at));
+                answer
+            }))
         };
-        let shared: Vec<Option<Answer>> = specs.iter().map(together).collect();
+        let shared: Vec<Option<Answer>> = specs.iter().enumerate().map(together).collect();
         let deadlock = self.options.deadlock.then(|| self.deadlock());
         if self.engine.may_fail() {
             self.explored();

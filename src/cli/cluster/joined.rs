@@ -12,7 +12,7 @@ use super::call::Call;
 use super::{ClusterArguments, Command, Console, Exit, Failure, OPTIONS, usage};
 use crate::cli::files::{self, MODEL_BYTES, Refused, TRACE_BYTES};
 use crate::cli::session::Session;
-use crate::cli::watch::Interrupt;
+use crate::cli::watch::{Interrupt, REACHED};
 
 /// The default of `--patience`.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -47,7 +47,7 @@ pub(super) fn run(command: Command<'_>, console: &mut Console) -> Result<Exit, F
         return Err(usage(&format!("--process counts the hosts from 0: give at most {}", processes - 1)));
     }
     let dataflow = match join(&call, cluster, inputs, shape, console) {
-        Ok(dataflow) => Arc::new(dataflow),
+        Ok(dataflow) => Arc::new(dataflow.watching(REACHED.clone())),
         Err(failure) => return refuse(&call, shape, failure, console),
     };
     let observed = Arc::downgrade(&dataflow);

@@ -106,6 +106,7 @@ fn answer(
             return Ok(());
         }
     };
+    note_alone(job, decision.alone.iter().map(|at| system.specs[*at].name()), session.console);
     let mut results = Vec::new();
     for (result, bug) in RcheckResult::all(&system, &source, &decision) {
         let Some(bug) = bug else {

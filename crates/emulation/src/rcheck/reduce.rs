@@ -7,7 +7,7 @@
 
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::model::{Formula, Observation};
-use paramcheck_temporal::check::{Answer, Options, Reason};
+use paramcheck_temporal::check::{Answer, Options, Reason, check};
 use paramcheck_temporal::replay::violates;
 use paramcheck_temporal::system::{End, Fairness, Run, System};
 use paramcheck_text::limits::Budget;
@@ -42,6 +42,7 @@ pub struct Reducer<'a> {
     quotient: Option<Engine<'a>>,
     states: usize,
     job: Option<Job<'a>>,
+    is_alone: bool,
 }
 
 impl<'a> Reducer<'a> {
@@ -54,6 +55,7 @@ impl<'a> Reducer<'a> {
             quotient: None,
             states: 0,
             job: None,
+ is_alone: false,
         }
     }
 
@@ -68,6 +70,11 @@ impl<'a> Reducer<'a> {
         self.states
     }
 
+    /// Whether the latest [`check`](Reducer::check) took a search that was not shared with other processes.
+    pub fn is_alone(&self) -> bool {
+        self.is_alone
+    }
+
     /// The answer to a question that was made of `formula`; a run is one of the engine that is asked.
     pub fn check(
         &mut self,
@@ -77,6 +84,7 @@ impl<'a> Reducer<'a> {
         budget: &Budget,
     ) -> Answer<u32, u32, Halt> {
         let question = checked.question;
+        self.is_alone = false;
         let reduced = self.by_parts(checked.engine, (formula, question.observations), options, budget);
         reduced.unwrap_or_else(|| self.search(checked, formula, options, budget))
     }
@@ -88,7 +96,13 @@ impl<'a> Reducer<'a> {
         options: &Options,
         budget: &Budget,
     ) -> Answer<u32, u32, Halt> {
-        let (answer, states) = check_on(self.job, checked, formula, options, budget);
+        // A search of one's own may end otherwise in each process, so the rest of the question is not shared either.
+        let job = self.job.filter(|_| !self.is_alone);
+        let Some((answer, states)) = job.and_then(|job| check_on(job, checked, formula, options, budget)) else {
+            self.is_alone = true;
+            let question = checked.question;
+            return check(checked, question.formula(), options, budget).answer;
+        };
         self.states = self.states.max(states);
         answer
     }

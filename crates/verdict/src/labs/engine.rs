@@ -29,6 +29,16 @@ pub struct Explored {
     pub counts: Option<Counts>,
     /// Whether these are all.
     pub is_complete: bool,
+    /// The limit of the run that ended the counting, if one did.
+    pub stopped: Option<Stop>,
+}
+
+impl Explored {
+    /// Nothing, for this reason.
+    fn nothing(reason: NoAnswer) -> Explored {
+        let stopped = if let NoAnswer::Stopped(stop) = reason { Some(stop) } else { None };
+        Explored { stopped, ..Explored::default() }
+    }
 }
 
 /// What is counted of states.
@@ -104,7 +114,8 @@ pub(super) fn search(
         Err(unfit) => {
             let open = no_answer(unfit)?;
             let answers = properties.iter().map(|_| (Claim::Unknown(open), Duration::ZERO)).collect();
-            return Ok(Claims { explored: Explored::default(), fault: None, answers });
+            let explored = if properties.is_empty() { Explored::nothing(open) } else { Explored::default() };
+            return Ok(Claims { explored, fault: None, answers });
         }
     };
     let explored = Explored { is_complete: true, ..Explored::default() };
@@ -162,8 +173,8 @@ pub(super) fn no_answer(unfit: Unfit) -> Result<NoAnswer, NoStart> {
 
 impl Search<'_> {
     fn options(&self) -> SearchOptions {
-        let Options { threads, max_states, reductions, .. } = *self.options;
-        SearchOptions { threads, max_states, memory: None, reductions }
+        let Options { threads, max_states, memory, reductions, .. } = *self.options;
+        SearchOptions { threads, max_states, memory, reductions }
     }
 
     /// Counts the states; where a run leaves the language, it is looked for.
@@ -172,8 +183,8 @@ impl Search<'_> {
         let counted = match self.engine.explore(None, &self.options(), &self.options.budget) {
             Ok(counted) => counted,
             Err(unfit) => {
-                self.explored = Explored::default();
-                return no_answer(unfit).map(|_| ());
+                self.explored = Explored::nothing(no_answer(unfit)?);
+                return Ok(());
             }
         };
         let number = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
@@ -186,6 +197,10 @@ impl Search<'_> {
                 transitions: number(counted.transitions),
             }),
             is_complete: counted.incomplete.is_none(),
+            stopped: match counted.incomplete {
+                Some(Reason::Stopped(stop)) => Some(stop),
+                Some(Reason::States) | None => None,
+            },
         };
         if counted.fault.is_some() {
             let anything = Property {

@@ -10,7 +10,7 @@ use paramcheck_nets::explore::system::{Goal, State};
 use paramcheck_nets::with_width;
 use paramcheck_rcheck::model::{Formula, Observation};
 use paramcheck_temporal::automaton::Automaton;
-use paramcheck_temporal::check::{Answer, Options, Reason, bad_prefixes, check};
+use paramcheck_temporal::check::{Answer, Options, Reason, bad_prefixes};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::{holds, set, words};
 use paramcheck_temporal::replay::is_lost;
@@ -34,20 +34,20 @@ enum Sink {
     Undefined = -3,
 }
 
-/// As [`check`], for a question made of `formula`; together with the other processes of `job`, if there is one and
-/// it is a safety property. A fault then comes without its run: [`Engine::explore_on`] finds one.
+/// As [`check`](paramcheck_temporal::check::check), for a question made of `formula`, together with the other
+/// processes of `job`; nothing, if it takes a search for cycles. A fault comes without its run:
+/// [`Engine::explore_on`] finds one.
 pub(in crate::rcheck) fn check_on(
-    job: Option<Job<'_>>,
+    job: Job<'_>,
     checked: &mut Checked<'_, '_>,
     formula: &Formula,
     options: &Options,
     budget: &Budget,
-) -> Found {
+) -> Option<Found> {
     let question = checked.question;
-    let (job, automaton) = match job.and_then(|job| Some((job, bad_prefixes(question.formula(), budget)?))) {
-        None => return (check(checked, question.formula(), options, budget).answer, 0),
-        Some((_, Err(reason))) => return (Answer::Unknown(reason), 0),
-        Some((job, Ok(automaton))) => (job, automaton),
+    let automaton = match bad_prefixes(question.formula(), budget)? {
+        Ok(automaton) => automaton,
+        Err(reason) => return Some((Answer::Unknown(reason), 0)),
     };
     let asked = format!("{formula:?} {:?}", question.observations);
     let job = job.part((asked, &automaton.states, &checked.engine.classes.members));
@@ -59,9 +59,9 @@ pub(in crate::rcheck) fn check_on(
         (Answer::Violated(run), _)
             if run.end == Ending::Open && !is_lost(checked, question.formula(), &run) =>
         {
-            check_on(None, checked, formula, options, budget)
+            None
         }
-        found => found,
+        found => Some(found),
     }
 }
 
