@@ -40,7 +40,7 @@ use super::rcheck::is_rcheck;
 use super::selected::{self, narrowed, no_instance};
 use super::session::{Session, Style as SessionStyle};
 use super::verify::usage;
-use super::watch::{Interrupt, Watch, refuse_memory_limit, resident_memory};
+use super::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use super::{Failure, candidate, files, labs, marking, model, process};
 
 mod rcheck;
@@ -313,10 +313,7 @@ impl Call<'_> {
             .arguments
             .threads
             .unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
-        // What is there already counts too; the watch looks at the whole.
-        let memory = self.arguments.limits.memory_bytes().map(|limit| {
-            usize::try_from(limit.saturating_sub(resident_memory().unwrap_or(0))).unwrap_or(usize::MAX)
-        });
+        let memory = memory_left(self.arguments.limits.memory_bytes());
         SearchOptions { threads, max_states: self.arguments.max_states, memory, stops_at_goals: false }
     }
 }

@@ -400,6 +400,11 @@ fn system_number(path: &str, key: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
 }
 
+/// How many bytes of a limit are left for a search. What is there already counts too; the watch looks at the whole.
+pub(super) fn memory_left(limit: Option<u64>) -> Option<usize> {
+    usize::try_from(limit?.saturating_sub(resident_memory().unwrap_or(0))).ok()
+}
+
 /// The bytes of memory that this process has in use, where that is known.
 pub(super) fn resident_memory() -> Option<u64> {
     // `status` counts in kB; `statm` in pages, whose size would have to be found out.

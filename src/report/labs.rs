@@ -58,6 +58,9 @@ pub struct LabsReport {
     pub transitions: Option<usize>,
     /// Whether these are all.
     pub complete: bool,
+    /// The limit of the run that ended the counting; missing if none did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Reason>,
     /// Who answers: another program by name, or `all`; missing where this program alone does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend: Option<&'static str>,
@@ -215,6 +218,11 @@ impl LabsReport {
             stuck_stores: explored.counts.map(|counts| counts.stuck_stores),
             transitions: explored.counts.map(|counts| counts.transitions),
             complete: explored.is_complete,
+            reason: explored.stopped.map(|stop| Reason {
+                code: stop.word(),
+                text: stop.to_string(),
+                at: None,
+            }),
             backend: None,
             missing: Vec::new(),
             time_ms: milliseconds(elapsed),

@@ -194,7 +194,8 @@ fn is_shared(engine: &Engine<'_>, spec: &Spec) -> bool {
 pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Decision, NoStart> {
     let engine = started(system, options)?;
     let reducer = Reducer::new(&engine);
-    let mut decider = Decider { system, options, engine, reducer, explored: None, space: None, alone: Vec::new() };
+    let mut decider =
+        Decider { system, options, engine, reducer, explored: None, space: None, alone: Vec::new() };
     let (mut answers, deadlock) = match job {
         Some(job) => decider.shared_first(job),
         None => {

@@ -7,7 +7,7 @@ use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
 use crate::cli::verify::usage;
-use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
+use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use crate::cli::{Failure, labs, rcheck};
 use paramcheck::report::rcheck::RcheckCounts;
 use paramcheck::report::text::Style;
@@ -66,7 +66,7 @@ fn explore(
     interrupt.start();
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
     let counted = watch.run(&source.name, |budget| {
-        let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
+        let memory = memory_left(watch.memory);
         count_on(
             job,
             &system,

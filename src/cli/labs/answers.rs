@@ -24,7 +24,7 @@ use crate::cli::exit::Exit;
 use crate::cli::files;
 use crate::cli::session::Session;
 use crate::cli::verify::usage;
-use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
+use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 
 /// A session of these commands.
 pub(crate) type LabsSession<'a> = Session<'a, LabsReport, LabsResult>;
@@ -128,6 +128,8 @@ pub(crate) fn run(
     let decision = watch.run(&loaded.source.name, |budget| {
         let options = Options {
             max_states: request.max_states,
+            // Without workers to divide it among, the watch keeps the limit.
+            memory: request.job.and_then(|_| memory_left(watch.memory)),
             max_steps: request.steps,
             threads: request.threads.unwrap_or_else(all_threads),
             reductions: request.reductions,

@@ -58,6 +58,7 @@ pub(super) fn run(
         };
         let native = Options {
             max_states: request.max_states,
+            memory: None,
             max_steps: request.steps,
             threads: request.threads.unwrap_or_else(all_threads),
             reductions: request.reductions,

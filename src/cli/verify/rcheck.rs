@@ -8,7 +8,7 @@ use crate::cli::cluster::note_alone;
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
-use crate::cli::watch::{Interrupt, Watch, refuse_memory_limit};
+use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use crate::cli::{Failure, files, rcheck};
 use paramcheck::report::Answer;
 use paramcheck::report::backends::comparison;
@@ -87,7 +87,7 @@ fn answer(
     let patience = arguments.limits.time_limit.is_none().then_some(PATIENCE);
     let asked = Asked { name: &source.name, is_native: verifiers.is_native, verifiers: &others, patience };
     let decision = watch.run(&source.name, |budget| {
-        let memory = arguments.limits.memory_bytes().and_then(|bytes| usize::try_from(bytes).ok());
+        let memory = memory_left(watch.memory);
         let max_states = arguments.max_states;
         let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
         let options = Options { fairness, max_states, memory, deadlock, budget };

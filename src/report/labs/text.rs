@@ -70,7 +70,8 @@ impl LabsReport {
         let mut lines = format!("  {}\n", self.rules());
         counts.iter().for_each(|(what, count)| lines.push_str(&format!("  {what:<14}  {count:>width$}\n")));
         if !self.complete {
-            lines.push_str("  and more: these are not all\n");
+            let reason = self.reason.as_ref().map_or("these are not all", |reason| &reason.text);
+            lines.push_str(&format!("  and more: {reason}\n"));
         }
         lines
     }

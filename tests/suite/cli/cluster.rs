@@ -4,6 +4,7 @@ mod agents;
 mod answers;
 mod faults;
 mod handshake;
+mod limits;
 mod state_limit;
 
 use std::net::Ipv4Addr;

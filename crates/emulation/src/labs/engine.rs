@@ -205,7 +205,7 @@ impl<'a> Engine<'a> {
             stuck_stores: 0,
             transitions: found.transitions,
             incomplete: reason(found.end).or(space.is_cut.then_some(Reason::States)),
-            fault: faults.first().copied(),
+            fault: faults.first().copied().or_else(|| space.fault_beyond(&found)),
         };
         let mut stores = evidence::Stores::new(&self.machine);
         let mut stuck = evidence::Stores::new(&self.machine);
@@ -424,10 +424,10 @@ impl<'a> Engine<'a> {
         found: &Exploration<S>,
         options: &Options,
     ) -> Result<Outcome, Unfit> {
-        let faults = space.faults(found);
+        let has_fault = !space.faults(found).is_empty() || space.fault_beyond(found).is_some();
         // A goal that was met has no trace, if the search ended while that was looked for.
         space.check()?;
-        if !faults.is_empty() {
+        if has_fault {
             return self.fault(space, options);
         }
         Ok(of_all(space, reason(found.end).map_or(Outcome::Holds(found.states() as u64), Outcome::Unknown)))

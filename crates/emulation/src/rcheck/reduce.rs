@@ -55,7 +55,7 @@ impl<'a> Reducer<'a> {
             quotient: None,
             states: 0,
             job: None,
- is_alone: false,
+            is_alone: false,
         }
     }
 
@@ -98,7 +98,8 @@ impl<'a> Reducer<'a> {
     ) -> Answer<u32, u32, Halt> {
         // A search of one's own may end otherwise in each process, so the rest of the question is not shared either.
         let job = self.job.filter(|_| !self.is_alone);
-        let Some((answer, states)) = job.and_then(|job| check_on(job, checked, formula, options, budget)) else {
+        let Some((answer, states)) = job.and_then(|job| check_on(job, checked, formula, options, budget))
+        else {
             self.is_alone = true;
             let question = checked.question;
             return check(checked, question.formula(), options, budget).answer;

@@ -53,7 +53,7 @@ pub fn compare(system: &System, asked: Asked<'_>, options: &Options) -> Result<D
         side_by_side(asked.verifiers, query, || asked.is_native.then(|| super::decide(system, options)));
     let none = Answer::new(Status::Unknown(NoAnswer::NotAsked), Duration::ZERO, None);
     let mut decision = native.transpose()?.unwrap_or_else(|| Decision {
- alone: Vec::new(),
+        alone: Vec::new(),
         states: 0,
         answers: vec![none.clone(); system.specs.len()],
         deadlock: options.deadlock.then(|| none.clone()),

@@ -120,3 +120,18 @@ fn what_each_process_decides_alone_is_named() {
         }
     }
 }
+
+#[test]
+fn a_safety_property_that_takes_a_whole_run_is_named_too() {
+    // No value of the next state fulfils the second, but only a run with that state shows it.
+    let text = "agent A local: x : 0..3 init: x = 0 repeat: {true} *! (false)()[x := 3 - x]
+        system = A(a, true)
+        SPEC G a-x < 3;
+        SPEC G (a-x = 3 -> ((X a-x = 0) & !(X a-x = 0)));
+        SPEC G a-x < 4;";
+    let path = file(&folder("cluster-whole-run"), "a.rcp", text);
+    assert_eq!(assert_same(&["verify", &path]), 1);
+    for Run { errors, .. } in together(&["verify", &path], 2, 1) {
+        assert!(errors.contains("decides `SPEC 2` alone"), "{errors}");
+    }
+}

@@ -76,8 +76,11 @@ fn another_executable_is_refused() {
 
 #[test]
 fn a_number_given_twice_is_refused() {
-    let hosts = Hosts::new(2);
-    assert_says(&wait([0, 0].map(|process| hosts.start(&CALL, process))), 2, "started with --process 0");
+    // The second can't listen, and tries to tell the first for a part of its patience only.
+    let (hosts, call) = (Hosts::new(2), call(&["--patience", "3600"]));
+    let first = hosts.start(&call, 0);
+    until(|| TcpStream::connect(&hosts.addresses[0]).is_ok());
+    assert_says(&wait([first, hosts.start(&call, 0)]), 2, "started with --process 0");
 }
 
 #[test]

@@ -3,10 +3,11 @@
 //! What one process notes in its space, all note after each call here; so does the loss of a process.
 //! [`Space::check`] then fails everywhere.
 
+use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use paramcheck_labs::number::Fault;
-use paramcheck_nets::explore::engine::{Exploration, SearchOptions, explore_on};
+use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions, explore_on};
 use paramcheck_nets::explore::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::Stop;
 
@@ -58,6 +59,27 @@ impl<S: State> Space<'_, S> {
         let all = self
             .gathered("faults", own.flat_map(|state| &state.words()[..layout.words()]).copied().collect());
         all.chunks_exact(layout.words()).filter_map(|words| layout.fault(&S::from_words(words))).collect()
+    }
+
+    /// A fault one step behind the states of a shared search that ended at the limit of states. One machine keeps
+    /// another part of the last level, and may have it there.
+    pub(crate) fn fault_beyond(&self, found: &Exploration<S>) -> Option<Fault> {
+        let workers = self.job.filter(|_| found.end == End::StateLimit)?.shape().workers;
+        let (layout, met) = (&self.machine.layout, OnceLock::new());
+        let look = &|worker: usize| {
+            let (mut scratch, mut pace) = (Default::default(), self.budget.pace());
+            let states = found.own_states().skip(worker).step_by(workers);
+            for state in states.take_while(|_| met.get().is_none() && pace().is_ok()) {
+                self.successors(state, None, &mut scratch, &mut |_, next| {
+                    if layout.fault(&next).is_some() {
+                        met.get_or_init(|| next.words()[..layout.words()].to_vec());
+                    }
+                });
+            }
+        };
+        std::thread::scope(|scope| (0..workers).for_each(|worker| drop(scope.spawn(move || look(worker)))));
+        let all = self.gathered("fault beyond", met.into_inner().unwrap_or_default());
+        layout.fault(&S::from_words(all.get(..layout.words())?))
     }
 
     /// How many different states all processes have; a lower bound if [`Space::check`] fails afterwards.

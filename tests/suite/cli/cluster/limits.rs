@@ -1,0 +1,177 @@
+//! A limit that strikes one process is named by all, in every language and at every moment.
+
+use std::sync::atomic::{AtomicIsize, Ordering};
+use std::time::Duration;
+
+use paramcheck_distributed::{Dataflow, Identity, Meeting};
+use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Job, Parcel, Shape, Stamp};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::{Status, labs, rcheck};
+
+use super::{Hosts, checked, wait};
+
+/// The violation takes several searches: up to symmetry, and then for a shortest run.
+const LABS: &str = "system { spawn = A: 2 }
+agent A { interface = x: 0; y: 0
+    Behavior = x < 1 -> x, y <- x + 1, y + 1; Behavior }
+check { Low = always forall A a, x of a < 1
+    Equal = always forall A a, x of a = y of a }";
+
+const RCHECK: &str = "agent A local: x : 0..1 init: x = 0 repeat: {true} *! (false)()[x := 1]
+system = A(a, true) || A(b, true) || A(c, true) || A(d, true)
+SPEC G a-x = 0;
+SPEC G (a-x = 1 -> X a-x = 1);";
+
+type Answers = fn(Job<'_>, Option<usize>, Budget) -> Vec<&'static str>;
+
+const LANGUAGES: [Answers; 2] = [labs_answers, rcheck_answers];
+const RIGHT: [&str; 2] = ["violated", "proved"];
+
+fn word<P, V, N>(status: Status<P, V, N>, code: impl Fn(N) -> &'static str) -> &'static str {
+    match status {
+        Status::Proved(_) => "proved",
+        Status::Violated(_) => "violated",
+        Status::Unknown(reason) => code(reason),
+    }
+}
+
+fn of_labs(job: Option<Job<'_>>, text: &str, options: &labs::Options) -> labs::Decision {
+    let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
+    labs::decide_on(job, &system, &system.properties, Default::default(), options).unwrap()
+}
+
+fn labs_answers(job: Job<'_>, memory: Option<usize>, budget: Budget) -> Vec<&'static str> {
+    let decision = of_labs(Some(job), LABS, &labs::Options { memory, budget, ..Default::default() });
+    decision.answers.into_iter().map(|one| word(one.status, |why| why.code())).collect()
+}
+
+fn rcheck_answers(job: Job<'_>, memory: Option<usize>, budget: Budget) -> Vec<&'static str> {
+    let system = paramcheck_rcheck::load(RCHECK, Default::default()).system.unwrap();
+    let options = rcheck::Options { memory, budget, ..Default::default() };
+    let decision = rcheck::decide_on(Some(job), &system, &options).unwrap();
+    decision.answers.into_iter().map(|one| word(one.status, |why| why.code())).collect()
+}
+
+/// Does `work` in three threads that play the processes.
+fn in_three<T: Send>(work: impl Fn(usize, Dataflow) -> T + Sync) -> [T; 3] {
+    let hosts = paramcheck_distributed::Hosts::parse(&Hosts::new(3).addresses.join("\n")).unwrap();
+    let (work, patience) = (&work, Duration::from_secs(600));
+    std::thread::scope(|scope| {
+        let start = |process| {
+            let meeting = Meeting {
+                hosts: hosts.clone(),
+                process,
+                workers: 1,
+                identity: Identity::default(),
+                patience,
+            };
+            scope.spawn(move || work(process, meeting.join(Ok(None), |_| {}).unwrap()))
+        };
+        [0, 1, 2].map(start).map(|thread| thread.join().unwrap())
+    })
+}
+
+/// A cluster in whose process 1 memory is full after so many rounds.
+#[derive(Debug)]
+struct Filling(Dataflow, AtomicIsize);
+
+impl Cluster for Filling {
+    fn shape(&self) -> Shape {
+        self.0.shape()
+    }
+
+    fn exchange(
+        &self,
+        stamp: Stamp,
+        parcels: Vec<Vec<Parcel>>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<Parcel>>, Stop> {
+        let got = self.0.exchange(stamp, parcels, budget);
+        if self.1.fetch_sub(1, Ordering::Relaxed) == 1 && self.shape().process == 1 {
+            budget.switch.stop(Stop::Memory);
+        }
+        got
+    }
+
+    fn checkpoints(&self) -> Option<&dyn Checkpoints> {
+        None
+    }
+}
+
+#[test]
+fn a_limit_after_any_round_is_named_by_all() {
+    let mut breaks = 0;
+    for answers in LANGUAGES {
+        let whole = Dataflow::local(1);
+        assert_eq!(answers(Job::of(&whole), None, Budget::unlimited()), RIGHT);
+        for rounds in 1..whole.summary().rounds as isize {
+            let all = in_three(|_, dataflow| {
+                let cluster = Filling(dataflow, rounds.into());
+                (answers(Job::of(&cluster), None, Budget::unlimited()), cluster.0.summary().broke_off)
+            });
+            for (found, broke_off) in &all {
+                let is_right =
+                    found.iter().zip(RIGHT).all(|(one, right)| [right, "memory-limit"].contains(one));
+                let is_named = broke_off.iter().all(|why| why == "process 1: the memory limit was reached");
+                assert!(is_right && is_named, "after {rounds} rounds: {all:?}");
+                breaks += usize::from(broke_off.is_some());
+            }
+        }
+    }
+    assert!(breaks > 0);
+}
+
+#[test]
+fn a_limit_before_the_first_round_is_named_by_all() {
+    let (labs, rcheck) = ("examples/labs/robots.labs", "examples/rcheck/lock.rcp");
+    for call in [
+        &["verify", labs][..],
+        &["explore", labs],
+        &["verify", rcheck],
+        &["explore", rcheck],
+        &["verify", "examples/ring.rs", "--size", "4"],
+        &["explore", "examples/ring.rs", "--size", "4"],
+    ] {
+        // No machine is so quick, and no process so small.
+        for limit in [["--time-limit", "0.000001"], ["--memory-limit", "1"]] {
+            let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
+            for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
+                let run = checked(&call, run);
+                let said = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
+                let is_named = said.contains(&limit[0][2..]) && !said.contains("process-lost");
+                assert!(run.code == 3 && is_named, "{call:?} {limit:?}: {run:#?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
+    for answers in LANGUAGES {
+        let with =
+            |workers, bytes| answers(Job::of(&Dataflow::local(workers)), Some(bytes), Budget::unlimited());
+        let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
+        // So few states do not spread evenly.
+        assert!(with(16, enough).contains(&"memory-limit"));
+        assert_eq!(with(16, 16 * enough), RIGHT);
+        let all = in_three(|process, cluster| {
+            answers(Job::of(&cluster), (process == 1).then_some(1), Budget::unlimited())
+        });
+        assert_eq!(all, [["memory-limit"; 2]; 3]);
+    }
+}
+
+#[test]
+fn a_fault_in_the_level_that_does_not_fit_is_found() {
+    // The first level has many rounds of successors, and from one of its states a step leaves the language.
+    for check in ["", "P = always y of 0 + x of 0 != 5000"] {
+        let text = format!(
+            "system {{ spawn = A: 1 }}
+            agent A {{ interface = x: 0..2000; y: 0
+                Behavior = y <- [0..100] + 1 / x }}
+            check {{ {check} }}"
+        );
+        let options = labs::Options { max_states: 2100, ..Default::default() };
+        assert!(of_labs(Some(Job::of(&Dataflow::local(2))), &text, &options).fault.is_some(), "{text}");
+    }
+}
