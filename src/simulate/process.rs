@@ -10,7 +10,7 @@ use crate::report::run::{RunOfDocument, RunParticipant, RunStep};
 use paramcheck_process::model::{Formula, Goal, LabelId, System};
 use paramcheck_process::semantics::behaviour::BehaviourId;
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::semantics::explore::after;
+use paramcheck_process::semantics::explore::{after, take_turn};
 use paramcheck_process::semantics::network::{Interpreter, Step};
 use paramcheck_process::show;
 
@@ -18,7 +18,7 @@ use paramcheck_process::show;
 const MAX_SHOWN: usize = 100;
 
 /// A behaviour per agent, and whose turn it is if they take turns.
-type State = (Vec<BehaviourId>, Option<usize>);
+type State = (Vec<BehaviourId>, Option<u32>);
 
 /// A state of a process.
 pub(crate) struct Processes<'a, 'b> {
@@ -31,7 +31,7 @@ pub(crate) struct Processes<'a, 'b> {
     last: Option<LabelId>,
     enabled: Vec<Step>,
     /// Whose turn it is behind any of these.
-    next_turn: Option<usize>,
+    next_turn: Option<u32>,
 }
 
 fn agents(step: &Step) -> impl Iterator<Item = usize> {
@@ -88,10 +88,9 @@ impl<'a, 'b> Processes<'a, 'b> {
     }
 
     /// The steps that are allowed in a state, and whose turn it is behind them.
-    fn allowed(&self, (behaviours, turn): &State) -> (Vec<Step>, Option<usize>) {
+    fn allowed(&self, (behaviours, turn): &State) -> (Vec<Step>, Option<u32>) {
         let mut steps = self.interpreter.borrow_mut().steps(behaviours).unwrap_or_default();
-        let actor = turn.and_then(|turn| steps.iter().flat_map(agents).min_by_key(|&one| (one < turn, one)));
-        steps.retain(|step| actor.is_none_or(|actor| agents(step).any(|one| one == actor)));
+        let next_turn = turn.and_then(|turn| take_turn(&mut steps, turn, behaviours.len()));
         // The numbers of behaviours depend on what was looked at before. The numbers of steps must not.
         let texts = |step: &Step| step.changes.iter().map(|change| self.show(change.1)).collect::<Vec<_>>();
         steps.sort_by(|one, other| {
@@ -99,7 +98,7 @@ impl<'a, 'b> Processes<'a, 'b> {
                 agents(one).cmp(agents(other)).then((one.label, one.via).cmp(&(other.label, other.via)));
             order.then_with(|| texts(one).cmp(&texts(other)))
         });
-        (steps, actor.map(|actor| (actor + 1) % behaviours.len()))
+        (steps, next_turn)
     }
 
     fn end(&self, state: &State) -> &'static str {
@@ -125,16 +124,9 @@ impl<'a, 'b> Processes<'a, 'b> {
         RunStep { label: name(step.label), via: step.via.map(name), participants: participants.collect() }
     }
 
-    /// Recursion is bounded by the parser's limit on nesting.
     fn holds(&self, formula: &Formula) -> bool {
-        match formula {
-            Formula::Did(labels) => self.last.is_some_and(|last| labels.contains(&last)),
-            Formula::Can(labels) => self.enabled.iter().any(|step| labels.contains(&step.label)),
-            Formula::Terminated => self.is_terminated(&self.state),
-            Formula::Not(inner) => !self.holds(inner),
-            Formula::And(parts) => parts.iter().all(|part| self.holds(part)),
-            Formula::Or(parts) => parts.iter().any(|part| self.holds(part)),
-        }
+        let can = |labels: &[LabelId]| self.enabled.iter().any(|step| labels.contains(&step.label));
+        formula.holds(self.last, self.is_terminated(&self.state), &can)
     }
 }
 

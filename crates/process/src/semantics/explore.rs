@@ -121,14 +121,8 @@ fn search(
                 break;
             }
         };
-        let mut turn = 0;
-        if order == Order::Turns
-            && let Some(now) = space.turns.get(next)
-            && let Some(actor) = actor(&steps, *now, width)
-        {
-            steps.retain(|step| step.changes.iter().any(|(agent, _)| *agent == actor));
-            turn = (actor + 1) % width.max(1) as u32;
-        }
+        let now = space.turns.get(next).filter(|_| order == Order::Turns);
+        let turn = now.and_then(|now| take_turn(&mut steps, *now, width)).unwrap_or(0);
         let mut transitions = Vec::with_capacity(steps.len());
         for step in steps {
             if let Err(stop) = pace() {
@@ -166,12 +160,15 @@ pub fn after(state: &[BehaviourId], step: &Step) -> Vec<BehaviourId> {
     state
 }
 
-/// Who takes the next step: the first agent from `turn` on that can take part in one.
-fn actor(steps: &[Step], turn: u32, agents: usize) -> Option<u32> {
+/// Keeps the steps of the first agent from `turn` on that can take part in one. Gives whose turn it is after
+/// them; `None` where nobody can act.
+pub fn take_turn(steps: &mut Vec<Step>, turn: u32, agents: usize) -> Option<u32> {
     let agents = agents.max(1) as u32;
     let wait = |agent: u32| (agent + agents - turn) % agents;
     let able = steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent));
-    able.min_by_key(|agent| wait(*agent))
+    let actor = able.min_by_key(|agent| wait(*agent))?;
+    steps.retain(|step| step.changes.iter().any(|(agent, _)| *agent == actor));
+    Some((actor + 1) % agents)
 }
 
 /// Positions of states by the hash of their content; states of equal hash are linked.

@@ -13,6 +13,27 @@ use paramcheck_text::limits::{Budget, Stop};
 /// How many parts of formulas are evaluated between two looks at the budget, about.
 const PARTS_PER_CHECK: usize = 1 << 14;
 
+impl Formula {
+    /// Whether it holds after the step `last` (none at first), where `can` says whether a step with one of some
+    /// labels is possible. Recursion is bounded by the parser's limit on nesting.
+    pub fn holds(
+        &self,
+        last: Option<LabelId>,
+        is_terminated: bool,
+        can: &dyn Fn(&[LabelId]) -> bool,
+    ) -> bool {
+        let holds = |part: &Formula| part.holds(last, is_terminated, can);
+        match self {
+            Formula::Did(labels) => last.is_some_and(|last| labels.contains(&last)),
+            Formula::Can(labels) => can(labels),
+            Formula::Terminated => is_terminated,
+            Formula::Not(inner) => !holds(inner),
+            Formula::And(parts) => parts.iter().all(holds),
+            Formula::Or(parts) => parts.iter().any(holds),
+        }
+    }
+}
+
 /// A formula, prepared: what is possible has been evaluated for every node, once for each set of labels.
 pub(crate) struct Valuation<'a> {
     lts: &'a Lts,

@@ -204,16 +204,10 @@ impl Moments<'_, '_> {
         atoms.letter(self.last(moment), next.map(|step| step.label), is_terminated, can)
     }
 
-    /// Recursion is bounded by the parser's limit on nesting.
     fn holds(&self, formula: &Formula, moment: usize) -> bool {
         let state: &[BehaviourId] = &self.run.states[moment];
-        match formula {
-            Formula::Did(labels) => self.last(moment).is_some_and(|last| labels.contains(&last)),
-            Formula::Can(labels) => self.can(labels, moment),
-            Formula::Terminated => self.interpreter.is_terminated(state),
-            Formula::Not(inner) => !self.holds(inner, moment),
-            Formula::And(parts) => parts.iter().all(|part| self.holds(part, moment)),
-            Formula::Or(parts) => parts.iter().any(|part| self.holds(part, moment)),
-        }
+        formula.holds(self.last(moment), self.interpreter.is_terminated(state), &|labels| {
+            self.can(labels, moment)
+        })
     }
 }
