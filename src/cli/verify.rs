@@ -37,7 +37,7 @@ use super::labs::{given, is_labs};
 use super::process::language_of;
 use super::rcheck::is_rcheck;
 use super::session::{Session, Style as SessionStyle};
-use super::watch::{Interrupt, Watch, refuse_memory_limit};
+use super::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use super::{Failure, bug, files, list};
 
 mod instance;
@@ -227,6 +227,7 @@ impl Call<'_> {
             let options = Options {
                 schedule: self.schedule,
                 max_states: self.arguments.max_states,
+                memory: self.job.and_then(|_| memory_left(self.arguments.limits.memory_bytes())),
                 threads: std::thread::available_parallelism().map_or(1, usize::from),
                 patience: self.arguments.limits.time_limit.is_none().then_some(PATIENCE),
                 budget,

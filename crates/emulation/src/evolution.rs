@@ -204,28 +204,54 @@ impl<'a> Evolution<'a> {
         mut each: impl FnMut(TripleId, &State) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
         let Scratch { candidates, changed, next } = scratch;
-        candidates.clone_from(&self.free);
-        for (counter, here) in self.steps.enumerate() {
-            candidates.extend(here.get(state.location(counter).index()).into_iter().flatten());
-        }
-        candidates.retain(|id| self.structure.is_enabled(state, &self.structure.triples[*id]));
-        candidates.sort_unstable();
+        self.candidates(state, candidates);
         for id in candidates {
             let triple = &self.structure.triples[*id];
             if !triple.cases.is_empty() {
                 self.outcomes(state.clone(), *id).take(most).try_for_each(|next| each(*id, &next))?;
                 continue;
             }
-            next.counters.clone_from(&state.counters);
-            next.values.clone_from(&state.values);
-            if self.take(next, triple) {
-                changed.clear();
-                changed.extend(triple.exit.iter().map(|(counter, _)| *counter));
-                self.settle(next, changed);
+            if self.step(state, triple, next, changed) {
                 each(*id, next)?;
             }
         }
         ControlFlow::Continue(())
+    }
+
+    /// Lists the steps whose entry condition and guard hold, ascending.
+    #[inline]
+    pub(crate) fn candidates(&self, state: &State, candidates: &mut Vec<TripleId>) {
+        candidates.clone_from(&self.free);
+        for (counter, here) in self.steps.enumerate() {
+            candidates.extend(here.get(state.location(counter).index()).into_iter().flatten());
+        }
+        candidates.retain(|id| self.structure.is_enabled(state, &self.structure.triples[*id]));
+        candidates.sort_unstable();
+    }
+
+    /// Where one of these leads that has no cases; `None` where a value is none or beyond its bounds.
+    pub(crate) fn after<'s>(
+        &self,
+        state: &State,
+        id: TripleId,
+        scratch: &'s mut Scratch,
+    ) -> Option<&'s State> {
+        let Scratch { changed, next, .. } = scratch;
+        self.step(state, &self.structure.triples[id], next, changed).then_some(next)
+    }
+
+    /// Makes `next` that state; false where there is none.
+    #[inline]
+    fn step(&self, state: &State, triple: &Triple, next: &mut State, changed: &mut Vec<CounterId>) -> bool {
+        next.counters.clone_from(&state.counters);
+        next.values.clone_from(&state.values);
+        if !self.take(next, triple) {
+            return false;
+        }
+        changed.clear();
+        changed.extend(triple.exit.iter().map(|(counter, _)| *counter));
+        self.settle(next, changed);
+        true
     }
 
     /// Takes a triple that is enabled. False, and nothing done, where a value is none or beyond its bounds.

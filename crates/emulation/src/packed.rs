@@ -4,13 +4,13 @@
 //! that a step may enable are known beforehand, and taken at once. The packed states are those of the
 //! structure, one to one. An action's number is that of a rule; [`Packed::triple`] gives its triple. What
 //! must never be is prepared in [`violation`]: a condition on the last step is evaluated at the state before
-//! it, so states need not remember it.
+//! it, so states need not remember it. What has too many rules, or takes turns, is [`Interpreted`].
 
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_nets::explore::pack::{Condition as Cube, Cubes, FieldId, Layout, Value};
+use paramcheck_nets::explore::pack::{Condition as Cube, Cubes, FieldId, Value};
 use paramcheck_nets::explore::system::{State, TransitionSystem};
 use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
@@ -19,8 +19,12 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::evolution::{self, Evolution};
 use super::triple::{CounterId, LocationId, OfferId, Structure, Triple, TripleId};
 
+mod interpreted;
+mod packing;
 mod violation;
 
+pub use interpreted::{Interpreted, InterpretedSystem};
+pub use packing::Packing;
 pub use violation::Violation;
 
 /// Structures with more rules are not packed: the tables of their conditions would be too large. (Rules are
@@ -56,7 +60,7 @@ struct Join {
 #[derive(Debug)]
 pub struct Packed<'a> {
     structure: &'a Structure,
-    layout: Layout,
+    packing: Packing,
     rules: Vec<Rule>,
     enabled: Cubes,
     joins: Vec<Join>,
@@ -69,13 +73,9 @@ impl<'a> Packed<'a> {
     /// # Errors
     /// The budget ended before it was prepared.
     pub fn new(structure: &'a Structure, budget: &Budget) -> Result<Option<Packed<'a>>, Stop> {
-        if !structure.variables.is_empty() || structure.triples.iter().any(|triple| !triple.cases.is_empty())
-        {
-            return Ok(None);
-        }
-        let layout = Layout::of_counts(structure.counters.iter().map(|counter| counter.locations.len()));
+        let Some(packing) = Packing::new(structure, false) else { return Ok(None) };
         let mut packed =
-            Packed { structure, layout, rules: Vec::new(), enabled: Cubes::default(), joins: Vec::new() };
+            Packed { structure, packing, rules: Vec::new(), enabled: Cubes::default(), joins: Vec::new() };
         let mut pace = budget.pace();
         let holders = holders(structure, &mut pace)?;
         let silent: Vec<&Triple> = structure.silent().map(|(_, triple)| triple).collect();
@@ -105,14 +105,14 @@ impl<'a> Packed<'a> {
                 return Ok(None);
             }
         }
-        let Some(enabled) = Cubes::new(&packed.layout, &cubes, budget)? else { return Ok(None) };
+        let Some(enabled) = Cubes::new(&packed.packing.layout, &cubes, budget)? else { return Ok(None) };
         packed.enabled = enabled;
         Ok(Some(packed))
     }
 
     /// The words that a state takes.
     pub fn words(&self) -> usize {
-        self.layout.words()
+        self.packing.words()
     }
 
     /// The triple of an action.
@@ -123,30 +123,19 @@ impl<'a> Packed<'a> {
     /// A state as the structure's.
     pub fn unpack<S: State>(&self, packed: &S) -> evolution::State {
         let mut state = evolution::State::default();
-        self.unpack_into(packed, &mut state);
+        self.packing.unpack_into(packed, &mut state);
         state
     }
 
-    /// The same, in the memory of `state`.
-    pub fn unpack_into<S: State>(&self, packed: &S, state: &mut evolution::State) {
-        let location = |counter| self.layout.get(packed, FieldId::new(counter)).index();
-        state.values.clear();
-        state.counters.clear();
-        state.counters.extend((0..self.structure.counters.len()).map(|at| LocationId::new(location(at))));
-    }
-
-    /// Whether a packed state is read as this one.
-    pub fn stands_for<S: State>(&self, packed: &S, state: &evolution::State) -> bool {
-        let location = |counter| self.layout.get(packed, FieldId::new(counter)).index();
-        state.values.is_empty()
-            && state.counters.len() == self.structure.counters.len()
-            && state.counters.iter().enumerate().all(|(counter, at)| location(counter) == at.index())
+    /// How its states are stored.
+    pub fn packing(&self) -> &Packing {
+        &self.packing
     }
 
     /// Whether every agent has terminated.
     pub fn is_terminated<S: State>(&self, state: &S) -> bool {
         self.structure.agents.iter().all(|agent| {
-            let here = self.layout.get(state, component(agent.counter));
+            let here = self.packing.layout.get(state, component(agent.counter));
             let counter = &self.structure.counters[agent.counter];
             counter.locations.get(LocationId::new(here.index())).is_some_and(|location| location.is_final)
         })
@@ -157,7 +146,7 @@ impl<'a> Packed<'a> {
         let mut by_word: Vec<Assignment> = Vec::new();
         for (counter, location) in &triple.exit {
             let (word, mask, value) =
-                self.layout.assignment(component(*counter), Value::new(location.index()));
+                self.packing.layout.assignment(component(*counter), Value::new(location.index()));
             // Words come in the order of components.
             match by_word.last_mut() {
                 Some((own, own_mask, own_value)) if *own == word => {
@@ -172,9 +161,9 @@ impl<'a> Packed<'a> {
 
     /// Whether a join is enabled.
     fn is_enabled<S: State>(&self, state: &S, join: &Join) -> bool {
-        join.wanted
-            .iter()
-            .all(|(component, states)| states.binary_search(&self.layout.get(state, *component)).is_ok())
+        join.wanted.iter().all(|(component, states)| {
+            states.binary_search(&self.packing.layout.get(state, *component)).is_ok()
+        })
     }
 
     /// The state after a rule that is enabled, joins taken.
@@ -199,11 +188,7 @@ impl<'a> Packed<'a> {
 
     /// A state of the structure, packed.
     pub fn pack<S: State>(&self, state: &evolution::State) -> S {
-        let mut result = S::zero(self.words());
-        for (counter, location) in state.counters.iter().enumerate() {
-            self.layout.set(&mut result, FieldId::new(counter), Value::new(location.index()));
-        }
-        result
+        self.packing.pack(state, None)
     }
 }
 

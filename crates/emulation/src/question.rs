@@ -57,6 +57,13 @@ impl Condition {
         });
     }
 
+    /// Whether it speaks of the step before a state.
+    pub fn concerns_last_step(&self) -> bool {
+        let mut concerns = false;
+        self.each_did(&mut |_| concerns = true);
+        concerns
+    }
+
     /// Calls `each` with everything that has no parts. Without recursion, since conditions may be deep.
     pub(crate) fn each_atom(&self, mut each: impl FnMut(&Condition)) {
         let mut open = vec![self];

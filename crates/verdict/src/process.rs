@@ -66,6 +66,8 @@ pub struct Options {
     pub max_states: usize,
     /// From how many states on `always` and deadlock are decided without a labelled transition system.
     pub max_lts_states: usize,
+    /// How many bytes the states and tables of the explicit-state engine may use, in all workers of this process.
+    pub memory: Option<usize>,
     /// How many threads may explore; the answer does not depend on it.
     pub threads: usize,
     /// How long another verifier may take for a question, where the call has no limit of its own.
@@ -80,6 +82,7 @@ impl Default for Options {
             schedule: Schedule::Any,
             max_states: 1_000_000,
             max_lts_states: MAX_LTS_STATES,
+            memory: None,
             threads: 1,
             patience: None,
             budget: Budget::unlimited(),

@@ -59,6 +59,9 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     let selected = match found? {
         Ok(selected) => selected,
         Err(reason) => {
+            if let (Some(job), selected::NotSelected::Stopped(stop)) = (call.job, &reason) {
+                watch.run(&source.name, |budget| job.withdraw(*stop, &budget));
+            }
             call.session.raise(reason.exit());
             return Ok(());
         }

@@ -24,6 +24,8 @@ use crate::suite::support::seeds;
 
 use super::random::Generator;
 
+mod together;
+
 /// Random systems with more states are not compared.
 const MAX_STATES: usize = 400;
 
@@ -253,6 +255,17 @@ fn each_random(count: u64, checks: impl Fn(&str) -> String, mut each: impl FnMut
     }
 }
 
+fn safety_checks(action: &str) -> String {
+    format!(
+        "check one = always (!did {action} | did tau);\n\
+         check two = always !(did tau & can {action});\n\
+         check three = always (!terminated | did {action});\n\
+         check four = always !(can tau & can {action});\n\
+         check five = always (did {action} | terminated | can tau);\n\
+         check deadlock;\n"
+    )
+}
+
 /// The engine finds what can be violated by a run that ends, by a run as short as the interpreter's.
 #[test]
 fn the_engine_answers_as_the_interpreter_does() {
@@ -277,17 +290,7 @@ fn the_engine_answers_as_the_interpreter_does() {
         let system = super::system(&name);
         check(&name, &system, &explore(&system, usize::MAX, &budget).lts);
     }
-    let checks = |action: &str| {
-        format!(
-            "check one = always (!did {action} | did tau);\n\
-             check two = always !(did tau & can {action});\n\
-             check three = always (!terminated | did {action});\n\
-             check four = always !(can tau & can {action});\n\
-             check five = always (did {action} | terminated | can tau);\n\
-             check deadlock;\n"
-        )
-    };
-    each_random(400, checks, |seed, system, lts| check(&seed.to_string(), system, lts));
+    each_random(400, safety_checks, |seed, system, lts| check(&seed.to_string(), system, lts));
     assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
 }
 

@@ -172,7 +172,7 @@ impl Packed<'_> {
                     let Some(own) = split(self.structure, wanted(holders, triple)) else { return Ok(None) };
                     cubes.extend(own);
                 }
-                Cubes::new(&self.layout, &cubes, budget)?.map(Test::Can)
+                Cubes::new(&self.packing.layout, &cubes, budget)?.map(Test::Can)
             }
             Condition::Stuck => Some(Test::Stuck),
             Condition::Terminated => Some(Test::Terminated),
@@ -191,8 +191,9 @@ impl Packed<'_> {
 
     /// Recursion is bounded by the parser's limit on nesting. Whether the state is dead, where that is known.
     fn holds<S: State>(&self, test: &Test, state: &S, is_dead: Option<bool>) -> bool {
-        let is_at =
-            |component: &FieldId, states: &[Value]| states.contains(&self.layout.get(state, *component));
+        let is_at = |component: &FieldId, states: &[Value]| {
+            states.contains(&self.packing.layout.get(state, *component))
+        };
         match test {
             Test::Constant(value) => *value,
             Test::Can(cubes) => cubes.any_holds(state),
@@ -240,7 +241,7 @@ fn after(condition: &Condition, last: Option<LabelId>) -> Condition {
 
 /// Whether the condition holds in states without successors only. Recursion is bounded by the parser's limit
 /// on nesting.
-fn implies_stuck(condition: &Condition) -> bool {
+pub(super) fn implies_stuck(condition: &Condition) -> bool {
     match condition {
         Condition::Stuck => true,
         Condition::And(parts) => parts.iter().any(implies_stuck),

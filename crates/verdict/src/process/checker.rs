@@ -101,13 +101,15 @@ const MIN_RECHECK_STATES: usize = 1_000;
 
 /// What is known of the states.
 struct Known<'a> {
-    /// The triples, unless the states were found by the rules.
+    /// The triples, unless the states were found by the rules only.
     structure: Option<&'a Structure>,
     /// The states with their transitions.
     space: Space<'a>,
     /// What the engine found, and the checks that were searched for.
     search: Option<(Search, Vec<usize>)>,
     is_faithful: OnceCell<bool>,
+    /// The states in turn by the rules, for where the triples can't be shown to be faithful.
+    turns: OnceCell<Option<Lts>>,
     /// Whether `space` is what the triples define.
     is_right: OnceCell<Result<(), Fault>>,
 }
@@ -223,6 +225,15 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         let Options { schedule, max_states, budget, .. } = self.options;
         let is_wanted = *schedule == Schedule::RoundRobin;
         is_wanted.then(|| self.process.states_in_turn(*max_states, budget)).flatten()
+    }
+
+    /// Whether turns are taken, and the rules show that a check then holds.
+    fn holds_in_turn(&self, known: &Known<'_>, goal: &Goal, budget: &Budget) -> Result<bool, Stop> {
+        let turns = match &known.space {
+            Space::Turns(lts) => Some(lts),
+            _ => known.turns.get_or_init(|| self.in_turn()).as_ref(),
+        };
+        turns.map_or(Ok(false), |lts| Ok(find(lts, goal, Schedule::Any, budget)? == Finding::Holds))
     }
 
     /// What is known from the states `turns` that are reached in turn, or from all, which are more than
@@ -353,7 +364,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         match self.process.retrace(goal, schedule, &steps, loop_start, budget) {
             Ok(violation) => Ok(Ok(Status::Violated(violation))),
             Err(Mismatch::Stopped(stop)) => Err(stop),
-            Err(mismatch) => match self.by_rules(goal, budget)? {
+            Err(mismatch) => match self.by_rules(known, goal, budget)? {
                 Ok(Status::Proved(_)) => Ok(Err(InternalBug::Run(mismatch))),
                 other => Ok(other),
             },
@@ -361,7 +372,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
     }
 
     /// A proof from triples, where `recheck` is that of the states. If the triples can't be shown to be those
-    /// of the process, the rules decide.
+    /// of the process, or the states by the rules are at hand, the rules decide.
     fn proof(
         &self,
         known: &Known<'_>,
@@ -377,10 +388,11 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         budget.progress.enter(Phase::Certifying);
         // An agent alone may have far more states than the whole: then the rules are looked at for the whole.
         let limit = known.states().saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
-        if known.is_faithful(|structure| self.process.is_faithful(structure, limit, budget))? {
+        let has_rules = matches!(&known.space, Space::Turns(lts) if lts.incomplete.is_none());
+        if !has_rules && known.is_faithful(|structure| self.process.is_faithful(structure, limit, budget))? {
             return Ok(Ok(Status::Proved(ProcessProof::Rechecked)));
         }
-        Ok(match self.by_rules(goal, budget)? {
+        Ok(match self.by_rules(known, goal, budget)? {
             Ok(Status::Violated(_)) => Err(InternalBug::Proof(
                 "the rules of the process have a run that violates the check".to_owned(),
             )),
@@ -388,8 +400,17 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         })
     }
 
-    fn by_rules(&self, goal: &Goal, budget: &Budget) -> Result<Answered<P::Violation>, Stop> {
+    fn by_rules(
+        &self,
+        known: &Known<'_>,
+        goal: &Goal,
+        budget: &Budget,
+    ) -> Result<Answered<P::Violation>, Stop> {
         let Options { schedule, max_states, .. } = *self.options;
+        // After a search in turn, all states may be far too many.
+        if known.search.is_some() && self.holds_in_turn(known, goal, budget)? {
+            return Ok(Ok(Status::Proved(ProcessProof::Explored)));
+        }
         // By the rules states may be different that are one by triples.
         let limit = max_states.saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
         match self.process.decide_by_rules(goal, schedule, limit, budget) {
@@ -411,7 +432,14 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
 
 impl<'a> Known<'a> {
     fn new(structure: Option<&'a Structure>, space: Space<'a>, search: Option<(Search, Vec<usize>)>) -> Self {
-        Known { structure, space, search, is_faithful: OnceCell::new(), is_right: OnceCell::new() }
+        Known {
+            structure,
+            space,
+            search,
+            is_faithful: OnceCell::new(),
+            turns: OnceCell::new(),
+            is_right: OnceCell::new(),
+        }
     }
 
     /// Whether the triples are those of the process; found out once.

@@ -4,19 +4,21 @@
 //! structure ([`Evolution`]). Then it contains all reachable states, however it was found. Nothing of the
 //! search is used: no packed step, no table of states, no goal. Conditions are evaluated by their definition
 //! too. States are stored packed, but packing is not trusted: a state is in the set only if what is stored
-//! for it stands for it and no other ([`Packed::stands_for`]).
+//! for it stands for it and no other ([`Packing::stands_for`]). Where agents take turns, whose turn it is belongs
+//! to the state, and who may act is worked out here a second time.
 //!
 //! Where several processes each have a part of the set, each checks the steps from its own states. A successor
 //! that it does not have is sent to another, who must have it. So who keeps which state is not trusted either.
 
 use std::cell::OnceCell;
+use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, Scratch, State};
-use paramcheck_emulation::packed::Packed;
+use paramcheck_emulation::packed::Packing;
 use paramcheck_emulation::question::{Condition, Moment};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_nets::explore::cluster::Job;
@@ -49,6 +51,8 @@ pub(super) enum Fault {
 
 /// How many states a thread takes at a time.
 const CHUNK: usize = 1 << 10;
+/// After how many steps of one state the budget is looked at.
+const STEPS_PER_CHECK: usize = 1 << 6;
 
 /// Checks that `states` are an inductive invariant of the structure, in which no condition of `never` holds.
 /// With a `job`, it is the states of all its processes together, and all get the same result.
@@ -58,7 +62,7 @@ const CHUNK: usize = 1 << 10;
 pub(super) fn check_set<S: system::State>(
     job: Option<Job<'_>>,
     structure: &Structure,
-    packed: &Packed<'_>,
+    packing: &Packing,
     states: &[&S],
     never: &[&Condition],
     threads: usize,
@@ -66,9 +70,9 @@ pub(super) fn check_set<S: system::State>(
 ) -> Result<(), Fault> {
     let set: FxHashSet<Key<S>> = states.iter().map(|state| Key((*state).clone())).collect();
     // False where the state can't be stored.
-    let look_up = |state: &State, missing: &mut Vec<S>| {
-        let stored = Key(packed.pack::<S>(state));
-        let is_stored = packed.stands_for(&stored.0, state);
+    let look_up = |state: &State, turn, missing: &mut Vec<S>| {
+        let stored = Key(packing.pack::<S>(state, turn));
+        let is_stored = packing.stands_for(&stored.0, state, turn);
         if !set.contains(&stored) {
             missing.push(stored.0);
         }
@@ -76,29 +80,35 @@ pub(super) fn check_set<S: system::State>(
     };
     let evolution = Evolution::new(structure);
     // What concerns the step before is looked at after every step, the rest once in every state.
-    let (of_steps, of_states): (Vec<_>, Vec<_>) = never.iter().copied().partition(|condition| {
-        let mut concerns = false;
-        condition.each_did(&mut |_| concerns = true);
-        concerns
-    });
+    let (of_steps, of_states): (Vec<_>, Vec<_>) =
+        never.iter().copied().partition(|condition| condition.concerns_last_step());
     let judge = |never| Judge { structure, evolution: &evolution, never };
     let (steps, all) = (judge(&of_steps), judge(&of_states));
     let initial = evolution.initial().into_iter().map(|initial| {
         let mut missing = Vec::new();
-        if !look_up(&initial, &mut missing) {
+        if !look_up(&initial, packing.first_turn(), &mut missing) {
             return Err(Fault::Initial);
         }
-        steps.check(&initial, None).map(|()| missing)
+        steps.check(&initial, packing.first_turn(), None).map(|()| missing)
     });
     find_elsewhere(job, &set, initial, Fault::Initial, budget)?;
     let check = |stored: &S, memory: &mut Memory, missing: &mut Vec<S>| {
         let Memory { state, scratch, enabled } = memory;
-        packed.unpack_into(stored, state);
+        let actor = packing.unpack_into(stored, state).and_then(|turn| all.actor(state, turn));
+        let turn = actor.map(|actor| (actor + 1) % structure.agents.len() as u32);
         enabled.clear();
         let end = evolution.visit_successors(state, scratch, |id, next| {
+            if !all.is_of(actor, id) {
+                return ControlFlow::Continue(());
+            }
             enabled.push(id);
-            let found = if look_up(next, missing) {
-                steps.check(next, label(structure, id))
+            if enabled.len().is_multiple_of(STEPS_PER_CHECK)
+                && let Err(stop) = budget.check()
+            {
+                return ControlFlow::Break(Fault::Stopped(stop));
+            }
+            let found = if look_up(next, turn, missing) {
+                steps.check(next, turn, label(structure, id))
             } else {
                 Err(Fault::Open)
             };
@@ -228,10 +238,36 @@ struct Memory {
 }
 
 impl Judge<'_> {
+    /// The steps that are enabled, whoever has the turn.
+    fn enabled(&self, state: &State) -> Vec<TripleId> {
+        let mut steps = Vec::new();
+        let ControlFlow::Continue(()) =
+            self.evolution.visit_successors::<Infallible>(state, &mut Scratch::default(), |id, _| {
+                steps.push(id);
+                ControlFlow::Continue(())
+            });
+        steps
+    }
+
+    /// The first agent from `turn` on that can act.
+    fn actor(&self, state: &State, turn: u32) -> Option<u32> {
+        let steps = self.enabled(state);
+        let mut in_order = (turn..self.structure.agents.len() as u32).chain(0..turn);
+        in_order.find(|agent| steps.iter().any(|id| self.is_of(Some(*agent), *id)))
+    }
+
+    /// Whether `actor` takes part in a step, if anybody has to.
+    fn is_of(&self, actor: Option<u32>, id: TripleId) -> bool {
+        actor.is_none_or(|actor| self.structure.triples[id].agents.contains(&actor))
+    }
+
     /// Whether no condition holds in a state that the step `last` leads to.
-    fn check(&self, state: &State, last: Option<LabelId>) -> Result<(), Fault> {
+    fn check(&self, state: &State, turn: Option<u32>, last: Option<LabelId>) -> Result<(), Fault> {
         let enabled = OnceCell::new();
-        let find = || self.evolution.successors(state).into_iter().map(|(id, _)| id).collect();
+        let find = || {
+            let actor = turn.and_then(|turn| self.actor(state, turn));
+            self.enabled(state).into_iter().filter(|id| self.is_of(actor, *id)).collect()
+        };
         self.check_with(state, last, &|| enabled.get_or_init(find))
     }
 

@@ -162,6 +162,7 @@ impl InstanceQuestions<'_> {
         let search = SearchOptions {
             max_states: options.max_states,
             threads: options.threads,
+            memory: options.memory,
             ..SearchOptions::default()
         };
         let found = explore_net_on(

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_emulation::packed::PackedSystem;
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::system::{State, TransitionSystem};
 use paramcheck_process::model::{Atom, Formula, Goal, LabelId};
@@ -104,15 +103,15 @@ impl Unseen {
     ///
     /// # Errors
     /// The budget ended.
-    pub(crate) fn look_at<'s, S: State + 's>(
+    pub(crate) fn look_at<'s, S: State + 's, T: TransitionSystem<State = S>>(
         &mut self,
-        system: &PackedSystem<'_, S>,
+        system: &T,
         states: impl Iterator<Item = &'s S>,
         label: impl Fn(u32) -> Option<LabelId>,
         budget: &Budget,
     ) -> Result<(), Stop> {
         let mut step = budget.pace();
-        let mut scratch = Vec::new();
+        let mut scratch = T::Scratch::default();
         for state in states {
             if self.labels.is_empty() {
                 break;

@@ -5,15 +5,18 @@ use std::ops::ControlFlow;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{self, Evolution};
-use paramcheck_emulation::packed::{Packed, PackedSystem, Violation};
+use paramcheck_emulation::packed::{Interpreted, Packed, PackedSystem, Packing, Violation};
 use paramcheck_emulation::question::Condition;
 use paramcheck_emulation::states::{self, breadth_first};
+use paramcheck_emulation::triple::TripleId;
 use paramcheck_nets::explore::cluster::Job;
-use paramcheck_nets::explore::engine::{End, Exploration, SearchOptions, explore_on};
-use paramcheck_nets::explore::system::{State, TransitionSystem, Wide};
+use paramcheck_nets::explore::engine::{End, SearchOptions, explore_on};
+use paramcheck_nets::explore::system::{Goal, State, TransitionSystem};
+use paramcheck_nets::with_width;
 use paramcheck_process::semantics::check::RunStep;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::inductive::{self, Fault};
@@ -32,12 +35,9 @@ impl<'a> StateSpace<'a> {
     /// are more.
     pub fn new(structure: &'a Structure, max_states: usize, budget: &Budget) -> StateSpace<'a> {
         match Packed::new(structure, budget) {
-            Ok(Some(packed)) => match packed.words() {
-                1 => of_packed::<[u64; 1]>(structure, packed, max_states, budget),
-                2 => of_packed::<[u64; 2]>(structure, packed, max_states, budget),
-                3 | 4 => of_packed::<[u64; 4]>(structure, packed, max_states, budget),
-                _ => of_packed::<Wide>(structure, packed, max_states, budget),
-            },
+            Ok(Some(packed)) => {
+                with_width!(packed.words(), S => of_packed::<S>(structure, packed, max_states, budget))
+            }
             Ok(None) => {
                 let evolution = Evolution::new(structure);
                 let Some(initial) = evolution.initial().pop() else {
@@ -119,58 +119,96 @@ pub(super) struct Search {
     pub(crate) unseen: Option<Unseen>,
 }
 
-/// Searches for conditions that must never hold, in whatever order agents act. (Fairness excludes no
-/// beginning of a run, so the answer under it is the same.) No transitions are kept. Where all states are
-/// found, what they offer is struck out of `unseen`. `None` where the structure, or a condition, can't be
-/// packed. All processes of `job` get the same result.
-///
-/// # Errors
-/// The budget ended before there was anything to search.
-pub(super) fn search(
-    job: Option<Job<'_>>,
-    structure: &Structure,
-    conditions: &[&Condition],
-    unseen: Unseen,
-    options: &SearchOptions,
-    budget: &Budget,
-) -> Result<Option<Search>, Stop> {
-    let Some(packed) = Packed::new(structure, budget)? else { return Ok(None) };
-    let mut violations = Vec::new();
-    for condition in conditions {
-        let Some(violation) = Violation::new(&packed, condition, budget)? else { return Ok(None) };
-        violations.push(violation);
-    }
-    let job = job.map(|job| job.part(format!("{structure:?} {conditions:?}")));
-    let work = Work { job, structure, packed: &packed, conditions, violations: &violations, options, budget };
-    Ok(Some(match packed.words() {
-        1 => work.search::<[u64; 1]>(unseen),
-        2 => work.search::<[u64; 2]>(unseen),
-        3 | 4 => work.search::<[u64; 4]>(unseen),
-        _ => work.search::<Wide>(unseen),
-    }))
-}
-
-struct Work<'a> {
-    job: Option<Job<'a>>,
-    structure: &'a Structure,
-    packed: &'a Packed<'a>,
-    conditions: &'a [&'a Condition],
-    violations: &'a [Violation<'a>],
-    options: &'a SearchOptions,
-    budget: &'a Budget,
+/// A search for conditions that must never hold. No transitions are kept.
+#[derive(Clone, Copy)]
+pub(super) struct Work<'a> {
+    /// All its processes get the same result.
+    pub(super) job: Option<Job<'a>>,
+    pub(super) structure: &'a Structure,
+    pub(super) conditions: &'a [Condition],
+    /// Round-robin, or any order. (Fairness excludes no beginning of a run, so the answer under it is the same.)
+    pub(super) takes_turns: bool,
+    /// Where all states are found, what they offer is struck out of these.
+    pub(super) unseen: &'a Unseen,
+    pub(super) options: SearchOptions,
+    pub(super) budget: &'a Budget,
 }
 
 impl Work<'_> {
-    fn search<S: State>(&self, mut unseen: Unseen) -> Search {
+    /// Searches by tables where these can be made. Else the processes of a job interpret the triples, and one
+    /// machine gets `None`: it has the labelled transition system for that.
+    ///
+    /// # Errors
+    /// The budget ended before there was anything to search. The other processes have been told.
+    pub(super) fn search(self) -> Result<Option<Search>, Stop> {
+        let Work { structure, conditions, takes_turns, budget, .. } = self;
+        let job = self.job.map(|job| job.part((format!("{structure:?} {conditions:?}"), takes_turns)));
+        let work = Work { job, ..self };
+        match (work.by_tables(), job) {
+            (Ok(None), Some(_)) => Ok(work.interpreted()),
+            (Err(stop), Some(job)) => {
+                job.withdraw(stop, budget);
+                Err(stop)
+            }
+            (found, _) => found,
+        }
+    }
+
+    fn by_tables(&self) -> Result<Option<Search>, Stop> {
+        if self.takes_turns {
+            return Ok(None);
+        }
+        let Some(packed) = Packed::new(self.structure, self.budget)? else { return Ok(None) };
+        let mut violations = Vec::new();
+        for condition in self.conditions {
+            let Some(violation) = Violation::new(&packed, condition, self.budget)? else { return Ok(None) };
+            violations.push(violation);
+        }
+        Ok(Some(with_width!(packed.words(), S => self.explore(
+            &PackedSystem::<S>::new(&packed),
+            packed.packing(),
+            &violations.iter().map(Violation::goal).collect::<Vec<_>>(),
+            |action| packed.triple(action),
+            |goal, state, is_initial| violations[goal].last_action(state, is_initial),
+        ))))
+    }
+
+    fn interpreted(&self) -> Option<Search> {
+        let triples = Interpreted::new(self.structure, self.takes_turns)?;
+        Some(with_width!(triples.packing().words(), S => self.explore(
+            &triples.system::<S>(),
+            triples.packing(),
+            &self.conditions.iter().map(|never| triples.goal(never, self.budget)).collect::<Vec<_>>(),
+            |action| Some(TripleId::new(action as usize)),
+            |goal, state, is_initial| triples.last_action(&self.conditions[goal], state, is_initial),
+        )))
+    }
+
+    /// `triple` is that of an action. The run to a goal leads to the state that it was found in, and on by its
+    /// `last_action` where the condition is about a step.
+    fn explore<S: State>(
+        &self,
+        system: &impl TransitionSystem<State = S, Scratch: Send>,
+        packing: &Packing,
+        goals: &[Goal<'_, S>],
+        triple: impl Fn(u32) -> Option<TripleId>,
+        last_action: impl Fn(usize, &S, bool) -> Option<u32>,
+    ) -> Search {
         self.budget.progress.enter(Phase::Exploring);
-        let system = PackedSystem::<S>::new(self.packed);
-        let goals: Vec<_> = self.violations.iter().map(Violation::goal::<S>).collect();
-        let found = explore_on(self.job, &system, &goals, self.options, self.budget);
-        let runs: Vec<_> = (0..goals.len()).map(|goal| self.run(&system, &found, goal)).collect();
+        let found = explore_on(self.job, system, goals, &self.options, self.budget);
+        let triple = |action| self.structure.triples.get(triple(action)?);
+        let label = |action| triple(action)?.label();
+        let step = |action| Some(RunStep { label: label(action)?, agents: triple(action)?.agents.clone() });
+        let run = |goal| {
+            let trace = found.trace_to_goal(system, goal, self.options.threads)?;
+            let last = last_action(goal, &trace.last()?.1, trace.len() == 1);
+            trace.iter().filter_map(|(action, _)| *action).chain(last).map(step).collect()
+        };
+        let runs: Vec<Option<Vec<RunStep>>> = (0..goals.len()).map(run).collect();
         let incomplete = match found.end {
             End::Exhausted => None,
             End::Stopped(stop) => Some(Incomplete::Stopped(stop)),
-            // Every goal is decided in every state.
+            // Every goal is decided in every state, until the budget ends.
             End::StateLimit | End::TooLarge | End::Reached | End::Undecided => {
                 Some(Incomplete::States(self.options.max_states))
             }
@@ -178,22 +216,22 @@ impl Work<'_> {
         let mut recheck = Ok(());
         if incomplete.is_none() && runs.iter().any(Option::is_none) {
             let never = self.conditions.iter().zip(&runs).filter(|(_, run)| run.is_none());
-            let never: Vec<&Condition> = never.map(|(condition, _)| *condition).collect();
+            let never: Vec<&Condition> = never.map(|(condition, _)| condition).collect();
             let states: Vec<&S> = found.own_states().collect();
             self.budget.progress.enter(Phase::Certifying);
             recheck = inductive::check_set(
                 self.job,
                 self.structure,
-                self.packed,
+                packing,
                 &states,
                 &never,
                 self.options.threads,
                 self.budget,
             );
         }
-        let label = |action| self.structure.triples.get(self.packed.triple(action)?)?.label();
+        let mut unseen = self.unseen.clone();
         let is_looked_through = incomplete.is_none() && {
-            let looked = unseen.look_at(&system, found.own_states(), label, self.budget);
+            let looked = unseen.look_at(system, found.own_states(), label, self.budget);
             self.job.map_or(looked, |job| unseen.share(job, looked, self.budget)).is_ok()
         };
         Search {
@@ -204,24 +242,5 @@ impl Work<'_> {
             runs,
             recheck,
         }
-    }
-
-    /// The run to a goal: to the state that it was found in, and the step from there that the condition is
-    /// about.
-    fn run<S: State>(
-        &self,
-        system: &PackedSystem<'_, S>,
-        found: &Exploration<S>,
-        goal: usize,
-    ) -> Option<Vec<RunStep>> {
-        let trace = found.trace_to_goal(system, goal, self.options.threads)?;
-        let (_, end) = trace.last()?;
-        let last = self.violations.get(goal)?.last_action(end, trace.len() == 1);
-        let actions = trace.iter().filter_map(|(action, _)| *action).chain(last);
-        let step = |action| {
-            let triple = self.structure.triples.get(self.packed.triple(action)?)?;
-            Some(RunStep { label: triple.label()?, agents: triple.agents.clone() })
-        };
-        actions.map(step).collect()
     }
 }

@@ -17,6 +17,8 @@ use paramcheck_process::semantics::lts::Lts;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 
+mod together;
+
 fn load(text: &str) -> System {
     paramcheck_process::load(text, Ccs).system.unwrap()
 }
@@ -217,12 +219,12 @@ fn a_dropped_state_is_found() {
     let all: Vec<[u64; 1]> = all.iter().map(|state| packed.pack(state)).collect();
     assert_eq!(PackedSystem::<[u64; 1]>::new(&packed).initial(), [all[0]]);
     let check = |all: &[&[u64; 1]], never: &[&Condition], threads| {
-        let alone = check_set(None, &structure, &packed, all, never, threads, &budget);
+        let alone = check_set(None, &structure, packed.packing(), all, never, threads, &budget);
         let together = simulate(3, 1, |cluster| {
             let shape = cluster.shape();
             let own: Vec<_> =
                 all.iter().copied().filter(|state| shape.owner(*state) == shape.process).collect();
-            check_set(Some(Job::of(cluster)), &structure, &packed, &own, never, threads, &budget)
+            check_set(Some(Job::of(cluster)), &structure, packed.packing(), &own, never, threads, &budget)
         });
         assert_eq!(together, [alone; 3]);
         alone

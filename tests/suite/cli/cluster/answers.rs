@@ -76,7 +76,39 @@ fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
     assert!(models.iter().filter(|model| compare(&["verify", model]).unwrap() > 0).count() > 20);
     assert!(is_shared(&["verify", "examples/ccs/peterson.ccs", "--fair"]));
-    assert_eq!(compare(&["verify", "examples/ccs/peterson.ccs", "--schedule", "round-robin"]), Some(0));
+    let in_turn = |model: &str| is_shared(&["verify", model, "--schedule", "round-robin"]);
+    assert!(models.iter().step_by(3).filter(|model| in_turn(model)).count() > 5);
+    assert!(in_turn("tests/cases/found/round-robin-once.ccs"));
+}
+
+#[test]
+fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
+    // 257 times 257 ways to meet, of which a table has room for 65,536.
+    let sum = |action, name| (0..257).map(|way| format!("{action}.w{way}.{name}")).join(" + ");
+    let wide =
+        format!(r"P = {}; Q = {}; system (e.P | Q) \ {{a, e}} | b.c.0 | d.0;", sum("a", "P"), sum("'a", "Q"));
+    // More states in turn than are kept with their transitions.
+    let many = "P = a.P + b.Q; Q = c.P; system P ^ 11 | d.0 | (e.0 + f.0) ^ 4;".to_owned();
+    for (text, schedule) in [(wide, &[][..]), (many, &["--schedule", "round-robin"])] {
+        let folder = folder("cluster-interpreted");
+        let model =
+            file(&folder, "model.ccs", text + "check deadlock; check once = always !(did d & can d);");
+        let call = [&["verify", &model, "--json"], schedule].concat();
+        let (plain, levels) = (answer(&run(&call)), folder.join("levels"));
+        let resume = |limit: &[&str]| {
+            together(
+                &[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"], limit].concat(),
+                2,
+                1,
+            )
+        };
+        assert!(resume(&["--max-states", "3"]).iter().all(|run| run.code == 3));
+        assert!(!models(&levels, "-1-0.level").is_empty());
+        for run in resume(&[]) {
+            assert_eq!(answer(&run), plain);
+        }
+        assert!(!models(&levels, "-3-0.level").is_empty());
+    }
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! Deadlock and `always` by the explicit-state engine, which keeps no transitions and which several processes
-//! can share. All such checks are one search, and it comes before anything that a process does alone.
+//! can share. All such checks are searched for at once, before anything that a process does alone.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::question::{Condition, Demand, Question};
@@ -11,7 +11,7 @@ use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::Stop;
 
 use super::{Fault, Known, Options, Process, ProcessChecker, Space, Unseen};
-use crate::process::state_space::{Search, StateSpace, search};
+use crate::process::state_space::{Search, StateSpace, Work};
 
 impl<P: Process> ProcessChecker<'_, P> {
     /// What the engine finds, and for which checks; `None` where it can search for none.
@@ -21,51 +21,96 @@ impl<P: Process> ProcessChecker<'_, P> {
         structure: &Structure,
         goals: &[Goal],
     ) -> Result<Option<(Search, Vec<usize>)>, Stop> {
-        let Options { schedule, max_states, threads, ref budget, .. } = *self.options;
+        let Options { schedule, max_states, threads, memory, ref budget, .. } = *self.options;
         let never = |(check, goal)| match Question::demand_of(goal) {
             Some(Demand::Never(condition)) => Some((check, condition)),
             _ => None,
         };
         let (searched, conditions): (Vec<usize>, Vec<Condition>) =
             goals.iter().enumerate().filter_map(never).unzip();
-        // With turns, which steps are possible depends on more than the state.
-        if searched.is_empty() || schedule == Schedule::RoundRobin {
+        if searched.is_empty() {
             return Ok(None);
         }
-        let options = SearchOptions { threads, max_states, ..SearchOptions::default() };
-        let conditions: Vec<&Condition> = conditions.iter().collect();
-        let found = search(job, structure, &conditions, Unseen::new(goals), &options, budget)?;
-        Ok(found.map(|found| (found, searched)))
+        let work = Work {
+            job,
+            structure,
+            conditions: &conditions,
+            takes_turns: schedule == Schedule::RoundRobin,
+            unseen: &Unseen::new(goals),
+            options: SearchOptions { threads, max_states, memory, stops_at_goals: false },
+            budget,
+        };
+        let Some(mut found) = work.search()? else { return Ok(None) };
+        if work.takes_turns && matches!(found.incomplete, Some(Incomplete::States(_))) {
+            match without_counting_turns(work) {
+                Ok(whole) => found = whole.unwrap_or(found),
+                Err(stop) => found.incomplete = Some(stop.into()),
+            }
+        }
+        Ok(Some((found, searched)))
     }
 
     /// Explores with the other processes; `None` where there are none, or no check that they can share.
     pub(super) fn explore_together<'b>(&self, structure: &'b Structure, goals: &[Goal]) -> Option<Known<'b>> {
         let Options { schedule, max_states, max_lts_states, ref budget, .. } = *self.options;
-        let job = self.job?;
-        let known = |space, search| Some(Known::new(Some(structure), Space::Triples(space), search));
-        let empty = |incomplete| StateSpace::empty(structure, Some(incomplete));
-        let (mut found, searched) = match self.search(Some(job), structure, goals) {
+        let triples = |limit| Space::Triples(StateSpace::new(structure, limit, budget));
+        let empty = |incomplete| Space::Triples(StateSpace::empty(structure, Some(incomplete)));
+        let (mut found, searched) = match self.search(Some(self.job?), structure, goals) {
             Ok(found) => found?,
-            Err(stop) => {
-                job.withdraw(stop, budget);
-                return known(empty(stop.into()), None);
-            }
+            Err(stop) => return Some(Known::new(Some(structure), empty(stop.into()), None)),
         };
-        let is_small = found.states <= max_lts_states;
+        let (is_small, takes_turns) = (found.states <= max_lts_states, schedule == Schedule::RoundRobin);
+        let wants_transitions = is_small || searched.len() < goals.len();
         let space = match (found.incomplete, found.recheck) {
             (Some(Incomplete::Stopped(stop)), _) | (_, Err(Fault::Stopped(stop))) => empty(stop.into()),
-            _ if is_small || searched.len() < goals.len() => StateSpace::new(structure, max_states, budget),
+            _ if wants_transitions && takes_turns => self.explore(structure, goals).space,
+            _ if wants_transitions => triples(max_states),
+            // Many states with their turns may be few without.
+            _ if takes_turns => triples(max_lts_states),
             _ => empty(Incomplete::States(0)),
         };
-        // One machine reads the runs of a small system off its transitions, and so picks others among the shortest.
+        let mut known = Known::new(Some(structure), space, None);
+        let lts = known.lts();
+        let is_whole = takes_turns && lts.incomplete.is_none();
+        if is_whole {
+            if found.incomplete.is_some() {
+                // The rules have fewer states than the triples.
+                return Some(known);
+            }
+            // These are the states that one machine counts.
+            let mut unseen = Unseen::new(goals);
+            unseen.look_through(lts);
+            found = Search {
+                states: lts.states(),
+                transitions: lts.transition_count(),
+                unseen: Some(unseen),
+                ..found
+            };
+        }
+        // One machine reads its runs off these transitions, and so picks others among the shortest.
         for (check, run) in searched.iter().zip(&mut found.runs) {
-            if is_small
+            if (is_small || is_whole)
                 && (run.is_some() || found.incomplete.is_some())
-                && let Ok(Finding::Violated(path)) = find(&space.lts, &goals[*check], schedule, budget)
+                && let Ok(Finding::Violated(path)) =
+                    find(lts, &goals[*check], known.schedule(schedule), budget)
             {
                 *run = Some(path.steps);
             }
         }
-        known(space, Some((found, searched)))
+        known.search = Some((found, searched));
+        Some(known)
     }
+}
+
+/// In turn a state counts once for each turn. Where that made too many but all states, in any order, are within
+/// the limit, one machine has an answer. So the search in turn is then taken to its end. `None` where they are not.
+fn without_counting_turns(work: Work<'_>) -> Result<Option<Search>, Stop> {
+    let whole = |work: Work<'_>| match work.search()? {
+        Some(Search { incomplete: Some(Incomplete::Stopped(stop)), .. }) => Err(stop),
+        found => Ok(found.filter(|found| found.incomplete.is_none())),
+    };
+    let Some(all) = whole(Work { conditions: &[], takes_turns: false, ..work })? else { return Ok(None) };
+    let options = SearchOptions { max_states: usize::MAX, ..work.options };
+    let turns = whole(Work { job: work.job.map(|job| job.part("to the end")), options, ..work })?;
+    Ok(turns.map(|Search { runs, recheck, .. }| Search { runs, recheck, ..all }))
 }

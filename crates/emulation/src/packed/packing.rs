@@ -1,0 +1,76 @@
+//! How the states of a structure are stored: a bit field for each counter, and one for whose turn it is.
+
+use paramcheck_nets::explore::pack::{FieldId, Layout, Value};
+use paramcheck_nets::explore::system::State;
+use paramcheck_text::index::Idx;
+
+use crate::evolution;
+use crate::triple::{LocationId, Structure};
+
+/// The packed form of the states of a structure without variables. It knows nothing of steps.
+#[derive(Debug)]
+pub struct Packing {
+    pub(super) layout: Layout,
+    counters: usize,
+    turn: Option<FieldId>,
+}
+
+impl Packing {
+    /// `None` if the structure has variables or cases.
+    pub(super) fn new(structure: &Structure, takes_turns: bool) -> Option<Packing> {
+        if !structure.variables.is_empty() || structure.triples.iter().any(|triple| !triple.cases.is_empty())
+        {
+            return None;
+        }
+        let counts = structure.counters.iter().map(|counter| counter.locations.len());
+        let layout = Layout::of_counts(counts.chain(takes_turns.then_some(structure.agents.len())));
+        let counters = structure.counters.len();
+        Some(Packing { layout, counters, turn: takes_turns.then(|| FieldId::new(counters)) })
+    }
+
+    /// The words that a state takes.
+    pub fn words(&self) -> usize {
+        self.layout.words()
+    }
+
+    /// A state of the structure, with whose turn it is where agents take turns.
+    pub fn pack<S: State>(&self, state: &evolution::State, turn: Option<u32>) -> S {
+        let mut result = S::zero(self.words());
+        for (counter, location) in state.counters.iter().enumerate() {
+            self.layout.set(&mut result, FieldId::new(counter), Value::new(location.index()));
+        }
+        if let Some((field, turn)) = self.turn.zip(turn) {
+            self.layout.set(&mut result, field, Value::new(turn as usize));
+        }
+        result
+    }
+
+    /// Reads a packed state into `state`. Gives whose turn it is, where agents take turns.
+    pub fn unpack_into<S: State>(&self, packed: &S, state: &mut evolution::State) -> Option<u32> {
+        state.values.clear();
+        state.counters.clear();
+        state.counters.extend(self.locations(packed));
+        self.turn(packed)
+    }
+
+    /// Whether a packed state is read as this one, with this turn.
+    pub fn stands_for<S: State>(&self, packed: &S, state: &evolution::State, turn: Option<u32>) -> bool {
+        state.values.is_empty()
+            && self.turn(packed) == turn
+            && state.counters.len() == self.counters
+            && self.locations(packed).zip(&state.counters).all(|(read, at)| read == *at)
+    }
+
+    /// Whose turn it is at first, where agents take turns.
+    pub fn first_turn(&self) -> Option<u32> {
+        self.turn.map(|_| 0)
+    }
+
+    fn turn<S: State>(&self, packed: &S) -> Option<u32> {
+        self.turn.map(|field| self.layout.get(packed, field).index() as u32)
+    }
+
+    fn locations<S: State>(&self, packed: &S) -> impl Iterator<Item = LocationId> {
+        (0..self.counters).map(|at| LocationId::new(self.layout.get(packed, FieldId::new(at)).index()))
+    }
+}

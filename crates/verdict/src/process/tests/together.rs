@@ -1,0 +1,150 @@
+//! Several processes under round-robin, and at their limits.
+
+use paramcheck_emulation::packed::Interpreted;
+use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_nets::explore::engine::{SearchOptions, explore};
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use super::*;
+
+/// Four states, and eight with whose turn it is.
+const TWO_TURNS_EACH: &str = "P = a.P + b.Q; Q = c.Q + d.P; system P | P; check deadlock;";
+
+fn in_turn(max_states: usize) -> Options {
+    Options { schedule: Schedule::RoundRobin, max_states, max_lts_states: 1, ..Options::default() }
+}
+
+fn decision(job: Option<Job<'_>>, text: &str, options: &Options) -> Decision<Execution> {
+    let system = load(text);
+    decide_on(
+        job,
+        &ProcessChecks { name: "text", system: &system, checks: &system.checks },
+        true,
+        &[],
+        options,
+    )
+}
+
+/// How many states the only check is proved from, or why it is not.
+fn proved(job: Option<Job<'_>>, text: &str, options: &Options) -> Result<usize, NoAnswer> {
+    let mut found = decision(job, text, options);
+    match found.verdicts.remove(0).answers.remove(0).status {
+        Status::Proved(_) => {
+            assert!(job.is_none() || found.alone.is_empty());
+            Ok(found.explored.unwrap().states)
+        }
+        Status::Unknown(why) => Err(why),
+        Status::Violated(run) => panic!("{run:?}"),
+    }
+}
+
+#[test]
+fn turns_do_not_count_where_only_they_are_too_many() {
+    for (limit, right) in
+        [(8, Ok(8)), (7, Ok(4)), (4, Ok(4)), (3, Err(NoAnswer::Incomplete(Incomplete::States(3))))]
+    {
+        assert_eq!(proved(None, TWO_TURNS_EACH, &in_turn(limit)), right);
+        let found = simulate(2, 2, |cluster| proved(Some(Job::of(cluster)), TWO_TURNS_EACH, &in_turn(limit)));
+        assert_eq!(found, vec![right; 2]);
+    }
+}
+
+#[test]
+fn a_dropped_turn_is_found() {
+    let budget = Budget::unlimited();
+    let structure = paramcheck_emulation::process::encode(&load(TWO_TURNS_EACH), &budget).unwrap();
+    let triples = Interpreted::new(&structure, true).unwrap();
+    let found = explore(&triples.system::<[u64; 1]>(), &[], &SearchOptions::default(), &budget);
+    let all: Vec<_> = found.own_states().collect();
+    let check = |set: &[_], never: &[&Condition]| {
+        check_set(None, &structure, triples.packing(), set, never, 1, &budget)
+    };
+    let can = |name| {
+        Condition::Can(vec![structure.labels.enumerate().find(|(_, label)| *label == name).unwrap().0])
+    };
+    // In any order both can be.
+    assert_eq!((all.len(), check(&all, &[&Condition::And(vec![can("a"), can("c")])])), (8, Ok(())));
+    assert_eq!(check(&all, &[&can("c")]), Err(Fault::Bad));
+    for dropped in 0..all.len() {
+        assert!(check(&[&all[..dropped], &all[dropped + 1..]].concat(), &[]).is_err());
+    }
+}
+
+#[test]
+fn wrong_triples_prove_nothing_in_turn() {
+    let system = load(NEVER_B);
+    let process = ProcessChecks { name: "faulty", system: &system, checks: &system.checks };
+    let change = |structure: &mut Structure| {
+        let a = structure.labels.enumerate().find(|(_, label)| *label == "a").unwrap().0;
+        of_b(structure).into_iter().for_each(|id| structure.triples[id].action = Action::Step(a));
+    };
+    for max_lts_states in [1, MAX_LTS_STATES] {
+        simulate(2, 1, |cluster| {
+            let options = Options { max_lts_states, ..in_turn(100) };
+            let found = decide_on(Some(Job::of(cluster)), &Faulty { process, change }, true, &[], &options);
+            assert!(matches!(found.verdicts[0].bug, Some(InternalBug::Proof(_))));
+        });
+    }
+}
+
+#[test]
+fn where_an_agent_is_too_large_to_compare_the_rules_take_turns() {
+    let text = "P = c.P; system (((a.0) ^ 12; P) |[a]| a.0) | (b.0) ^ 12; check far = always !can c;";
+    let found = simulate(1, 2, |cluster| decision(Some(Job::of(cluster)), text, &in_turn(500)));
+    let status = &found[0].verdicts[0].answers[0].status;
+    assert!(matches!(status, Status::Proved(ProcessProof::Explored)), "{status:?}");
+}
+
+#[test]
+fn too_little_memory_in_one_process_ends_all() {
+    for schedule in [Schedule::Any, Schedule::RoundRobin] {
+        let found = simulate(2, 2, |cluster| {
+            let memory = (cluster.shape().process == 1).then_some(16);
+            proved(
+                Some(Job::of(cluster)),
+                TWO_TURNS_EACH,
+                &Options { schedule, memory, ..Options::default() },
+            )
+        });
+        assert_eq!(found, vec![Err(Stop::Memory.into()); 2]);
+    }
+}
+
+/// The time of process 1 is over after so many rounds.
+#[derive(Debug)]
+struct Ending<'a>(&'a dyn Cluster, AtomicUsize);
+
+impl Cluster for Ending<'_> {
+    fn shape(&self) -> Shape {
+        self.0.shape()
+    }
+
+    fn exchange(
+        &self,
+        stamp: Stamp,
+        parcels: Vec<Vec<Parcel>>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<Parcel>>, Stop> {
+        if self.1.fetch_sub(1, Ordering::Relaxed) == 1 && self.shape().process == 1 {
+            budget.switch.stop(Stop::Time);
+        }
+        self.0.exchange(stamp, parcels, budget)
+    }
+
+    fn checkpoints(&self) -> Option<&dyn Checkpoints> {
+        None
+    }
+}
+
+/// Three searches and a recheck.
+#[test]
+fn a_limit_after_any_round_is_named_by_the_others() {
+    let is_proved = |rounds: &usize| {
+        let found = simulate(2, 1, |cluster| {
+            proved(Some(Job::of(&Ending(cluster, AtomicUsize::new(*rounds)))), TWO_TURNS_EACH, &in_turn(4))
+        });
+        assert!(found.iter().all(|one| [Ok(4), Err(Stop::Time.into())].contains(one)), "{rounds}: {found:?}");
+        found[1].is_ok()
+    };
+    assert!((1..200).find(is_proved) > Some(20));
+}
