@@ -2,8 +2,8 @@
 //!
 //! Per file: first the verdicts, as in checking, then exploration, once for all errors, then the comparison.
 //! A contradiction is a bug of this program; it goes into a file as other bugs do.
-//!
-//! With `--shard` each question of each model is a piece.
+
+mod shard;
 
 use std::time::Instant;
 
@@ -40,23 +40,10 @@ pub(super) fn run(arguments: &CrosscheckArguments, console: &mut Console) -> Res
         files: &arguments.files,
         limits: &arguments.limits,
         style: session::Style { command: "crosscheck", is_json: arguments.json, is_quiet: arguments.quiet },
-        shard: arguments.shard.map(|shard| (shard, options(arguments))),
+        shard: arguments.shard.map(|shard| (shard, shard::options(arguments))),
     };
     session::each_file(&files, console, |session, watch, source| {
         Call { arguments, engine: &engine, plan: &plan, watch, session }.file(source)
-    })
-}
-
-/// The options in which all shards must agree.
-fn options(arguments: &CrosscheckArguments) -> serde_json::Value {
-    serde_json::json!({
-        "max-size": arguments.max_size,
-        "error": arguments.errors,
-        "live": arguments.live.lives,
-        "fairness": arguments.live.fairness.unwrap_or_default().word(),
-        "invariants": arguments.invariants.as_ref().map(|choice| format!("{choice:?}")),
-        "engine": format!("{:?}", arguments.engine),
-        "max-states": arguments.max_states,
     })
 }
 
@@ -76,24 +63,20 @@ impl Call<'_, '_> {
     /// Compares all verdicts about one file.
     fn file(&mut self, source: &SourceFile) -> Result<(), Failure> {
         let Some(system) = self.session.system(source) else { return Ok(()) };
-        let (errors, mut lives) =
+        let (errors, lives) =
             self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
-        let taken: Vec<usize> = (0..errors.len()).filter(|_| self.session.takes_next()).collect();
-        lives.retain(|_| self.session.takes_next());
-        if taken.is_empty() && lives.is_empty() {
-            Ok(())
-        } else {
-            self.compare(&system, source, (&errors, &taken), &lives)
+        match self.arguments.shard {
+            _ if errors.is_empty() && lives.is_empty() => Ok(()),
+            Some(_) => self.share(&system, source, &errors, &lives),
+            None => self.compare(&system, source, &errors, &lives),
         }
     }
 
-    /// Compares `lives`, and the `errors` at the positions `taken`. Exploration is for all errors, since they
-    /// decide together which instances differ.
     fn compare(
         &mut self,
         system: &System,
         source: &SourceFile,
-        (errors, taken): (&[NamedError], &[usize]),
+        errors: &[NamedError],
         lives: &[NamedLive],
     ) -> Result<(), Failure> {
         let mut report = Crosscheck::default();
@@ -112,32 +95,18 @@ impl Call<'_, '_> {
                 &style,
             ))?;
         }
-        let (verdicts, of_lives) =
-            self.verdicts(system, source, taken.iter().map(|&position| &errors[position]), lives);
+        let (verdicts, of_lives) = self.verdicts(system, source, errors, lives);
         let title = format!("{}: exploring", source.name);
         let seen = self.watch.run(&title, |budget| sweep(system, errors, self.plan, &budget));
         report.explored(errors, &seen);
         if report.end.is_some() {
             self.session.raise(Exit::Unknown);
         }
-        for (&position, verdict) in taken.iter().zip(&verdicts) {
-            let error = &errors[position];
-            let compared = match verdict {
-                Ok(verdict) => self.question(system, source, verdict, &seen, position),
-                Err(found) => {
-                    let path = self.session.bug((system, source), error, found, "");
-                    Compared { reproducer: path, ..Compared::bug(system, error, &seen, position, found) }
-                }
-            };
-            report.questions.push(compared);
+        for (position, asked) in errors.iter().zip(&verdicts).enumerate() {
+            report.questions.push(self.error(system, source, asked, &seen, position));
         }
         for (live, verdict) in lives.iter().zip(of_lives) {
-            let compared = verdict.and_then(|verdict| self.live(system, source, &verdict));
-            let mut compared = compared.unwrap_or_else(|bug| Compared::live_bug(live, &bug));
-            if !compared.agrees {
-                compared.reproducer = self.session.live_bug(source, live, &compared.text);
-            }
-            report.questions.push(compared);
+            report.questions.push(self.live(system, source, live, verdict));
         }
         let prefix = match style.detail {
             Detail::Quiet if self.arguments.files.len() == 1 => String::new(),
@@ -152,22 +121,18 @@ impl Call<'_, '_> {
         for question in &report.questions {
             self.session.lines(&text::crosscheck::compared(question, &prefix, &style))?;
         }
-        let questions = std::mem::take(&mut report.questions);
+        report.questions.drain(..).for_each(|question| self.session.document.add(question));
         self.session.found(report);
-        for question in questions {
-            self.session.document.add(question);
-            self.session.end_piece(Exit::AllProved)?;
-        }
         Ok(())
     }
 
     /// The verdicts, as in checking. They get half of the time that is left, so that something can be held
     /// against them.
-    fn verdicts<'e>(
+    fn verdicts(
         &self,
         system: &System,
         source: &SourceFile,
-        errors: impl Iterator<Item = &'e NamedError>,
+        errors: &[NamedError],
         lives: &[NamedLive],
     ) -> (Found<Verdict>, Found<LiveVerdict>) {
         let now = Instant::now();
@@ -191,11 +156,27 @@ impl Call<'_, '_> {
                 paramcheck_verdict::live::decide(system, live, choice, &options(budget))
             })
         };
-        (errors.map(of_error).collect(), lives.iter().map(of_live).collect())
+        (errors.iter().map(of_error).collect(), lives.iter().map(of_live).collect())
+    }
+
+    /// Compares what was found about a live property; a bug is written down.
+    fn live(
+        &mut self,
+        system: &System,
+        source: &SourceFile,
+        live: &NamedLive,
+        verdict: Result<LiveVerdict, InternalBug>,
+    ) -> Compared {
+        let compared = verdict.and_then(|verdict| self.search(system, source, &verdict));
+        let mut compared = compared.unwrap_or_else(|bug| Compared::live_bug(live, &bug));
+        if !compared.agrees {
+            compared.reproducer = self.session.live_bug(source, live, &compared.text);
+        }
+        compared
     }
 
     /// Holds the verdict about a live property against a search of its own.
-    fn live(
+    fn search(
         &mut self,
         system: &System,
         source: &SourceFile,
@@ -212,15 +193,22 @@ impl Call<'_, '_> {
         Ok(Compared::of_live(system, verdict, &seen, crosscheck::live::compare(verdict, &seen)))
     }
 
-    /// Holds one verdict against what was seen.
-    fn question(
+    /// Holds the verdict about an error against what was seen; a bug is written down.
+    fn error(
         &mut self,
         system: &System,
         source: &SourceFile,
-        verdict: &Verdict,
+        (error, verdict): (&NamedError, &Result<Verdict, InternalBug>),
         seen: &Observation,
         position: usize,
     ) -> Compared {
+        let verdict = match verdict {
+            Ok(verdict) => verdict,
+            Err(found) => {
+                let reproducer = self.session.bug((system, source), error, found, "");
+                return Compared { reproducer, ..Compared::bug(system, error, seen, position, found) };
+            }
+        };
         if let Status::Unknown(unknown) = &verdict.status
             && matches!(unknown.reason, Reason::Stopped(_) | Reason::MonaFailed { .. })
         {

@@ -91,11 +91,20 @@ pub(super) fn run(
     let session = Session::about(&arguments.file, style, console);
     let mut call = Call { arguments, job, session };
     if let Some(shard) = arguments.shard {
-        call.session.be_shard(shard, shard::options(arguments))?;
+        call.session.be_shard(shard, 1, shard::options(arguments))?;
     }
     let exit = call.run()?;
     call.session.raise(exit);
     call.session.finish()
+}
+
+/// The questions of one exploration.
+#[derive(Clone, Copy)]
+struct Asked<'a> {
+    errors: &'a [NamedError],
+    lives: &'a [NamedLive],
+    /// All errors of the call: a shard may be asked only some.
+    among: &'a [NamedError],
 }
 
 /// A call in progress.
@@ -167,12 +176,13 @@ impl Call<'_> {
             Ok(selection) => selection,
             Err(reason) => return Ok(reason.exit()),
         };
-        if let (Some(_), Selection::Sizes(sizes)) = (self.arguments.shard, &selection) {
-            return self.each_piece(&system, sizes, |call, piece| {
-                call.explore(&source, &system, (&errors, &lives), piece, None, &watch)
+        let asked = Asked { errors: &errors, lives: &lives, among: &errors };
+        if let (Some(shard), Selection::Sizes(sizes)) = (self.arguments.shard, &selection) {
+            return self.each_piece(shard, &system, asked, sizes, |call, asked, sizes| {
+                call.explore(&source, &system, asked, sizes, None, &watch)
             });
         }
-        self.explore(&source, &system, (&errors, &lives), &selection, target, &watch)
+        self.explore(&source, &system, asked, &selection, target, &watch)
     }
 
     /// The marking that `--marking` gives, if it is given; `None`, with the reason reported, where it is wrong.
@@ -196,7 +206,7 @@ impl Call<'_> {
         &mut self,
         source: &SourceFile,
         system: &System,
-        (errors, lives): (&[NamedError], &[NamedLive]),
+        Asked { errors, lives, among }: Asked<'_>,
         selection: &Selection,
         target: Option<(RewritingTree, Net, Marking)>,
         watch: &Watch,
@@ -219,8 +229,10 @@ impl Call<'_> {
         }
         note_alone(self.job, lives.iter().map(|live| &live.name), self.session.console);
         let formulas = errors.iter().map(|error| &error.formula);
-        let mut sweep =
-            Sweep::new(system, selection, formulas, self.options()).reduced(reduction).on(self.job);
+        let mut sweep = Sweep::new(system, selection, formulas, self.options())
+            .among(among.iter().map(|error| &error.formula))
+            .reduced(reduction)
+            .on(self.job);
         while sweep.end().is_none() {
             sweep.options = self.options();
             for instance in watch.run(&source.name, |budget| next_batch(&mut sweep, &budget)) {

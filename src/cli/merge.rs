@@ -31,7 +31,13 @@ pub(super) fn run(arguments: &MergeArguments, console: &mut Console) -> Result<E
         false => merged.summary(),
     })?;
     let exits = merged.exits.iter().map(|code| Exit::of_code(*code).unwrap_or(Exit::InputError));
-    Ok(exits.fold(Exit::AllProved, Exit::max))
+    let mut exit = exits.fold(Exit::AllProved, Exit::max);
+    for [file, question, text] in merged.contradictions() {
+        console.problem(&format!("bug in paramcheck, no answer about `{question}` of `{file}`: {text}"));
+        console.note("  = help: please report it, with the file that `crosscheck` writes without --shard");
+        exit = Exit::Bug;
+    }
+    Ok(exit)
 }
 
 fn read(path: &Path) -> Result<Named, files::Refused> {

@@ -7,6 +7,8 @@
 
 mod shard;
 
+pub(super) use shard::cut_sizes;
+
 use std::fmt::{Debug, Display};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -322,7 +324,7 @@ pub(super) fn each_file<F: Serialize, R: Serialize>(
     let deadline = call.limits.deadline(begin);
     let mut session = Session::new(call.style, console);
     if let Some((shard, options)) = call.shard.clone() {
-        session.be_shard(shard, options)?;
+        session.be_shard(shard, call.files.len(), options)?;
     }
     let read = |path: &PathBuf| (files::name(path), model::read_text(path, deadline));
     let inputs: Vec<_> = call.files.iter().map(read).collect();

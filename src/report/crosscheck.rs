@@ -7,7 +7,7 @@ mod live;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::report::explored::end_word;
 use crate::report::text::{self, Detail, Style, plural};
@@ -96,7 +96,7 @@ pub enum Asked {
 }
 
 /// An instance that reaches an error.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reached {
     /// The number of components.
     pub size: usize,
@@ -146,6 +146,15 @@ impl Crosscheck {
     }
 }
 
+impl Reached {
+    /// The instance by which the error at `position` was `seen` to be reached, if it was.
+    pub(super) fn smallest(system: &System, seen: &Observation, position: usize) -> Option<Reached> {
+        let reached = seen.smallest.get(position)?.as_deref()?;
+        let (size, steps) = (reached.tree.size(), reached.trace.steps.len());
+        Some(Reached { size, steps, term: print_term(system, &reached.tree) })
+    }
+}
+
 impl Compared {
     /// A question that has a verdict. Its error stands at `position` in `seen`.
     pub fn new(
@@ -155,10 +164,7 @@ impl Compared {
         position: usize,
         outcome: &Outcome,
     ) -> Self {
-        let (relation, text) = match outcome {
-            Ok(agreement) => (agreement_word(agreement), agreement_text(agreement, ["reach", "reaches"])),
-            Err(contradiction) => (contradiction_word(contradiction), contradiction.to_string()),
-        };
+        let (relation, text) = relation(outcome);
         let instance = match &verdict.status {
             Status::Violated(violated) => {
                 let (size, steps) = (violated.tree.size(), violated.trace.steps.len());
@@ -202,13 +208,8 @@ impl Compared {
     }
 
     fn unanswered(system: &System, error: &NamedError, seen: &Observation, position: usize) -> Self {
-        let smallest = seen.smallest.get(position).and_then(Option::as_deref);
         Compared {
-            smallest: smallest.map(|reached| Reached {
-                size: reached.tree.size(),
-                steps: reached.trace.steps.len(),
-                term: print_term(system, &reached.tree),
-            }),
+            smallest: Reached::smallest(system, seen, position),
             unreached_up_to: seen.excluded_up_to(position),
             ..Compared::blank(Asked::Error(error.name.clone()), print_formula(system, &error.formula))
         }
@@ -251,6 +252,14 @@ pub fn details(system: &System, verdict: &Verdict, seen: &Observation, position:
         }
     }
     text
+}
+
+/// The stable word for the outcome about an error, and the same in words.
+pub(super) fn relation(outcome: &Outcome) -> (&'static str, String) {
+    match outcome {
+        Ok(agreement) => (agreement_word(agreement), agreement_text(agreement, ["reach", "reaches"])),
+        Err(contradiction) => (contradiction_word(contradiction), contradiction.to_string()),
+    }
 }
 
 fn agreement_word(agreement: &Agreement) -> &'static str {

@@ -1,15 +1,17 @@
 //! Shards: the work of one call of `explore` or `crosscheck`, dealt out to several calls that never meet.
 //!
-//! Every shard cuts the work into the same [`Piece`]s and does every N-th. It prints a [`ShardDocument`], which
+//! Every shard cuts the work into the same [`Piece`]s and does every N-th of each model. It prints a [`ShardDocument`], which
 //! has another shape than an answer, so that no script takes it for one. [`merge`] makes the answer of all of
 //! them. What a piece is, is up to the command (`docs/sweeps.md`).
 
+pub mod compared;
 mod explored;
 pub mod merge;
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use xxhash_rust::xxh3::xxh3_128;
@@ -37,10 +39,19 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// Whether the piece of this number, from 0, is dealt to it.
-    fn has(self, piece: usize) -> bool {
-        piece % self.count + 1 == self.index
+    /// How many shards there are.
+    pub fn count(self) -> usize {
+        self.count
     }
+}
+
+/// For each piece of `model` the shard that does it, from 0, where `dealt` has the number of pieces per model.
+///
+/// Dealing begins with a model's last piece, which is the largest, and for each model at another shard. So the
+/// largest pieces are spread, whatever the numbers are.
+fn owners(dealt: &[usize], model: usize, shards: usize) -> impl Iterator<Item = usize> + use<> {
+    let first = model * (shards / dealt.len()).max(1);
+    (0..dealt[model]).rev().map(move |rank| (first + rank) % shards)
 }
 
 impl FromStr for Shard {
@@ -72,11 +83,23 @@ impl From<Shard> for String {
     }
 }
 
+/// Which part of the work on a model a piece is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Part {
+    /// The verdict about a question.
+    Question,
+    /// The exploration of the next sizes.
+    Sizes,
+    /// That of the same sizes as in the piece before, for the next share of the questions.
+    SameSizes,
+}
+
 /// What was found in one piece of the work.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Piece {
-    /// The position of its model among the files, from 0.
-    pub model: usize,
+    /// What it is.
+    pub part: Part,
     /// What the command adds to the report about the file.
     pub found: Option<Object>,
     /// Its results.
@@ -100,8 +123,8 @@ pub struct ShardDocument {
     models: BTreeMap<String, String>,
     /// The reports about the files, without what the command adds.
     files: Vec<Object>,
-    /// How many pieces all shards have together.
-    dealt: usize,
+    /// Per file, how many pieces all shards have together.
+    dealt: Vec<usize>,
     /// Its own, in order; `None` for one that was not begun, since the answer ends before it.
     pieces: Vec<Option<Piece>>,
     /// The exit code that it asks for, beside those of the pieces.
@@ -118,8 +141,8 @@ struct Head {
 }
 
 impl ShardDocument {
-    /// The document of a shard of `command`, before anything is dealt.
-    pub fn new(shard: Shard, command: &str, options: BTreeMap<String, Value>) -> Self {
+    /// The document of a shard of `command` about so many `files`, before anything is dealt.
+    pub fn new(shard: Shard, command: &str, files: usize, options: BTreeMap<String, Value>) -> Self {
         ShardDocument {
             format: FORMAT.to_owned(),
             written_by: Tool::default().version.to_owned(),
@@ -128,7 +151,7 @@ impl ShardDocument {
             options,
             models: BTreeMap::new(),
             files: Vec::new(),
-            dealt: 0,
+            dealt: vec![0; files],
             pieces: Vec::new(),
             exit: 0,
             checksum: String::new(),
@@ -140,10 +163,15 @@ impl ShardDocument {
         self.models.insert(model.name.clone(), checksum(&model.text));
     }
 
-    /// Deals the next piece. If it is this shard's, [`ShardDocument::add`] must be called for it.
-    pub fn takes_next(&mut self) -> bool {
-        self.dealt += 1;
-        self.shard.has(self.dealt - 1)
+    /// Deals out all `pieces` of the file at position `model`, and gives this shard's. [`ShardDocument::add`] must
+    /// be called for each of them.
+    ///
+    /// # Panics
+    /// There are not so many files.
+    pub fn deal<T>(&mut self, model: usize, pieces: Vec<T>) -> Vec<T> {
+        self.dealt[model] = pieces.len();
+        let dealt = pieces.into_iter().zip(owners(&self.dealt, model, self.shard.count));
+        dealt.filter(|(_, owner)| owner + 1 == self.shard.index).map(|(piece, _)| piece).collect()
     }
 
     /// Adds the next of its pieces; `None` where that was not begun.
@@ -194,6 +222,14 @@ impl ShardDocument {
         forget_measurements(&mut value);
         Ok(checksum(&value.to_string()))
     }
+}
+
+/// The same JSON as another type.
+///
+/// # Errors
+/// It has not the form of that type.
+pub fn converted<T: DeserializeOwned>(data: impl Serialize) -> serde_json::Result<T> {
+    serde_json::from_value(serde_json::to_value(data)?)
 }
 
 fn checksum(text: &str) -> String {

@@ -153,7 +153,8 @@ pub struct Verdict {
 }
 
 /// The name of an engine, as on the command line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum EngineName {
     /// [`paramcheck_invariants::direct`]
     Direct,

@@ -64,7 +64,7 @@ pub(crate) struct CrosscheckArguments {
     )]
     pub engine: EngineArgument,
 
-    /// Do the I-th of N shares of the models and questions, and print a result for `merge`
+    /// Do the I-th of N shares of the models, sizes and questions, and print a result for `merge`
     #[arg(long, value_name = "I/N")]
     pub shard: Option<Shard>,
 

@@ -113,7 +113,7 @@ Leave out states that don't matter:
     #[arg(long, conflicts_with_all = ["workers", "hosts", "checkpoint"])]
     pub watch: bool,
 
-    /// Do the I-th of N shares of the sizes, and print a result for `merge`
+    /// Do the I-th of N shares of the sizes and questions, and print a result for `merge`
     #[arg(long, value_name = "I/N", conflicts_with_all = ["instance", "tree", "candidate", "marking", "watch", "workers", "hosts", "checkpoint"])]
     pub shard: Option<Shard>,
 

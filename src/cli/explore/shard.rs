@@ -1,21 +1,22 @@
-//! `explore --shard`: the sizes are dealt out. One exploration answers all questions, so these stay together.
+//! `explore --shard`: the sizes are dealt out, and where shards would be idle, the questions too.
+//!
+//! One exploration answers all questions. Each share of them explores its sizes once more, so that pays only where
+//! a shard has nothing else to do.
 
 use std::ops::RangeInclusive;
 
+use itertools::Itertools;
 use serde_json::{Value, json};
 
+use paramcheck::report::shard::{Part, Shard};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::select::Selection;
 
-use super::Call;
+use super::{Asked, Call};
 use crate::cli::Failure;
 use crate::cli::args::explore::ExploreArguments;
 use crate::cli::exit::Exit;
-
-/// Larger sizes are taken to have instances. Finding out must be quick: no limit may cut it short, or shards
-/// would deal differently.
-const LOOK_UP_TO: usize = 128;
+use crate::cli::session::cut_sizes;
 
 /// The options in which all shards must agree.
 pub(super) fn options(arguments: &ExploreArguments) -> Value {
@@ -32,34 +33,40 @@ pub(super) fn options(arguments: &ExploreArguments) -> Value {
 }
 
 impl Call<'_> {
-    /// Calls `explore` on each piece of `sizes` that is this shard's, until one is not explored to its end.
+    /// Calls `explore` on each piece that is this shard's, until one is not explored to its end.
     pub(super) fn each_piece(
         &mut self,
+        shard: Shard,
         system: &System,
+        all: Asked<'_>,
         sizes: &RangeInclusive<usize>,
-        explore: impl Fn(&mut Self, &Selection) -> Result<Exit, Failure>,
+        explore: impl Fn(&mut Self, Asked<'_>, &Selection) -> Result<Exit, Failure>,
     ) -> Result<Exit, Failure> {
-        let mut pieces = pieces(system, sizes);
-        pieces.retain(|_| self.session.takes_next());
+        let sizes = cut_sizes(system, sizes);
+        let shares = (shard.count() / sizes.len()).min(all.errors.len() + all.lives.len()).max(1);
         let mut goes_on = true;
-        for piece in pieces {
+        for (sizes, share) in self.session.deal(sizes.into_iter().cartesian_product(0..shares).collect()) {
             if !goes_on {
                 self.session.skip_piece();
                 continue;
             }
-            let exit = explore(self, &Selection::Sizes(piece))?;
-            let found = self.session.document.file().and_then(|file| file.found.as_ref());
-            goes_on = found.is_some_and(|found| found.sizes.iter().all(|size| size.complete));
-            self.session.end_piece(exit)?;
+            // In turn, and not in blocks: live properties, which come last, are the most work.
+            let errors = dealt(all.errors, 0, share, shares);
+            let lives = dealt(all.lives, all.errors.len(), share, shares);
+            let exit =
+                explore(self, Asked { errors: &errors, lives: &lives, ..all }, &Selection::Sizes(sizes))?;
+            let found = self.session.document.file().and_then(|file| file.found.take());
+            goes_on = found.as_ref().is_some_and(|found| found.sizes.iter().all(|size| size.complete));
+            let results = std::mem::take(&mut self.session.document.results);
+            let part = if share == 0 { Part::Sizes } else { Part::SameSizes };
+            self.session.add_piece(part, found, results, exit)?;
         }
         Ok(Exit::AllProved)
     }
 }
 
-/// `sizes`, cut behind each that has an instance: else, where all sizes are even, one of two shards does all.
-fn pieces(system: &System, sizes: &RangeInclusive<usize>) -> Vec<RangeInclusive<usize>> {
-    let is_end =
-        |size: &usize| size == sizes.end() || *size > LOOK_UP_TO || trees(system, *size).next().is_some();
-    let mut start = *sizes.start();
-    sizes.clone().filter(is_end).map(|end| std::mem::replace(&mut start, end + 1)..=end).collect()
+/// Those of `questions`, numbered from `first`, that go to `share` of `shares`.
+fn dealt<T: Clone>(questions: &[T], first: usize, share: usize, shares: usize) -> Vec<T> {
+    let own = questions.iter().zip(first..).filter(|(_, number)| number % shares == share);
+    own.map(|(question, _)| question.clone()).collect()
 }

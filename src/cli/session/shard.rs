@@ -1,43 +1,73 @@
 //! A session that is one shard of a call: what it finds goes into pieces, and it prints a shard's document.
 
 use std::io;
+use std::ops::RangeInclusive;
 
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use paramcheck::report::shard::{Piece, Shard, ShardDocument};
+use paramcheck::report::shard::{Part, Piece, Shard, ShardDocument, converted};
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::enumerate::trees;
 
 use super::Session;
 use crate::cli::exit::Exit;
 
+/// Larger sizes are taken to have instances. Finding out must be quick: no limit may cut it short, or shards
+/// would deal differently.
+const LOOK_UP_TO: usize = 128;
+
+/// `sizes`, cut behind each that has an instance: else, where all sizes are even, one of two shards does all.
+pub(in crate::cli) fn cut_sizes(
+    system: &System,
+    sizes: &RangeInclusive<usize>,
+) -> Vec<RangeInclusive<usize>> {
+    let is_end =
+        |size: &usize| size == sizes.end() || *size > LOOK_UP_TO || trees(system, *size).next().is_some();
+    let mut start = *sizes.start();
+    sizes.clone().filter(is_end).map(|end| std::mem::replace(&mut start, end + 1)..=end).collect()
+}
+
 impl<F: Serialize, R: Serialize> Session<'_, F, R> {
-    /// Makes it a shard. `options` is an object with those of the command in which all shards must agree.
-    pub(in crate::cli) fn be_shard(&mut self, shard: Shard, mut options: Value) -> io::Result<()> {
+    /// Makes it a shard of a call about so many `models`. `options` is an object with those of the command in
+    /// which all shards must agree.
+    pub(in crate::cli) fn be_shard(
+        &mut self,
+        shard: Shard,
+        models: usize,
+        mut options: Value,
+    ) -> io::Result<()> {
         options["deny"] = self.console.denied_codes().into();
-        self.shard = Some(ShardDocument::new(shard, self.document.command, converted(options)?));
+        self.shard = Some(ShardDocument::new(shard, self.document.command, models, converted(options)?));
         Ok(())
     }
 
-    /// Whether the next piece of the work is to be done here. A session that is no shard does all.
-    pub(in crate::cli) fn takes_next(&mut self) -> bool {
-        self.shard.as_mut().is_none_or(ShardDocument::takes_next)
+    /// Deals out all `pieces` of the current file, the largest last, and gives those that are to be done here.
+    /// Each of these must be added or skipped, in this order.
+    pub(in crate::cli) fn deal<T>(&mut self, pieces: Vec<T>) -> Vec<T> {
+        match &mut self.shard {
+            Some(shard) => shard.deal(self.document.files.len().saturating_sub(1), pieces),
+            None => pieces,
+        }
     }
 
-    /// In a shard, makes a piece of what was added to the document since the last one.
-    pub(in crate::cli) fn end_piece(&mut self, exit: Exit) -> io::Result<()> {
-        let Some(shard) = &mut self.shard else { return Ok(()) };
-        shard.add(Some(Piece {
-            model: self.document.files.len().saturating_sub(1),
-            found: converted(self.document.file().and_then(|file| file.found.take()))?,
-            results: converted(std::mem::take(&mut self.document.results))?,
-            exit: exit.code(),
-        }));
+    /// Adds what was found in the next piece.
+    pub(in crate::cli) fn add_piece(
+        &mut self,
+        part: Part,
+        found: Option<F>,
+        results: impl Serialize,
+        exit: Exit,
+    ) -> io::Result<()> {
+        if let Some(shard) = &mut self.shard {
+            let (found, results) = (converted(found)?, converted(results)?);
+            shard.add(Some(Piece { part, found, results, exit: exit.code() }));
+        }
         self.raise(failure(exit));
         Ok(())
     }
 
-    /// In a shard, leaves out a piece that was taken.
+    /// Leaves out the next piece.
     pub(in crate::cli) fn skip_piece(&mut self) {
         if let Some(shard) = &mut self.shard {
             shard.add(None);
@@ -58,9 +88,4 @@ impl<F: Serialize, R: Serialize> Session<'_, F, R> {
 /// What `exit` says beside an answer.
 fn failure(exit: Exit) -> Exit {
     if exit >= Exit::InputError { exit } else { Exit::AllProved }
-}
-
-/// The same JSON as another type.
-fn converted<T: DeserializeOwned>(data: impl Serialize) -> serde_json::Result<T> {
-    serde_json::from_value(serde_json::to_value(data)?)
 }

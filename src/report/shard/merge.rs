@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::Value;
 use thiserror::Error;
 
-use super::{Object, Piece, ShardDocument, explored};
+use super::{Object, Piece, ShardDocument, compared, explored, owners};
 use crate::report::document::{SCHEMA_VERSION, Tool};
 use crate::report::text::plural;
 
@@ -126,19 +126,24 @@ fn join(shards: Vec<ShardDocument>) -> Option<Merged> {
         exits: shards.iter().map(|shard| shard.exit).collect(),
     };
     shards.iter().try_for_each(|shard| merged.add_diagnostics(&shard.files))?;
-    let mut pieces = as_dealt(shards)?;
-    if merged.command == "explore" && !pieces.is_empty() {
-        pieces = vec![explored::join(pieces, usize::try_from(limit?).ok()?)];
+    for (model, pieces) in as_dealt(shards)?.into_iter().enumerate().filter(|(_, all)| !all.is_empty()) {
+        let all = match merged.command.as_str() {
+            "explore" => explored::join(pieces, usize::try_from(limit?).ok()?)?,
+            _ => compared::join(pieces)?,
+        };
+        merged.files.get_mut(model)?.extend(all.found.into_iter().flatten());
+        merged.results.extend(all.results);
+        merged.exits.push(all.exit);
     }
-    pieces.into_iter().try_for_each(|piece| merged.add(piece?))?;
     Some(merged)
 }
 
-/// All pieces, in the order in which they were dealt.
-fn as_dealt(shards: Vec<ShardDocument>) -> Option<Vec<Option<Piece>>> {
-    let (dealt, count) = (shards.first()?.dealt, shards.len());
+/// Per model all its pieces, in their order.
+fn as_dealt(shards: Vec<ShardDocument>) -> Option<Vec<Vec<Option<Piece>>>> {
+    let (dealt, count) = (shards.first()?.dealt.clone(), shards.len());
     let mut hands = shards.into_iter().map(|shard| shard.pieces.into_iter()).collect_vec();
-    let pieces = (0..dealt).map(|number| hands[number % count].next()).collect::<Option<_>>()?;
+    let of_model = |model| owners(&dealt, model, count).map(|owner| hands[owner].next()).collect();
+    let pieces = (0..dealt.len()).map(of_model).collect::<Option<_>>()?;
     hands.iter().all(|hand| hand.as_slice().is_empty()).then_some(pieces)
 }
 
@@ -156,18 +161,10 @@ impl Merged {
         Some(())
     }
 
-    fn add(&mut self, piece: Piece) -> Option<()> {
-        let file = self.files.get_mut(piece.model)?;
-        // Several shards of `crosscheck` may explore one model. Only the least of that holds for all its errors.
-        let extent = |found: &Object| found.get("explored_up_to").and_then(Value::as_u64);
-        if let Some(found) = piece.found
-            && (extent(file).is_none() || extent(&found) < extent(file))
-        {
-            file.extend(found);
-        }
-        self.results.extend(piece.results);
-        self.exits.push(piece.exit);
-        Some(())
+    /// The contradictions of `crosscheck`, which are bugs: of each the file, the question, and what contradicts.
+    pub fn contradictions(&self) -> impl Iterator<Item = [&str; 3]> {
+        let wrong = self.results.iter().filter(|result| result.get("agrees") == Some(&Value::Bool(false)));
+        wrong.map(|result| [word(result, "file"), name(result), word(result, "text")])
     }
 
     /// Lines for a person: per file how far it was explored, its diagnostics, and a line per question.
@@ -181,8 +178,7 @@ impl Merged {
                 let _ = writeln!(lines, "  {severity}[{code}]: {message}");
             }
             for result in self.results.iter().filter(|result| result.get("file") == file.get("file")) {
-                let name = word(result, if result.contains_key("live") { "live" } else { "error" });
-                let _ = writeln!(lines, "  {name}: {}", answer(result));
+                let _ = writeln!(lines, "  {}: {}", name(result), answer(result));
             }
         }
         lines
@@ -201,6 +197,10 @@ fn extent(file: &Object) -> String {
         let _ = write!(text, "; cut short ({})", word(file, "end"));
     }
     text
+}
+
+fn name(result: &Object) -> &str {
+    word(result, if result.contains_key("live") { "live" } else { "error" })
 }
 
 fn answer(result: &Object) -> String {

@@ -1,5 +1,7 @@
 //! `--shard` and `merge`: the shards of a call together answer as the call does, and nothing else is merged.
 
+mod dealing;
+
 use std::fs;
 use std::path::Path;
 
@@ -41,13 +43,17 @@ fn answer(run: &Run) -> (Value, i32) {
     (document, run.code)
 }
 
+/// The files with the results of all shards, the last first.
+fn shards(folder: &Path, line: &str, count: usize) -> Vec<String> {
+    (1..=count).rev().map(|index| shard(folder, line, index, count)).collect()
+}
+
 fn assert_same(folder: &Path, line: &str, code: i32) {
     let whole = answer(&call(&format!("{line} --json")));
     assert_eq!(whole.1, code, "{line}");
-    // No call here has 11 pieces.
+    // No model here has 11 sizes.
     for count in [1, 2, 3, 11] {
-        let results: Vec<_> = (1..=count).rev().map(|index| shard(folder, line, index, count)).collect();
-        assert_eq!(answer(&merged(&results)), whole, "{line}, in {count}");
+        assert_eq!(answer(&merged(&shards(folder, line, count))), whole, "{line}, in {count}");
     }
 }
 
@@ -73,12 +79,26 @@ fn shards_crosscheck_as_one_call() {
     let folder = folder("shards-crosscheck");
     for (line, code) in [
         ("examples/rings/traffic-lights.rs examples/rings/token-timeout.rs", 0),
-        ("examples/ring.rs --max-states 6", 3),
+        ("examples/ring.rs --max-states 1 --error deadlock", 3),
+        ("examples/ring.rs --error now=#idle==2 --error later=#idle==7 --live served=idle~>busy", 0),
+        ("examples/structure/tasks.rs examples/philosophers/alt-philo-sym.rs", 0),
         ("missing.rs examples/ring.rs --error deadlock", 2),
         (&format!("{THIEF} --error deadlock --deny warnings"), 2),
     ] {
         assert_same(&folder, &format!("crosscheck --max-size 4 {line}"), code);
     }
+}
+
+/// The first size is within the limit, the second only by itself, the third not at all.
+#[test]
+fn each_size_of_a_crosscheck_has_the_limit_of_states() {
+    let folder = folder("shards-states");
+    let line = "crosscheck examples/ring.rs --max-size 6 --max-states 3";
+    let extent = |(document, code): (Value, i32)| (document["files"][0]["explored_up_to"].clone(), code);
+    assert_eq!(extent(answer(&call(&format!("{line} --json")))), (2.into(), 3));
+    let [one, several] = [1, 4].map(|count| answer(&merged(&shards(&folder, line, count))));
+    assert_eq!(one, several);
+    assert_eq!(extent(one), (3.into(), 3));
 }
 
 #[test]

@@ -147,15 +147,27 @@ pub fn explore_net_on(
     options: &SearchOptions,
     budget: &Budget,
 ) -> NetExploration {
-    let job = job.map(|job| job.part(("errors", errors, reduction)));
+    explore_net_among(job, system, net, (errors, errors), reduction, options, budget)
+}
+
+/// As [`explore_net_on`] for `all` errors, which decide what can be reduced. Only `errors` are evaluated.
+pub(super) fn explore_net_among(
+    job: Option<Job<'_>>,
+    system: &System,
+    net: &Net,
+    (errors, all): (&[&ErrorFormula], &[&ErrorFormula]),
+    reduction: Reduction,
+    options: &SearchOptions,
+    budget: &Budget,
+) -> NetExploration {
+    let job = job.map(|job| job.part(("errors", errors, all, reduction)));
     let unprepared = |stop| {
         job.inspect(|job| job.withdraw(stop, budget));
         NetExploration::nothing(End::Stopped(stop), errors.len())
     };
     let layout = Layout::new(net);
-    let mut reduction = reduction.sound_for(errors);
-    let symmetry =
-        reduction.symmetry.then(|| Symmetry::new(system, net, &layout, errors, budget)).transpose();
+    let mut reduction = reduction.sound_for(all);
+    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, &layout, all, budget)).transpose();
     let symmetry = match symmetry {
         Ok(symmetry) => symmetry.filter(|symmetry| !symmetry.families().is_empty()),
         Err(stop) => return unprepared(stop),

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use crate::explore::Reach;
 use crate::explore::cluster::Job;
 use crate::explore::engine::{End, SearchOptions};
-use crate::explore::search::{NetExploration, Reduction, explore_net_on};
+use crate::explore::search::{NetExploration, Reduction, explore_net_among};
 use crate::explore::trace::Trace;
 use crate::instance::net::Net;
 use crate::instance::select::{Nets, Part, Selection};
@@ -80,6 +80,8 @@ pub struct SizeTotal {
 pub struct Sweep<'a> {
     system: &'a System,
     errors: Vec<&'a ErrorFormula>,
+    /// The errors that decide which instances differ, and what can be reduced.
+    among: Vec<&'a ErrorFormula>,
     signature: Signature,
     reduction: Reduction,
     job: Option<Job<'a>>,
@@ -110,6 +112,7 @@ impl<'a> Sweep<'a> {
         Sweep {
             system,
             signature: Signature::of(errors.iter().copied()),
+            among: errors.clone(),
             errors,
             reduction: Reduction::default(),
             job: None,
@@ -140,6 +143,12 @@ impl<'a> Sweep<'a> {
     /// The same, but at most `max_states` markings in all instances together.
     pub fn within(self, max_states: usize) -> Sweep<'a> {
         Sweep { left: max_states, ..self }
+    }
+
+    /// The same, with the instances and reductions of a sweep for `all` errors, of which its own are some.
+    pub fn among(self, all: impl IntoIterator<Item = &'a ErrorFormula>) -> Sweep<'a> {
+        let among: Vec<_> = all.into_iter().collect();
+        Sweep { signature: Signature::of(among.iter().copied()), among, ..self }
     }
 
     /// The same, each instance reduced as far as that is sound for the errors.
@@ -231,8 +240,8 @@ impl<'a> Sweep<'a> {
             let max_states = self.options.max_states.min(self.left);
             let options = SearchOptions { max_states, ..self.options };
             let job = self.job.map(|job| job.part(&tree));
-            let found =
-                explore_net_on(job, self.system, &net, &self.errors, self.reduction, &options, budget);
+            let errors = (&self.errors[..], &self.among[..]);
+            let found = explore_net_among(job, self.system, &net, errors, self.reduction, &options, budget);
             if found.end != End::Exhausted {
                 self.end = Some(found.end);
                 if found.states == 0 {

@@ -2,8 +2,9 @@
 
 use thiserror::Error;
 
+use super::claim::Claim;
 use super::sweep::{Observation, Plan};
-use crate::{EngineName, Finding, Status, Verdict};
+use crate::{EngineName, Status, Verdict};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -156,73 +157,27 @@ pub fn compare(
     budget: &Budget,
 ) -> Result<Agreement, Contradiction> {
     let error = &verdict.error;
-    let name = || error.name.clone();
-    smallest_instance(verdict, seen)?;
-    let up_to = seen.excluded_up_to(position);
-    let reached = seen.smallest.get(position).and_then(Option::as_deref);
-    if let Some(reached) = reached {
+    if let Some(reached) = seen.smallest.get(position).and_then(Option::as_deref) {
         check_trace(system, error, reached)?;
-        let (size, steps) = (reached.tree.size(), reached.trace.steps.len());
-        let prover = verdict.engines.iter().find(|run| run.finding == Finding::Proved);
-        if let Some(engine) = prover.map(|run| run.engine).or(proved_by(verdict)) {
-            return Err(Contradiction::ProvedButReached { error: name(), engine, size, steps });
-        }
     }
-    match &verdict.status {
-        Status::Proved(_) => Ok(Agreement::ProvedAndUnreached { up_to }),
-        Status::Violated(violated) => {
-            let (size, steps) = (violated.tree.size(), violated.trace.steps.len());
-            if size <= up_to {
-                return Err(Contradiction::ViolatedButUnreached { error: name(), size, up_to });
-            }
-            if size <= plan.max_size
-                && violated.is_shortest
-                && let Some(shortest) = shortest(system, error, &violated.tree, plan, budget)?
-                && shortest != steps
-            {
-                return Err(Contradiction::TraceLength { error: name(), claimed: steps, shortest });
-            }
-            Ok(match reached.map(|reached| reached.tree.size()) {
-                Some(smallest) if smallest == size => Agreement::ViolatedAndReached { size, steps },
-                Some(smallest) if smallest < size => Agreement::ViolatedButSmaller { size, smallest },
-                _ => Agreement::ViolatedBeyond { size, up_to },
-            })
-        }
-        Status::Unknown(unknown) => match reached {
-            None => Ok(Agreement::UnknownAndUnreached { up_to }),
-            Some(reached) => {
-                let (size, steps) = (reached.tree.size(), reached.trace.steps.len());
-                let claimed = unknown.explored.up_to_size;
-                if size <= claimed {
-                    let error = name();
-                    return Err(Contradiction::ExploredButReached { error, up_to: claimed, size, steps });
-                }
-                Ok(Agreement::UnknownButReached { size, steps })
-            }
-        },
+    let agreement = Claim::of(verdict).against(&seen.facts(position))?;
+    if let Status::Violated(violated) = &verdict.status
+        && violated.tree.size() <= plan.max_size
+        && violated.is_shortest
+        && let Some(shortest) = shortest(system, error, &violated.tree, plan, budget)?
+        && shortest != violated.trace.steps.len()
+    {
+        let claimed = violated.trace.steps.len();
+        return Err(Contradiction::TraceLength { error: error.name.clone(), claimed, shortest });
     }
-}
-
-/// The engine that answers for a verdict *proved* of which none is known.
-fn proved_by(verdict: &Verdict) -> Option<EngineName> {
-    let engine = verdict.engines.first().map_or(EngineName::Direct, |run| run.engine);
-    matches!(verdict.status, Status::Proved(_)).then_some(engine)
-}
-
-/// Whether the smallest instance of the verdict is the smallest that exploration found.
-fn smallest_instance(verdict: &Verdict, seen: &Observation) -> Result<(), Contradiction> {
-    let claimed = verdict.smallest.size();
-    let wrong = seen.sizes.iter().filter(|total| total.is_complete).find(|total| {
-        (total.size < claimed && total.instances > 0) || (total.size == claimed && total.instances == 0)
-    });
-    wrong.map_or(Ok(()), |total| {
-        let (size, instances) = (total.size, total.instances);
-        Err(Contradiction::SmallestInstance { claimed, size, instances })
-    })
+    Ok(agreement)
 }
 
 /// Replays the trace of exploration by the plain semantics, in a net of its own.
-fn check_trace(system: &System, error: &NamedError, reached: &ReachedError) -> Result<(), Contradiction> {
+///
+/// # Errors
+/// It is no trace to `error`.
+pub fn check_trace(system: &System, error: &NamedError, reached: &ReachedError) -> Result<(), Contradiction> {
     let wrong = |reason: String| Err(Contradiction::Exploration { error: error.name.clone(), reason });
     let net = unfold(system, &reached.tree);
     match replay(&net, &reached.trace) {
