@@ -50,7 +50,7 @@ impl Call<'_> {
                 self.session.skip_piece();
                 continue;
             }
-            // In turn, and not in blocks: live properties, which come last, are the most work.
+            // In turn, and not in blocks: questions that stand together tend to be as much work.
             let errors = dealt(all.errors, 0, share, shares);
             let lives = dealt(all.lives, all.errors.len(), share, shares);
             let exit =
