@@ -25,6 +25,7 @@ use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::columns;
+use paramcheck_text::limits::Stop;
 use paramcheck_verdict::process::InstanceRun;
 
 pub use live::LiveReport;
@@ -58,7 +59,7 @@ pub struct Explored {
     /// How many more were explored than are listed.
     pub left_out: usize,
     /// A stable word: `complete`, or why the exploration ended early: `state-limit`, `time-limit`,
-    /// `memory-limit`, `interrupted` or `too-large`.
+    /// `memory-limit`, `interrupted`, `process-lost` or `too-large`.
     pub end: &'static str,
 }
 
@@ -463,14 +464,12 @@ fn no_stubborn_sets(wanted: Reduction, errors: &[NamedError]) -> Option<String> 
     ))
 }
 
-fn end_text(end: &str) -> &'static str {
+/// An [`end_word`] for a person.
+fn end_text(end: &str) -> String {
     match end {
-        "state-limit" => "the limit of states was reached (`--max-states`)",
-        "time-limit" => "the time limit was reached",
-        "memory-limit" => "the memory limit was reached",
-        "interrupted" => "interrupted",
-        "too-large" => "the instance has too many transitions",
-        _ => "complete",
+        "state-limit" => "the limit of states was reached (`--max-states`)".to_owned(),
+        "too-large" => "the instance has too many transitions".to_owned(),
+        _ => Stop::of_word(end).map_or_else(|| end.to_owned(), |stop| stop.to_string()),
     }
 }
 
@@ -488,4 +487,23 @@ fn dead(dead: u64, terminated: u64) -> String {
 
 fn count(number: u64) -> usize {
     usize::try_from(number).unwrap_or(usize::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{End, Explored, Stop, Style};
+    use paramcheck_model::lower::load;
+
+    #[test]
+    fn every_early_end_is_said_in_words() {
+        let model = "component A { states a; init a; a -go-> a; } Top() <- new x . <go(x)> (A(x));";
+        let system = load(model).system.unwrap();
+        for end in Stop::ALL.map(End::Stopped).into_iter().chain([End::StateLimit, End::TooLarge]) {
+            let mut report = Explored::new(&system, &[]);
+            report.finish(&[], end);
+            let said = report.summary(true, &Style::default());
+            let is_sentence = said.trim().contains(' ') || end == End::Stopped(Stop::Interrupted);
+            assert!(is_sentence && !said.contains("complete"), "{end:?}: {said}");
+        }
+    }
 }

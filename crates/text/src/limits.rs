@@ -26,6 +26,9 @@ pub enum Stop {
 }
 
 impl Stop {
+    /// All reasons, in the order of their codes.
+    pub const ALL: [Stop; 5] = [Stop::Time, Stop::Memory, Stop::Interrupted, Stop::Work, Stop::Lost];
+
     /// A number that is not 0, for other threads and processes.
     pub fn code(self) -> u8 {
         self as u8 + 1
@@ -33,8 +36,12 @@ impl Stop {
 
     /// The reason with this [`code`](Stop::code); `None` for 0.
     pub fn of_code(code: u8) -> Option<Stop> {
-        let all = [Stop::Time, Stop::Memory, Stop::Interrupted, Stop::Work, Stop::Lost];
-        all.get(usize::from(code.checked_sub(1)?)).copied()
+        Stop::ALL.get(usize::from(code.checked_sub(1)?)).copied()
+    }
+
+    /// The first reason with this [`word`](Stop::word).
+    pub fn of_word(word: &str) -> Option<Stop> {
+        Stop::ALL.into_iter().find(|stop| stop.word() == word)
     }
 
     /// The word for it in documents.

@@ -44,6 +44,7 @@ pub(super) fn assert_says(runs: &[Run], code: i32, text: &str) {
 fn assert_undecided(runs: &[Run], code: i32, text: &str) {
     assert_says(runs, code, text);
     assert!(runs.iter().all(|run| run.output.contains("not decided  deadlock")), "{runs:#?}");
+    assert!(runs.iter().all(|run| !run.output.contains("complete")), "{runs:#?}");
 }
 
 /// All answer [`SMALL`] as one process does without a cluster.
@@ -89,6 +90,7 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
     wait([victim]);
     assert_undecided(&runs, 3, "broke off at level ");
     assert_says(&runs, 3, "the connection to process 1 was lost");
+    assert!(runs.iter().all(|run| run.output.contains("a process of the run was lost")), "{runs:#?}");
 }
 
 #[test]
