@@ -123,16 +123,17 @@ impl<T: TransitionSystem> Search<'_, T> {
         Err(self.tally.stop.unwrap_or(Stop::Lost))
     }
 
-    /// Reads so many levels; the last of them is still to be gone through.
+    /// Reads so many levels, or those within the limit of states; the last of them is still to be gone through.
     fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
-        let (job, budget) = (self.job.name, self.budget);
+        let (job, max_states, budget) = (self.job.name, self.options.max_states, self.budget);
         let mut read: Vec<_> = self.partitions.iter_mut().map(|one| (one, Ok(Vec::new()))).collect();
         parallel::each(read.len(), &mut read, |(one, tally)| {
-            *tally = one.load(checkpoints, job, levels, budget)
+            *tally = one.load(checkpoints, job, levels, max_states, budget)
         });
         let own = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
-        self.tally = Tally::of_words(&self.job.part("resume").gather(own, budget)?[0]).ok_or(Stop::Lost)?;
-        self.level = levels - 1;
+        let all = self.job.part("resume").gather(own, budget)?;
+        let (levels, tally) = all[0].split_first().ok_or(Stop::Lost)?;
+        (self.level, self.tally) = (*levels as usize - 1, Tally::of_words(tally).ok_or(Stop::Lost)?);
         Ok(())
     }
 

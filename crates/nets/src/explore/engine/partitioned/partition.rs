@@ -212,12 +212,14 @@ impl<S: State> Partition<S> {
         self.stop = self.stop.or(saved.err());
     }
 
-    /// Reads so many levels; gives the tally that was kept with the last.
+    /// Reads so many levels, or as many as a search within `max_states` keeps: at least one. Gives how many, and
+    /// then the words of the tally that was kept with the last.
     pub(super) fn load(
         &mut self,
         checkpoints: &dyn Checkpoints,
         job: u64,
         levels: usize,
+        max_states: usize,
         budget: &Budget,
     ) -> Result<Vec<u64>, Stop> {
         let (mut latest, width) = (Vec::new(), self.width);
@@ -226,7 +228,10 @@ impl<S: State> Partition<S> {
             let split =
                 words.split_first().and_then(|(length, rest)| rest.split_at_checked(*length as usize));
             let (tally, states) = split.ok_or(Stop::Lost)?;
-            latest = tally.to_vec();
+            if level > 0 && Tally::of_words(tally).ok_or(Stop::Lost)?.states > max_states {
+                break;
+            }
+            latest = [&[level as u64 + 1], tally].concat();
             self.visited.begin_level();
             for some in states.chunks(MIN_ROUND.next_multiple_of(width)) {
                 budget.check()?;

@@ -306,6 +306,16 @@ fn the_limit_of_states_is_exact_and_may_be_raised() {
 }
 
 #[test]
+fn levels_that_were_kept_change_no_answer_within_a_lower_limit() {
+    let stores = Default::default();
+    let states = resumed(&stores, SearchOptions::default()).0.states;
+    for max_states in (0..12).chain((12..states).step_by(states / 10)) {
+        let options = SearchOptions { max_states, ..SearchOptions::default() };
+        assert_eq!(resumed(&stores, options).0, resumed(&Default::default(), options).0, "{max_states}");
+    }
+}
+
+#[test]
 fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
     let mut in_the_last_level = 0;
     for (seed, stops_at_goals) in iproduct!(0..6, [false, true]) {
