@@ -101,8 +101,8 @@ Leave out states that don't matter:
     #[command(flatten)]
     pub rules: RulesArguments,
 
-    /// Of agents: look at runs of at most this many steps, messages included
-    #[arg(long, value_name = "N", value_parser = parse_count, allow_negative_numbers = true)]
+    /// Refused, with a hint: it is an option of `verify`.
+    #[arg(long, hide = true, value_name = "N", value_parser = parse_count, allow_negative_numbers = true)]
     pub steps: Option<usize>,
 
     /// List at most this many instances (default 50); all are explored

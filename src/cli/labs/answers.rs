@@ -158,7 +158,9 @@ pub(crate) fn run(
         }
         results.push(LabsResult::new(&loaded.system, &loaded.source, question.formula, answer));
     }
-    let report = LabsReport::new(&loaded.system, request.rules, request.steps, &decision);
+    // Counts and faults are those of all runs.
+    let steps = request.steps.filter(|_| !request.is_bare);
+    let report = LabsReport::new(&loaded.system, request.rules, steps, &decision);
     show(request, &loaded, report, &results, session)?;
     Ok(Some(results))
 }

@@ -31,6 +31,9 @@ pub(crate) fn run(
                        and the file ends in .labs";
         return Err(usage(message));
     }
+    if arguments.steps.is_some() {
+        return Err(usage("`explore` counts the states of all runs; `verify` takes --steps"));
+    }
     let style = Style { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: LabsSession<'_> = Session::about(&arguments.file, style, console);
     let request = Request {
@@ -38,7 +41,7 @@ pub(crate) fn run(
         file: &arguments.file,
         parameters: parameters(&arguments.parameters)?,
         rules: arguments.rules.rules(arguments.schedule == Some(Order::RoundRobin), None),
-        steps: arguments.steps,
+        steps: None,
         checks: &[],
         option: "--check",
         is_bare: true,

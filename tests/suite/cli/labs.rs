@@ -384,6 +384,7 @@ fn wrong_calls_are_explained() {
         &["verify", "examples/ccs/2pc.ccs", "--sync"],
         &["explore", "examples/ring.rs", "--size", "3", "--steps", "3"],
         &["explore", LEADER, "n=2", "--size", "3"],
+        &["explore", LEADER, "n=2", "--steps", "3"],
         &["labs", LEADER, "n=2", "--backend", "spin", "--simulate", "3", "--steps", "3"],
         &["labs", LEADER, "n=2", "--backend", "spin", "--no-properties"],
         &["labs", LEADER, "n=2", "--include", "f.c"],
