@@ -98,7 +98,12 @@ fn difference(one: &ShardDocument, other: &ShardDocument) -> Option<String> {
     } else if names(one) != names(other) {
         Some("the names or the order of the models".to_owned())
     } else if let Some(model) = differing(&one.models, &other.models) {
-        Some(format!("the text of `{model}`"))
+        let is_read = [one, other].iter().all(|shard| shard.models.contains_key(model));
+        Some(if is_read {
+            format!("the text of `{model}`")
+        } else {
+            format!("whether `{model}` could be read")
+        })
     } else if let Some(option) = differing(&one.options, &other.options) {
         Some(format!("--{option}"))
     } else {

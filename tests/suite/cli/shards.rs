@@ -167,6 +167,10 @@ fn only_all_shards_of_one_call_are_merged() {
         file(&folder, &shard[..1], run.output_of(0))
     });
     refused(&edited, "differ in the text of");
+    let model = folder.join("ring.rs");
+    fs::remove_file(&model).unwrap();
+    let unread = of(&format!("explore {} --max-size 3", model.display()));
+    refused(&[edited[0].clone(), unread], "could be read");
 }
 
 #[test]
