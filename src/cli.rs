@@ -1,7 +1,8 @@
 //! The command line: arguments, files, streams, signals, exit codes.
 //!
 //! Only this part of the program reads files, writes to standard output and error and ends the process; it
-//! decides nothing about models. A file per command, [`args`] for arguments, [`exit`] for exit codes.
+//! decides nothing about models. A file per command, [`args`] for arguments, [`exit`] for exit codes,
+//! [`supervisor`] for limits and signals.
 //! Compiled into the binary alone.
 
 mod api;
@@ -48,9 +49,9 @@ mod selected;
 mod serve;
 mod session;
 mod step;
+mod supervisor;
 mod test;
 mod verify;
-mod watch;
 mod why;
 
 use std::ffi::OsString;
@@ -99,54 +100,60 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
     if let Ok(arguments) = &parsed {
         console.deny(arguments.deny.clone());
     }
-    let result = match parsed {
-        Ok(arguments) => match arguments.command {
-            None => {
-                let check = &arguments.check;
-                rerun::run(check.watch, &check.files, &mut console, |console| check::run(check, console))
-            }
-            Some(Command::Fmt(fmt)) => {
-                rerun::run(fmt.watch, &fmt.files, &mut console, |console| fmt::run(&fmt, console))
-            }
-            Some(Command::Explain(arguments)) => explain::run(&arguments, &mut console),
-            Some(Command::Why(arguments)) => why::run(&arguments, &mut console),
-            Some(Command::Certify(arguments)) => certify::run(&arguments, &mut console),
-            Some(Command::Replay(arguments)) => replay::run(&arguments, &mut console),
-            Some(Command::Step(arguments)) => step::run(&arguments, &mut console),
-            Some(Command::Draw(arguments)) => draw::run(&arguments, &mut console),
-            Some(Command::Emit(arguments)) => emit::run(&arguments, &mut console),
-            Some(Command::Explore(explore)) => {
-                let file = std::slice::from_ref(&explore.file);
-                rerun::run(explore.watch, file, &mut console, |console| {
-                    cluster::Command::Explore(&explore).run(console)
-                })
-            }
-            Some(Command::Instances(arguments)) => instances::run(&arguments, &mut console),
-            Some(Command::Verify(arguments)) => cluster::Command::Verify(&arguments).run(&mut console),
-            Some(Command::Labs(arguments)) => labs::command::run(&arguments, &mut console),
-            Some(Command::Emulate(arguments)) => emulate::run(&arguments, &mut console),
-            Some(Command::Crosscheck(arguments)) => crosscheck::run(&arguments, &mut console),
-            Some(Command::Merge(arguments)) => merge::run(&arguments, &mut console),
-            Some(Command::Test(arguments)) => test::run(&arguments, &mut console),
-            Some(Command::New(arguments)) => new::run(&arguments, &mut console),
-            Some(Command::Completions(arguments)) => completions::run(&arguments, &mut console),
-            #[cfg(feature = "lsp")]
-            Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, &mut console)),
-            #[cfg(feature = "serve")]
-            Some(Command::Serve(arguments)) => serve::run(arguments, &mut console),
-            Some(Command::Report(arguments)) => report::run(&arguments, &mut console),
-            Some(Command::Api(arguments)) => Ok(api::run(&arguments)),
-            Some(Command::Man) => man::run(&mut console),
-        },
-        Err(error) => Err(Failure::Usage(error)),
-    };
+    let result = parsed.map_err(Failure::Usage).and_then(|arguments| dispatch(arguments, &mut console));
     let result = result.and_then(|exit| console.flush().map(|()| exit).map_err(Failure::from));
     let result = result.map(|exit| denied(exit, &mut console));
     let result = match result {
         Err(Failure::Usage(error)) => print_usage(error, called.as_deref(), color),
         other => other,
     };
-    finish(result, &mut console)
+    let exit = finish(result, &mut console);
+    supervisor::finished(exit);
+    exit
+}
+
+/// Runs the command under the supervisor.
+fn dispatch(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
+    let limits = arguments.limits();
+    supervisor::start(limits)?;
+    match arguments.command {
+        None => {
+            let check = &arguments.check;
+            rerun::run(check.watch, &check.files, limits, console, |console| check::run(check, console))
+        }
+        Some(Command::Fmt(fmt)) => {
+            rerun::run(fmt.watch, &fmt.files, limits, console, |console| fmt::run(&fmt, console))
+        }
+        Some(Command::Explain(arguments)) => explain::run(&arguments, console),
+        Some(Command::Why(arguments)) => why::run(&arguments, console),
+        Some(Command::Certify(arguments)) => certify::run(&arguments, console),
+        Some(Command::Replay(arguments)) => replay::run(&arguments, console),
+        Some(Command::Step(arguments)) => step::run(&arguments, console),
+        Some(Command::Draw(arguments)) => draw::run(&arguments, console),
+        Some(Command::Emit(arguments)) => emit::run(&arguments, console),
+        Some(Command::Explore(explore)) => {
+            let file = std::slice::from_ref(&explore.file);
+            rerun::run(explore.watch, file, limits, console, |console| {
+                cluster::Command::Explore(&explore).run(console)
+            })
+        }
+        Some(Command::Instances(arguments)) => instances::run(&arguments, console),
+        Some(Command::Verify(arguments)) => cluster::Command::Verify(&arguments).run(console),
+        Some(Command::Labs(arguments)) => labs::command::run(&arguments, console),
+        Some(Command::Emulate(arguments)) => emulate::run(&arguments, console),
+        Some(Command::Crosscheck(arguments)) => crosscheck::run(&arguments, console),
+        Some(Command::Merge(arguments)) => merge::run(&arguments, console),
+        Some(Command::Test(arguments)) => test::run(&arguments, console),
+        Some(Command::New(arguments)) => new::run(&arguments, console),
+        Some(Command::Completions(arguments)) => completions::run(&arguments, console),
+        #[cfg(feature = "lsp")]
+        Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, console)),
+        #[cfg(feature = "serve")]
+        Some(Command::Serve(arguments)) => serve::run(arguments, console),
+        Some(Command::Report(arguments)) => report::run(&arguments, console),
+        Some(Command::Api(arguments)) => Ok(api::run(&arguments)),
+        Some(Command::Man) => man::run(console),
+    }
 }
 
 /// The exit code, where `exit` is that without regard to warnings that the call denies.

@@ -3,27 +3,36 @@
 //! The answers are [`paramcheck::page`]'s; here are the streams and the limits.
 
 use std::io::{self, BufRead, Read, Write};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
-use paramcheck::page::{self, AskRequest, Example, ModelRequest, Refusal, Report, Reported};
+use paramcheck::page::{self, AskEvent, AskRequest, Example, ModelRequest, Refusal, Report, Reported};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::args::page::{ApiArguments, Call};
 use super::exit::Exit;
 use super::report::html;
-use super::watch::budgets::Budgets;
-use super::{files, gallery};
+use super::{files, gallery, supervisor};
+
+/// The ids of the properties of an `ask` call that have no verdict yet.
+type OpenProperties = Arc<Mutex<Vec<String>>>;
 
 /// Runs the command.
 pub(super) fn run(arguments: &ApiArguments) -> Exit {
-    let answered = read(arguments.attached).and_then(|request| {
-        Budgets::run(arguments.limits, None, give_up, |budgets| answer(arguments, &request, budgets))
+    let open = OpenProperties::default();
+    let shared = Arc::clone(&open);
+    supervisor::on_overrun(move |overrun| {
+        for id in &*shared.lock().unwrap_or_else(PoisonError::into_inner) {
+            print(&AskEvent::Verdict { answer: page::Answer::stopped(id, overrun.stop) });
+        }
+        print(&Refusal::new(overrun.stop).help("`paramcheck serve` takes --time-limit and --memory-limit"));
+        Ok(if overrun.stop == Stop::Interrupted { Exit::Interrupted } else { Exit::InputError })
     });
-    match answered {
+    match read(arguments.attached).and_then(|request| answer(arguments, &request, &open)) {
         Ok(()) => Exit::AllProved,
         Err(refusal) => {
             print(&refusal);
@@ -46,20 +55,33 @@ fn read(is_attached: bool) -> Result<String, Refusal> {
     Ok(request)
 }
 
-fn answer(arguments: &ApiArguments, request: &str, budgets: &Budgets) -> Result<(), Refusal> {
+fn answer(arguments: &ApiArguments, request: &str, open: &OpenProperties) -> Result<(), Refusal> {
     match arguments.call {
-        Call::Model => once(page::model, request, budgets),
-        Call::Proof => once(page::proof, request, budgets),
-        Call::Certify => once(page::certify, request, budgets),
-        Call::Draw => once(page::draw, request, budgets),
-        Call::Step => once(page::step, request, budgets),
-        Call::Grow => once(page::grow, request, budgets),
-        Call::Crosscheck => once(page::crosscheck, request, budgets),
+        Call::Model => once(page::model, request),
+        Call::Proof => once(page::proof, request),
+        Call::Certify => once(page::certify, request),
+        Call::Draw => once(page::draw, request),
+        Call::Step => once(page::step, request),
+        Call::Grow => once(page::grow, request),
+        Call::Crosscheck => once(page::crosscheck, request),
         Call::Ask => {
             let request: AskRequest = parsed(request)?;
             let limit = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
             let limit = limit.map_err(|_| Refusal::new("`time_limit` is no number of seconds"))?;
-            page::ask(&request, &|| budgets.fresh().within(limit), &|event| print(&event))
+            page::ask(&request, &|| supervisor::budget().within(limit), &|event| {
+                let _atomically = io::stdout().lock();
+                print(&event);
+                let mut open = open.lock().unwrap_or_else(PoisonError::into_inner);
+                match event {
+                    AskEvent::Model { model } => {
+                        let all = || model.questions.into_iter().map(|question| question.id).collect();
+                        *open = request.questions.clone().unwrap_or_else(all);
+                    }
+                    AskEvent::Verdict { answer } => open.retain(|id| *id != answer.id),
+                    AskEvent::Done => supervisor::finished(Exit::AllProved),
+                    _ => {}
+                }
+            })
         }
         Call::Gallery => gallery::of(arguments.root.as_deref())
             .map(|gallery| print(&gallery))
@@ -68,7 +90,7 @@ fn answer(arguments: &ApiArguments, request: &str, budgets: &Budgets) -> Result<
             let ModelRequest { model } = parsed(request)?;
             let title = model.name.clone();
             let reported =
-                Reported::of(Example::of(model), &|| budgets.fresh())?.illustrated(&|| budgets.fresh());
+                Reported::of(Example::of(model), &supervisor::budget)?.illustrated(&supervisor::budget);
             let html = html::of(&Report::new(title, vec![reported])).map_err(Refusal::bug)?;
             print(&json!({ "html": html }));
             Ok(())
@@ -80,9 +102,8 @@ fn answer(arguments: &ApiArguments, request: &str, budgets: &Budgets) -> Result<
 fn once<R: DeserializeOwned, A: Serialize>(
     call: fn(&R, &Budget) -> Result<A, Refusal>,
     request: &str,
-    budgets: &Budgets,
 ) -> Result<(), Refusal> {
-    call(&parsed(request)?, &budgets.fresh()).map(|answer| print(&answer))
+    call(&parsed(request)?, &supervisor::budget()).map(|answer| print(&answer))
 }
 
 fn parsed<R: DeserializeOwned>(request: &str) -> Result<R, Refusal> {
@@ -99,14 +120,6 @@ fn print(value: &impl Serialize) {
     if writeln!(output, "{line}").and_then(|()| output.flush()).is_err() {
         end(Exit::Interrupted);
     }
-}
-
-/// Ends work that does not end by itself.
-fn give_up(stop: Stop) {
-    // No line may follow the refusal.
-    let _output = io::stdout().lock();
-    print(&Refusal::new(stop).help("`paramcheck serve` takes --time-limit and --memory-limit"));
-    end(Exit::InputError);
 }
 
 fn end(exit: Exit) -> ! {

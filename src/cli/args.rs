@@ -130,6 +130,41 @@ pub(super) struct Arguments {
     pub deny: Vec<Denied>,
 }
 
+impl Arguments {
+    /// The limits of this process.
+    pub(super) fn limits(&self) -> LimitArguments {
+        let Some(command) = &self.command else { return self.check.limits };
+        match command {
+            Command::Why(arguments) => arguments.limits,
+            Command::Certify(arguments) => arguments.limits,
+            Command::Replay(arguments) => arguments.limits,
+            Command::Step(arguments) => arguments.limits,
+            Command::Draw(arguments) => arguments.limits,
+            Command::Emit(arguments) => arguments.limits,
+            Command::Explore(arguments) => arguments.limits,
+            Command::Instances(arguments) => arguments.limits,
+            Command::Verify(arguments) => arguments.limits,
+            Command::Labs(arguments) => arguments.limits(),
+            Command::Emulate(arguments) => arguments.limits,
+            Command::Crosscheck(arguments) => arguments.limits,
+            Command::Test(arguments) => arguments.limits,
+            Command::Report(arguments) => arguments.limits,
+            Command::Api(arguments) => arguments.limits.into(),
+            // The servers pass their limits to a child process for each job.
+            #[cfg(feature = "serve")]
+            Command::Serve(_) => LimitArguments::default(),
+            #[cfg(feature = "lsp")]
+            Command::Lsp(_) => LimitArguments::default(),
+            Command::Fmt(_)
+            | Command::Explain(_)
+            | Command::Merge(_)
+            | Command::New(_)
+            | Command::Completions(_)
+            | Command::Man => LimitArguments::default(),
+        }
+    }
+}
+
 /// The commands beside checking.
 #[derive(Debug, Subcommand)]
 pub(super) enum Command {
@@ -407,6 +442,9 @@ pub(super) struct CertifyArguments {
     /// Print one JSON document
     #[arg(long)]
     pub json: bool,
+
+    #[command(flatten)]
+    pub limits: LimitArguments,
 }
 
 /// `completions`

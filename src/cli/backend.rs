@@ -12,6 +12,7 @@ use paramcheck_emulation::program::Program;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::process::{Verifier, VerifierRun};
 
+use super::supervisor::leftovers::{self, Leftover};
 use child::{Ended, Limits};
 
 mod child;
@@ -75,10 +76,12 @@ impl Ready {
         run: &mut VerifierRun,
     ) -> Result<Answer, Unknown> {
         let failed = |text: String| Err(Unknown::Failed(text));
-        let folder = match tempfile::Builder::new().prefix("paramcheck-").tempdir() {
-            Ok(folder) => folder,
-            Err(error) => return failed(format!("no scratch folder: {error}")),
-        };
+        let create = || tempfile::Builder::new().prefix("paramcheck-").tempdir();
+        let (folder, _registration) =
+            match leftovers::register(create, |folder| Leftover::Folder(folder.path().into())) {
+                Ok(registered) => registered,
+                Err(error) => return failed(format!("no scratch folder: {error}")),
+            };
         let mut done: Vec<Output> = Vec::new();
         loop {
             let job = match self.backend.next(program, &done, budget) {

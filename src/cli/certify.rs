@@ -21,13 +21,11 @@ use super::args::CertifyArguments;
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
-use super::watch::Interrupt;
 use super::{Failure, files, live, model, replay};
 
 /// Runs the command.
 pub(super) fn run(arguments: &CertifyArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    Interrupt::install();
     let style = Style { command: "certify", is_json: arguments.json, is_quiet: false };
     let mut session = Session::about(&arguments.model, style, console);
     match certify(arguments, &mut session) {
@@ -42,7 +40,7 @@ pub(super) fn run(arguments: &CertifyArguments, console: &mut Console) -> Result
             session.lines(&format!("{verdict}: {said}{}\n", whose.unwrap_or_default()))?;
             session.raise(exit);
             let answer = Certified { about, verdict, certificate, refusal: outcome.is_err().then_some(said) };
-            session.document.add(answer);
+            session.add(answer);
         }
     }
     session.finish()
@@ -72,7 +70,7 @@ fn certify(
     arguments: &CertifyArguments,
     session: &mut Session<'_, (), Certified>,
 ) -> Option<(String, Checked)> {
-    let source = session.accept(model::read_text(&arguments.model, None));
+    let source = session.accept(model::read_text(&arguments.model));
     let document = session.accept(files::read(&arguments.certificate, files::CERTIFICATE_BYTES));
     let (source, document) = (source?, document?);
     let loaded = lower::load(&source.text);

@@ -33,7 +33,7 @@ use super::args::{CheckArguments, EngineArgument};
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{self, Files, Session};
-use super::watch::Watch;
+use super::supervisor::{self, Watch};
 use super::why::instance as why_of;
 use super::{Failure, files, list};
 
@@ -44,11 +44,10 @@ pub(super) fn run(arguments: &CheckArguments, console: &mut Console) -> Result<E
         let style = session::Style { command: "list", is_json: arguments.json, is_quiet: arguments.quiet };
         return list::run(&arguments.files, None, style, console);
     }
-    let engine = engine(arguments.engine, arguments.limits.memory_limit)?;
+    let engine = engine(arguments.engine)?;
     let files = Files {
         files: &arguments.files,
         shard: None,
-        limits: &arguments.limits,
         style: session::Style {
             command: if arguments.why.is_some() { "why" } else { "check" },
             is_json: arguments.json,
@@ -116,9 +115,9 @@ pub(super) fn refuse_engine(
 }
 
 /// The engine wanted. MONA runs in a process of this same program.
-pub(super) fn engine(wanted: EngineArgument, memory_limit: Option<u64>) -> Result<EngineChoice, Failure> {
+pub(super) fn engine(wanted: EngineArgument) -> Result<EngineChoice, Failure> {
     let setup = || {
-        let memory = memory_limit.map(|mib| mib.saturating_mul(1 << 20));
+        let memory = supervisor::memory_limit();
         let program = std::env::current_exe()?;
         Ok::<_, std::io::Error>(MonaSetup { worker: mona::Worker { program }, memory })
     };
@@ -183,6 +182,7 @@ impl Call<'_, '_> {
         let statistics = Statistics::of(&system);
         let (questions, lives) =
             self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
+        self.session.announce_all(&questions, &lives);
         let names = questions.iter().map(|error| &error.name).chain(lives.iter().map(|live| &live.name));
         let style = Style {
             color: self.session.console.output_color(),
@@ -204,7 +204,7 @@ impl Call<'_, '_> {
             style: &style,
             shown: shown.as_ref(),
         };
-        let later_files = self.arguments.files.len().saturating_sub(self.session.document.files.len());
+        let later_files = self.arguments.files.len().saturating_sub(self.session.file_count());
         self.errors(&subject, &questions, lives.len() + later_files)?;
         self.lives(&subject, &lives, later_files)
     }
@@ -261,7 +261,9 @@ impl Call<'_, '_> {
         let title = format!("{}: {}", subject.source.name, error.name);
         self.watch.run(&title, |budget| {
             let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            subject.decider.decide(error, &self.options(budget))
+            let options = self.options(budget);
+            let found = subject.decider.decide(error, &options);
+            found.inspect(|verdict| verdict.status.record(&error.name, &options.budget))
         })
     }
 
@@ -357,9 +359,8 @@ impl Call<'_, '_> {
         self.write_candidate(system, &question);
         self.advise(subject, &verdict, &mut question, share);
         self.raise(question.verdict);
-        self.session.lines(&text::question(&question, &self.prefix(subject), style))?;
-        self.session.document.add(Checked::Error(Box::new(question)));
-        Ok(())
+        let text = text::question(&question, &self.prefix(subject), style);
+        self.session.report(&error.name, &text, Checked::Error(Box::new(question)))
     }
 
     /// Lets the exit code tell of an answer.

@@ -24,7 +24,7 @@ use super::args::crosscheck::CrosscheckArguments;
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{self, Files, Session};
-use super::watch::Watch;
+use super::supervisor::{self, Watch};
 use super::{Failure, check};
 
 /// Runs the command.
@@ -35,10 +35,9 @@ pub(super) fn run(arguments: &CrosscheckArguments, console: &mut Console) -> Res
         max_states: arguments.max_states,
         threads: std::thread::available_parallelism().map_or(1, usize::from),
     };
-    let engine = check::engine(arguments.engine, arguments.limits.memory_limit)?;
+    let engine = check::engine(arguments.engine)?;
     let files = Files {
         files: &arguments.files,
-        limits: &arguments.limits,
         style: session::Style { command: "crosscheck", is_json: arguments.json, is_quiet: arguments.quiet },
         shard: arguments.shard.map(|shard| (shard, shard::options(arguments))),
     };
@@ -95,6 +94,7 @@ impl Call<'_, '_> {
                 &style,
             ))?;
         }
+        self.session.announce_all(errors, lives);
         let (verdicts, of_lives) = self.verdicts(system, source, errors, lives);
         let title = format!("{}: exploring", source.name);
         let seen = self.watch.run(&title, |budget| sweep(system, errors, self.plan, &budget));
@@ -113,15 +113,14 @@ impl Call<'_, '_> {
             Detail::Quiet => format!("{}: ", source.name),
             _ => "  ".to_owned(),
         };
-        let head = match style.detail {
+        let mut lines = match style.detail {
             Detail::Quiet => text::crosscheck::end(&report, &prefix, &style),
             _ => text::crosscheck::sizes(&report, &style),
         };
-        self.session.lines(&head)?;
-        for question in &report.questions {
-            self.session.lines(&text::crosscheck::compared(question, &prefix, &style))?;
-        }
-        report.questions.drain(..).for_each(|question| self.session.document.add(question));
+        lines.extend(
+            report.questions.iter().map(|question| text::crosscheck::compared(question, &prefix, &style)),
+        );
+        self.session.report_all(&lines, report.questions.drain(..))?;
         self.session.found(report);
         Ok(())
     }
@@ -136,7 +135,7 @@ impl Call<'_, '_> {
         lives: &[NamedLive],
     ) -> (Found<Verdict>, Found<LiveVerdict>) {
         let now = Instant::now();
-        let half = self.watch.deadline.map(|deadline| now + deadline.saturating_duration_since(now) / 2);
+        let half = supervisor::deadline().map(|deadline| now + deadline.saturating_duration_since(now) / 2);
         let options = |budget| Options {
             engine: self.engine.clone(),
             invariants: self.arguments.invariants.clone().unwrap_or_else(|| Options::default().invariants),
@@ -148,12 +147,14 @@ impl Call<'_, '_> {
         let choice = self.arguments.live.fairness.unwrap_or_default();
         let of_error = |error: &NamedError| {
             self.watch.run(&title(&error.name), |budget| {
-                paramcheck_verdict::decide(system, error, &options(budget))
+                let found = paramcheck_verdict::decide(system, error, &options(budget.clone()));
+                found.inspect(|verdict| verdict.status.record(&error.name, &budget))
             })
         };
         let of_live = |live: &NamedLive| {
             self.watch.run(&title(&live.name), |budget| {
-                paramcheck_verdict::live::decide(system, live, choice, &options(budget))
+                let found = paramcheck_verdict::live::decide(system, live, choice, &options(budget.clone()));
+                found.inspect(|verdict| verdict.status.record(&live.name, &budget))
             })
         };
         (errors.iter().map(of_error).collect(), lives.iter().map(of_live).collect())

@@ -28,13 +28,11 @@ use super::labs::is_labs;
 use super::process::{Instead, language_of};
 use super::selected::{self, SelectedInstance};
 use super::session::{Session, Style};
-use super::watch::Interrupt;
 use super::{Failure, files, marking, model, replay};
 
 /// Runs the command.
 pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    Interrupt::install();
     let is_process = language_of(&arguments.file).is_some();
     let is_of_agents = is_labs(&arguments.file);
     if let Some((name, _)) = arguments.parameters.first().filter(|_| !is_of_agents) {

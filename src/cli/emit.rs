@@ -14,7 +14,6 @@ use super::console::Console;
 use super::exit::Exit;
 use super::rcheck::is_rcheck;
 use super::session::{Session, Style};
-use super::watch::Interrupt;
 use super::{Failure, files, process};
 
 mod instance;
@@ -31,7 +30,6 @@ struct Subject<'a> {
 /// Runs the command.
 pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    Interrupt::install();
     let is_rcheck = is_rcheck(&arguments.file);
     refuse_own_file(arguments)?;
     if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {

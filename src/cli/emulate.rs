@@ -1,8 +1,6 @@
 //! `paramcheck emulate`: what a process, choreography, instance or system of agents does, for other programs
 //! and for people.
 
-use std::time::Instant;
-
 use clap::error::ErrorKind;
 
 use paramcheck::report::written::Written;
@@ -31,7 +29,7 @@ use super::args::schedule::OF_PROCESSES;
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
-use super::watch::{Interrupt, Watch};
+use super::supervisor::Watch;
 use super::{Failure, files};
 
 mod labs;
@@ -110,12 +108,9 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
         return rcheck::run(arguments, console);
     }
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = arguments.limits.deadline(begin);
     let style = Style { command: "emulate", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Written> = Session::about(&arguments.file, style, console);
-    let (source, subject) = match Subject::load(arguments, deadline, session.console) {
+    let (source, subject) = match Subject::load(arguments, session.console) {
         Ok(loaded) => loaded,
         Err(exit) => {
             session.raise(exit);
@@ -138,9 +133,8 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
     } else {
         None
     };
-    interrupt.start();
     let shows_progress = session.console.shows_progress(output.is_none() || arguments.json);
-    let watch = Watch::new(interrupt, begin, &arguments.limits, shows_progress);
+    let watch = Watch::new(shows_progress);
     let name = &source.name;
     match watch.run(name, |budget| text(arguments, name, &subject, question.as_ref(), &budget)) {
         Ok(text) => session.deliver(output, arguments.format.name(), text, |written| written)?,
@@ -155,7 +149,6 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
 /// Refuses options that do not go together.
 fn refuse(arguments: &EmulateArguments) -> Result<(), Failure> {
     let usage = |kind, message: &str| Err(Failure::misuse(kind, message));
-    super::watch::refuse_memory_limit(arguments.limits.memory_limit)?;
     if let Some(option) = super::labs::given(&arguments.parameters, arguments.steps, &arguments.rules) {
         let message = format!("{option} is about agents, in files that end in .labs");
         return usage(ErrorKind::ArgumentConflict, &message);

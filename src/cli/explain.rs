@@ -49,7 +49,7 @@ pub(super) fn run(arguments: &ExplainArguments, console: &mut Console) -> Result
     let style = Style { command: "explain", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Explained> = Session::new(style, console);
     session.lines(&text)?;
-    results.into_iter().for_each(|result| session.document.add(result));
+    results.into_iter().for_each(|result| session.add(result));
     session.finish()
 }
 

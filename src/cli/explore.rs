@@ -27,7 +27,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::select::{MAX_TRANSITIONS, Selection};
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::diagnostic::codes::input as codes;
-use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::limits::{self, Budget, Phase};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::live::LiveInstance;
 use paramcheck_verdict::recheck;
@@ -39,8 +39,8 @@ use super::exit::Exit;
 use super::rcheck::is_rcheck;
 use super::selected::{self, narrowed, no_instance};
 use super::session::{Session, Style as SessionStyle};
+use super::supervisor::{self, Watch};
 use super::verify::usage;
-use super::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use super::{Failure, candidate, files, labs, marking, model, process};
 
 mod rcheck;
@@ -86,7 +86,6 @@ pub(super) fn run(
     }
     let inputs = std::iter::once(arguments.file.as_path()).chain(arguments.candidate.as_deref());
     files::refuse_stdin_twice(inputs)?;
-    refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let session = Session::about(&arguments.file, style, console);
     let mut call = Call { arguments, job, session };
@@ -116,10 +115,7 @@ struct Call<'a> {
 
 impl Call<'_> {
     fn run(&mut self) -> Result<Exit, Failure> {
-        let begin = Instant::now();
-        let interrupt = Interrupt::install();
-        let deadline = self.arguments.limits.deadline(begin);
-        let Some((source, system)) = self.session.read(&self.arguments.file, deadline) else {
+        let Some((source, system)) = self.session.read(&self.arguments.file) else {
             return Ok(Exit::InputError);
         };
         let mut wanted = self.arguments.errors.clone();
@@ -152,6 +148,7 @@ impl Call<'_> {
         if self.session.has_bad_input() {
             return Ok(Exit::InputError);
         }
+        self.session.announce_all(&errors, &lives);
         let target = match candidate {
             Some(StandingCandidate { tree, net, marking }) => Some((tree, net, marking)),
             None => match self.target(&system, &selection) {
@@ -159,8 +156,7 @@ impl Call<'_> {
                 None => return Ok(Exit::InputError),
             },
         };
-        interrupt.start();
-        let watch = Watch::new(interrupt, begin, &self.arguments.limits, self.session.shows_progress());
+        let watch = Watch::new(self.session.shows_progress());
         // An answer about no instance means nothing. Where the budget ends first, exploration reports it.
         if let Selection::Sizes(sizes) = &selection
             && watch.run(&source.name, |budget| selection.is_empty(&system, &budget)) == Ok(true)
@@ -241,6 +237,10 @@ impl Call<'_> {
                     self.session.diagnostic(&files::plain(&codes::BUG, bug), None);
                     return Ok(Exit::Bug);
                 }
+                for (error, _) in errors.iter().zip(&found.errors).filter(|(_, reach)| reach.trace.is_some())
+                {
+                    supervisor::PROGRESS.record(&error.name, limits::Outcome::Violated);
+                }
                 match self.search((system, source), lives, &instance, &mut report, watch) {
                     Ok(end) => cut = cut.or(end),
                     Err(exit) => return Ok(exit),
@@ -265,23 +265,21 @@ impl Call<'_> {
                 watch.run(&source.name, |budget| find_marking(job, &net, &marking, &options, &budget));
             report.marking = Some(MarkingReport::new(system, (&tree, &net), reach, trace.as_ref()));
         }
-        if !self.arguments.json {
-            let style = Style {
-                color: self.session.console.output_color(),
-                full: self.arguments.full,
-                ..Style::default()
-            };
-            self.session.console.print(&report.summary(self.arguments.quiet, &style))?;
-        }
+        let style = Style {
+            color: self.session.console.output_color(),
+            full: self.arguments.full,
+            ..Style::default()
+        };
+        let summary = report.summary(self.arguments.quiet, &style);
         let answers = report.errors.iter().map(|error| exit_of(error.verdict));
         let answers = answers.chain(report.lives.iter().map(|live| exit_of(live.verdict)));
         let of_marking = report.marking.as_ref().map(|marking| exit_of(marking.verdict));
         let mut exit = answers.chain(of_marking).max().unwrap_or(Exit::AllProved);
-        if report.end == "interrupted" || watch.interrupt.is_pressed() {
+        if report.end == "interrupted" {
             exit = exit.max(Exit::Interrupted);
         }
-        report.errors.drain(..).for_each(|error| self.session.document.add(ExploredResult::Error(error)));
-        report.lives.drain(..).for_each(|live| self.session.document.add(ExploredResult::Live(live)));
+        let results = report.errors.drain(..).map(ExploredResult::Error);
+        self.session.report_all(&summary, results.chain(report.lives.drain(..).map(ExploredResult::Live)))?;
         self.session.found(report);
         Ok(exit)
     }
@@ -314,7 +312,8 @@ impl Call<'_> {
             match outcome {
                 Outcome::StateLimit => cut = Some(End::StateLimit),
                 Outcome::Stopped(stop) => cut = Some(End::Stopped(stop)),
-                Outcome::Holds | Outcome::Violated(_) => {}
+                Outcome::Violated(_) => supervisor::PROGRESS.record(&live.name, limits::Outcome::Violated),
+                Outcome::Holds => {}
             }
         }
         Ok(cut)
@@ -325,7 +324,7 @@ impl Call<'_> {
             .arguments
             .threads
             .unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
-        let memory = memory_left(self.arguments.limits.memory_bytes());
+        let memory = supervisor::memory_left();
         SearchOptions { threads, max_states: self.arguments.max_states, memory, stops_at_goals: false }
     }
 }

@@ -3,9 +3,6 @@
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
-use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 
@@ -17,7 +14,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::Failure;
 use super::command::{self, Meant};
-use super::watch::Interrupt;
+use super::supervisor;
 
 #[cfg(test)]
 mod tests;
@@ -26,10 +23,6 @@ mod tests;
 pub(super) const MODEL_BYTES: u64 = 16 << 20;
 /// Larger certificates are refused.
 pub(super) const CERTIFICATE_BYTES: u64 = 1 << 30;
-/// A writer is waited for this long, however short the time limit: what comes at once is read.
-const MIN_WAIT: Duration = Duration::from_secs(1);
-/// How often a wait for a text looks for signals.
-const LOOK: Duration = Duration::from_millis(20);
 /// Larger traces are refused.
 pub(super) const TRACE_BYTES: u64 = 1 << 28;
 
@@ -74,46 +67,17 @@ fn printable(text: &str) -> String {
 /// # Errors
 /// The diagnostic that gives the reason.
 pub(super) fn read(path: &Path, limit: u64) -> Result<SourceFile, Refused> {
-    read_before(path, limit, None)
+    read_marked(path, limit).map(|(source, _)| source)
 }
 
-/// As [`read`], but a writer that is still not done at `deadline` is waited for no longer.
-///
-/// # Errors
-/// The diagnostic that gives the reason.
-pub(super) fn read_before(path: &Path, limit: u64, deadline: Option<Instant>) -> Result<SourceFile, Refused> {
-    read_marked(path, limit, deadline).map(|(source, _)| source)
-}
-
-/// As [`read_before`], with whether the text began with a mark that stands for "this is UTF-8", as some editors
+/// As [`read`], with whether the text began with a mark that stands for "this is UTF-8", as some editors
 /// write it. It is left out.
 ///
 /// # Errors
 /// The diagnostic that gives the reason.
-pub(super) fn read_marked(
-    path: &Path,
-    limit: u64,
-    deadline: Option<Instant>,
-) -> Result<(SourceFile, bool), Refused> {
+pub(super) fn read_marked(path: &Path, limit: u64) -> Result<(SourceFile, bool), Refused> {
     let name = name(path);
-    let waits = is_stdin(path) || fs::metadata(path).is_ok_and(|found| !found.is_file());
-    let result = match waits {
-        true => Interrupt::while_waiting(|interrupt| match (interrupt, deadline) {
-            (None, None) => bytes(path, limit),
-            _ => bytes_before(path, limit, deadline, interrupt),
-        }),
-        false => bytes(path, limit),
-    };
-    match result {
-        Err(error) if error.kind() == io::ErrorKind::Interrupted => {
-            let message = format!("cannot read `{name}`: interrupted before its end");
-            Err(Box::new((plain(&codes::UNREADABLE, message).help("nothing is answered about it"), None)))
-        }
-        Err(error) if error.kind() == io::ErrorKind::TimedOut && deadline.is_some() && waits => {
-            let message = format!("cannot read `{name}`: the time limit was reached before its end");
-            let help = "whoever writes it has not closed it: allow more by `--time-limit`, or read a file";
-            Err(Box::new((plain(&codes::UNREADABLE, message).help(help), None)))
-        }
+    match bytes(path, limit) {
         Err(error) => Err(Box::new((unreadable(path, &name, &error), None))),
         Ok(bytes) if bytes.len() as u64 > limit => {
             let message = format!("`{name}` is larger than {} MiB", limit >> 20);
@@ -133,32 +97,6 @@ fn bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
         File::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
     }
     Ok(bytes)
-}
-
-/// As [`bytes`]. At a signal, and at `deadline`, but not before [`MIN_WAIT`], the thread that reads is left alone: nothing but
-/// the end of the program ends its wait for a writer.
-fn bytes_before(
-    path: &Path,
-    limit: u64,
-    deadline: Option<Instant>,
-    interrupt: Option<&Interrupt>,
-) -> io::Result<Vec<u8>> {
-    let (sender, receiver) = mpsc::channel();
-    let path = path.to_owned();
-    let spawned = thread::Builder::new().spawn(move || sender.send(bytes(&path, limit)));
-    spawned?;
-    let end = deadline.map(|deadline| deadline.max(Instant::now() + MIN_WAIT));
-    loop {
-        if interrupt.is_some_and(Interrupt::is_pressed) {
-            return Err(io::ErrorKind::Interrupted.into());
-        }
-        let left = end.map_or(LOOK, |end| end.saturating_duration_since(Instant::now()));
-        match receiver.recv_timeout(if interrupt.is_some() { left.min(LOOK) } else { left }) {
-            Ok(result) => return result,
-            Err(RecvTimeoutError::Timeout) if end.is_none_or(|end| Instant::now() < end) => {}
-            Err(_) => return Err(io::ErrorKind::TimedOut.into()),
-        }
-    }
 }
 
 /// Refuses a call that reads standard input for several things.
@@ -282,7 +220,7 @@ pub(super) fn replace(path: &Path, contents: &str) -> io::Result<()> {
         return OpenOptions::new().write(true).open(&path)?.write_all(contents.as_bytes());
     }
     let temporary = beside(&path)?;
-    Interrupt::defer(|| {
+    supervisor::leftovers::atomically(|| {
         let written = write_new(&temporary, contents, old.as_ref());
         let result = written.and_then(|()| fs::rename(&temporary, &path));
         if result.is_err() {

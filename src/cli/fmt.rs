@@ -20,7 +20,6 @@ use super::console::Console;
 use super::exit::Exit;
 use super::rcheck::is_rcheck;
 use super::session::{Session, Style};
-use super::watch::Interrupt;
 use super::{Failure, files, labs, process};
 
 /// Runs the command.
@@ -29,7 +28,6 @@ pub(super) fn run(arguments: &FmtArguments, console: &mut Console) -> Result<Exi
         let message = "--watch: give --check or --diff with it, or write the file where you edit it";
         return Err(Failure::misuse(ErrorKind::MissingRequiredArgument, message));
     }
-    Interrupt::install();
     let style = Style { command: "fmt", is_json: arguments.json, is_quiet: false };
     let given =
         if arguments.to.is_some() { Some("--to") } else { arguments.as_rcheck.then_some("--as-rcheck") };
@@ -40,7 +38,7 @@ pub(super) fn run(arguments: &FmtArguments, console: &mut Console) -> Result<Exi
     let mut session = Session::new(style, console);
     for path in &arguments.files {
         session.begin(files::name(path));
-        let read = files::read_marked(path, files::MODEL_BYTES, None);
+        let read = files::read_marked(path, files::MODEL_BYTES);
         let read = read.and_then(|(source, has_mark)| Ok((process::no_document(source)?, has_mark)));
         let Some((source, has_mark)) = session.accept(read) else { continue };
         let Some(text) = canonical(arguments, path, &source, session.console) else {
@@ -89,7 +87,7 @@ fn file(
         }
     }
     let verdict = if is_canonical { "canonical" } else { "not-canonical" };
-    session.document.add(Formatted { verdict, output, text });
+    session.add(Formatted { verdict, output, text });
     Ok(())
 }
 

@@ -1,7 +1,5 @@
 //! `paramcheck instances`: which instances a system has, and what one of them looks like.
 
-use std::time::Instant;
-
 use paramcheck::report::instances::{InstanceResult, Instances, Listed, NetReport};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -18,7 +16,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::selected::{narrowed, no_instance};
 use super::session::{Session, Style};
-use super::watch::{Interrupt, Watch};
+use super::supervisor::Watch;
 use super::{Failure, files, process};
 
 /// Runs the command.
@@ -27,7 +25,6 @@ pub(super) fn run(arguments: &InstancesArguments, console: &mut Console) -> Resu
     if process::language_of(&arguments.file).is_none() {
         arguments.which.refuse_nothing()?;
     }
-    super::watch::refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = Style { command: "instances", is_json: arguments.json, is_quiet: false };
     let session = Session::about(&arguments.file, style, console);
     let mut call = Call { arguments, session };
@@ -44,10 +41,7 @@ struct Call<'a> {
 
 impl Call<'_> {
     fn run(&mut self) -> Result<Exit, Failure> {
-        let begin = Instant::now();
-        let interrupt = Interrupt::install();
-        let deadline = self.arguments.limits.deadline(begin);
-        let Some((source, system)) = self.session.read(&self.arguments.file, deadline) else {
+        let Some((source, system)) = self.session.read(&self.arguments.file) else {
             return Ok(Exit::InputError);
         };
         // Sizes are always given: that was checked at the beginning.
@@ -58,8 +52,7 @@ impl Call<'_> {
                 return Ok(Exit::InputError);
             }
         };
-        interrupt.start();
-        let watch = Watch::new(interrupt, begin, &self.arguments.limits, self.session.shows_progress());
+        let watch = Watch::new(self.session.shows_progress());
         // As in exploration; where the budget ends first, the count reports it.
         if let Selection::Sizes(sizes) = &selection
             && watch.run(&source.name, |budget| selection.is_empty(&system, &budget)) == Ok(true)
@@ -114,7 +107,7 @@ impl Call<'_> {
             _ => Exit::Unknown,
         };
         self.session.found(Instances::none(report.end));
-        self.session.document.add(InstanceResult::Full(report));
+        self.session.add(InstanceResult::Full(report));
         Ok(exit)
     }
 
@@ -150,7 +143,7 @@ impl Call<'_> {
         let mut report = Instances::new(sizes, end, listed);
         self.session.lines(&report.text(&source.name, system.name()))?;
         let listed = std::mem::take(&mut report.instances);
-        listed.into_iter().for_each(|one| self.session.document.add(InstanceResult::Listed(one)));
+        listed.into_iter().for_each(|one| self.session.add(InstanceResult::Listed(one)));
         self.session.found(report);
         Ok(match end {
             End::Exhausted => Exit::AllProved,

@@ -5,10 +5,8 @@
 
 use std::borrow::Cow;
 use std::path::Path;
-use std::time::Instant;
 
 use clap::error::ErrorKind;
-use serde::Serialize;
 
 pub(super) use paramcheck::report::labs::input::no_start;
 use paramcheck::report::labs::input::{foreign, foreign_call, spawned};
@@ -23,7 +21,7 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::labs::NoStart;
 
 use super::args::labs::{Parameter, RulesArguments};
-use super::session::Session;
+use super::session::{Serializable, Session};
 use super::{Failure, files, process};
 
 pub(super) mod answers;
@@ -83,7 +81,7 @@ pub(super) struct Loaded {
 impl Loaded {
     /// The same with initial values that are numbers of this width; `None`, with the reason reported, where one is
     /// none.
-    pub(super) fn fitted<F: Serialize, R: Serialize>(
+    pub(super) fn fitted<F: Serializable, R: Serializable>(
         mut self,
         width: Width,
         session: &mut Session<'_, F, R>,
@@ -102,13 +100,12 @@ impl Loaded {
 }
 
 /// Reads a system; `None`, with the reason reported, where there is none.
-pub(super) fn load<F: Serialize, R: Serialize>(
+pub(super) fn load<F: Serializable, R: Serializable>(
     path: &Path,
     parameters: &Parameters,
-    deadline: Option<Instant>,
     session: &mut Session<'_, F, R>,
 ) -> Option<Loaded> {
-    let source = session.accept(process::text(path, deadline))?;
+    let source = session.accept(process::text(path))?;
     let Lowered { system, diagnostics } = paramcheck_labs::load(&source.text, parameters);
     session.diagnostics(&diagnostics, &source);
     let system = system?;
@@ -130,7 +127,7 @@ pub(super) struct Question {
 
 /// The properties to ask about: all of the file, or those that `wanted` names or defines. What is wrong with
 /// these is reported.
-pub(super) fn questions<F: Serialize, R: Serialize>(
+pub(super) fn questions<F: Serializable, R: Serializable>(
     loaded: &Loaded,
     wanted: &[String],
     option: &str,
@@ -162,7 +159,7 @@ pub(super) fn questions<F: Serialize, R: Serialize>(
 }
 
 /// A property defined in the call.
-fn defined<F: Serialize, R: Serialize>(
+fn defined<F: Serializable, R: Serializable>(
     system: &System,
     given: &SourceFile,
     session: &mut Session<'_, F, R>,

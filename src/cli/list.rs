@@ -16,7 +16,6 @@ use paramcheck_text::columns;
 use super::console::Console;
 use super::exit::Exit;
 use super::session::{Session, Style};
-use super::watch::Interrupt;
 use super::{Failure, files, labs, model, process, rcheck};
 
 /// A session of this command.
@@ -30,13 +29,12 @@ pub(super) fn run(
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     files::refuse_stdin_twice(paths.iter().map(PathBuf::as_path))?;
-    Interrupt::install();
     let mut session = Session::new(style, console);
     for path in paths {
         session.begin(files::name(path));
         if let Some(questions) = of_file(path, language, &mut session) {
             session.lines(&text(&files::name(path), &questions, style.is_quiet))?;
-            questions.into_iter().for_each(|question| session.document.add(question));
+            questions.into_iter().for_each(|question| session.add(question));
         }
     }
     session.finish()
@@ -49,10 +47,9 @@ pub(super) fn of_agents(
     style: Style,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
-    Interrupt::install();
     let is_quiet = style.is_quiet;
     let mut session: ListSession<'_> = Session::about(path, style, console);
-    if let Some(loaded) = labs::load(path, parameters, None, &mut session) {
+    if let Some(loaded) = labs::load(path, parameters, &mut session) {
         let properties = loaded.system.properties.iter().map(|property| ListedQuestion {
             error: None,
             live: None,
@@ -61,7 +58,7 @@ pub(super) fn of_agents(
         });
         let questions: Vec<ListedQuestion> = properties.collect();
         session.lines(&text(&files::name(path), &questions, is_quiet))?;
-        questions.into_iter().for_each(|question| session.document.add(question));
+        questions.into_iter().for_each(|question| session.add(question));
     }
     session.finish()
 }
@@ -73,7 +70,7 @@ fn of_file(
     session: &mut ListSession<'_>,
 ) -> Option<Vec<ListedQuestion>> {
     if rcheck::is_rcheck(path) {
-        let (_, system) = rcheck::read(path, Options::default(), None, session)?;
+        let (_, system) = rcheck::read(path, Options::default(), session)?;
         let specs = system.specs.iter();
         return Some(
             specs
@@ -87,8 +84,7 @@ fn of_file(
         );
     }
     if language.is_some() || process::language_of(path).is_some() {
-        let (source, Lowered { system, diagnostics, .. }) =
-            session.accept(process::load(path, language, None))?;
+        let (source, Lowered { system, diagnostics, .. }) = session.accept(process::load(path, language))?;
         session.diagnostics(&diagnostics, &source);
         let system = system?;
         let checks = system.checks.iter().map(|check| ListedQuestion {
@@ -99,7 +95,7 @@ fn of_file(
         });
         return Some(checks.collect());
     }
-    let source = session.accept(model::read_text(path, None))?;
+    let source = session.accept(model::read_text(path))?;
     let system = session.system(&source)?;
     let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
     let questions = errors.map(|error| ListedQuestion {

@@ -1,7 +1,6 @@
 //! From a file to a system and its questions, with everything that is wrong on the way.
 
 use std::path::Path;
-use std::time::Instant;
 
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::{self, Lowered};
@@ -20,16 +19,16 @@ use super::console::Console;
 use super::process::{self, Instead};
 use super::{files, labs, rcheck};
 
-/// The text of a rewriting system, if it is there at `deadline`.
+/// The text of a rewriting system.
 ///
 /// # Errors
 /// Why the file can't be read, or is none by its name.
-pub(super) fn read_text(path: &Path, deadline: Option<Instant>) -> Result<SourceFile, files::Refused> {
+pub(super) fn read_text(path: &Path) -> Result<SourceFile, files::Refused> {
     match process::language_of(path) {
         _ if labs::is_labs(path) => Err(Box::new((labs::other_model(path), None))),
         _ if rcheck::is_rcheck(path) => Err(Box::new((rcheck::one_instance(path), None))),
         Some(_) => Err(Box::new((process::no_rewriting_system(path, Instead::Verify), None))),
-        None => process::text(path, deadline),
+        None => process::text(path),
     }
 }
 
@@ -48,7 +47,7 @@ pub(super) fn read(path: &Path, instead: Instead, console: &mut Console) -> Opti
         console.diagnostic(&process::no_rewriting_system(path, instead), None);
         return None;
     }
-    let source = console.accept(process::text(path, None))?;
+    let source = console.accept(process::text(path))?;
     let system = system(&source, console)?;
     Some((source, system))
 }

@@ -15,7 +15,7 @@ use paramcheck_process::Language;
 use super::args::{NewArguments, Shape};
 use super::console::Console;
 use super::exit::Exit;
-use super::watch::Interrupt;
+use super::supervisor;
 use super::{Failure, files, labs, process, rcheck};
 
 const LABS: &str = include_str!("../../templates/agents.labs");
@@ -23,7 +23,6 @@ const RCHECK: &str = include_str!("../../templates/agents.rcp");
 
 /// Runs the command.
 pub(super) fn run(arguments: &NewArguments, console: &mut Console) -> Result<Exit, Failure> {
-    Interrupt::install();
     let path = &arguments.name;
     let language = arguments.language.or_else(|| process::language_of(path));
     let agents = match path {
@@ -141,7 +140,7 @@ fn with_ending(path: &Path, language: Option<Language>) -> Result<PathBuf, Failu
 
 /// Writes a file that must not be there: all of it, or nothing.
 fn create(path: &Path, text: &str) -> io::Result<()> {
-    Interrupt::defer(|| {
+    supervisor::leftovers::atomically(|| {
         let created = files::create(path, text);
         let is_begun = created.as_ref().is_err_and(|error| error.kind() != io::ErrorKind::AlreadyExists);
         if is_begun {

@@ -1,7 +1,6 @@
 //! From a file to a process, with everything that is wrong on the way.
 
 use std::path::Path;
-use std::time::Instant;
 
 use paramcheck::report::kind::Kind;
 use paramcheck_model::ENDINGS;
@@ -24,12 +23,12 @@ pub(super) fn is_rewriting_system(path: &Path) -> bool {
     path.extension().is_some_and(|extension| ENDINGS.iter().any(|ending| extension == *ending))
 }
 
-/// The text of a model, if it is there at `deadline`.
+/// The text of a model.
 ///
 /// # Errors
 /// Why the file can't be read, or which document of this program it is.
-pub(super) fn text(path: &Path, deadline: Option<Instant>) -> Result<SourceFile, files::Refused> {
-    files::read_before(path, files::MODEL_BYTES, deadline).and_then(no_document)
+pub(super) fn text(path: &Path) -> Result<SourceFile, files::Refused> {
+    files::read(path, files::MODEL_BYTES).and_then(no_document)
 }
 
 /// `source`, unless it is a document of this program.
@@ -43,19 +42,15 @@ pub(super) fn no_document(source: SourceFile) -> Result<SourceFile, files::Refus
     }
 }
 
-/// Reads a process, if it is there at `deadline`; `language` is that of a file with another name.
+/// Reads a process; `language` is that of a file with another name.
 ///
 /// # Errors
 /// Why the file can't be read.
-pub(super) fn load(
-    path: &Path,
-    language: Option<Language>,
-    deadline: Option<Instant>,
-) -> Result<(SourceFile, Lowered), files::Refused> {
+pub(super) fn load(path: &Path, language: Option<Language>) -> Result<(SourceFile, Lowered), files::Refused> {
     let Some(language) = language.or_else(|| language_of(path)) else {
         // A document of ours has yet another name, and what it is helps more.
         let is_readable = !files::is_stdin(path) && path.is_file();
-        let read = if is_readable { text(path, deadline).err() } else { None };
+        let read = if is_readable { text(path).err() } else { None };
         let other = || match path {
             path if labs::is_labs(path) => labs::other_model(path),
             path if rcheck::is_rcheck(path) => rcheck::one_instance(path),
@@ -63,7 +58,7 @@ pub(super) fn load(
         };
         return Err(read.unwrap_or_else(|| Box::new((other(), None))));
     };
-    let source = text(path, deadline)?;
+    let source = text(path)?;
     let lowered = paramcheck_process::load(&source.text, language);
     Ok((source, lowered))
 }

@@ -1,9 +1,6 @@
 //! R-CHECK: from a file to a system, with everything that is wrong on the way; for all commands that take one.
 
 use std::path::Path;
-use std::time::Instant;
-
-use serde::Serialize;
 
 pub(super) use paramcheck::report::rcheck::no_start;
 use paramcheck_rcheck::lower::Lowered;
@@ -15,7 +12,7 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::rcheck::Fairness;
 
 use super::args::schedule::Fairness as Wanted;
-use super::session::Session;
+use super::session::{Serializable, Session};
 use super::verify::usage;
 use super::{Failure, files, process};
 
@@ -43,14 +40,13 @@ pub(super) fn one_instance(path: &Path) -> Diagnostic {
     files::plain(&OTHER_KIND_OF_FILE, message).help(help)
 }
 
-/// The system in a file, if it is there at `deadline`; nothing, with the reason reported, where there is none.
-pub(super) fn read<D: Serialize, R: Serialize>(
+/// The system in a file; nothing, with the reason reported, where there is none.
+pub(super) fn read<D: Serializable, R: Serializable>(
     path: &Path,
     options: Options,
-    deadline: Option<Instant>,
     session: &mut Session<'_, D, R>,
 ) -> Option<(SourceFile, System)> {
-    let source = session.accept(process::text(path, deadline))?;
+    let source = session.accept(process::text(path))?;
     let Lowered { system, diagnostics } = paramcheck_rcheck::load(&source.text, options);
     session.diagnostics(&diagnostics, &source);
     let system = system?;

@@ -29,13 +29,11 @@ use super::console::Console;
 use super::exit::Exit;
 use super::process::Instead;
 use super::session::{Session, Style as SessionStyle};
-use super::watch::Interrupt;
 use super::{Failure, candidate, files, model};
 
 /// Runs the command.
 pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    Interrupt::install();
     if super::labs::is_labs(&arguments.model) {
         return labs::run(arguments, console);
     }
@@ -65,7 +63,7 @@ pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<
     }
     session.lines(&format!("{}\n", answer.line))?;
     session.raise(answer.exit);
-    session.document.add(ReplayReport {
+    session.add(ReplayReport {
         error: input.error.as_ref().map(|error| error.name.clone()),
         formula: input.error.as_ref().map(|error| print_formula(&input.system, &error.formula)),
         verdict: answer.verdict(),
@@ -95,7 +93,7 @@ fn read(
     trace: &Path,
     session: &mut Session<'_, (), ReplayReport>,
 ) -> Option<Input> {
-    let source = session.accept(model::read_text(&arguments.model, None));
+    let source = session.accept(model::read_text(&arguments.model));
     let text = session.accept(files::read(trace, files::TRACE_BYTES));
     let (source, text) = (source?, text?);
     let system = session.system(&source)?;
@@ -273,7 +271,7 @@ fn candidate(
     };
     session.lines(&format!("{line}\n"))?;
     session.raise(exit);
-    session.document.add(ReplayReport {
+    session.add(ReplayReport {
         error: Some(error.name.clone()),
         formula: Some(print_formula(&system, &error.formula)),
         verdict,

@@ -4,6 +4,7 @@ pub(super) mod html;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use std::{fs, io};
 
 use clap::error::ErrorKind;
@@ -16,12 +17,14 @@ use paramcheck_text::source::SourceFile;
 use super::args::page::{ReportArguments, ReportFormat};
 use super::console::Console;
 use super::exit::Exit;
-use super::watch::Interrupt;
-use super::watch::budgets::Budgets;
+use super::supervisor::{self, Watch};
 use super::{Failure, files, folders, gallery};
 
 /// The first page of a site.
 const HOME: &str = "index.html";
+
+/// The time that one property may take if the call has no `--time-limit`.
+const TIME_PER_PROPERTY: Duration = Duration::from_secs(20);
 
 /// A call in progress.
 struct Writer<'a> {
@@ -33,7 +36,6 @@ struct Writer<'a> {
 
 /// Runs the command.
 pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<Exit, Failure> {
-    Interrupt::install();
     files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let is_input =
@@ -134,10 +136,11 @@ impl Writer<'_> {
         if subject.is_none() {
             self.exit = Exit::InputError;
         }
-        let title = self.console.shows_progress(false).then_some(&*source.name);
-        let reported = Budgets::run(self.arguments.limits, title, drop, |budgets| {
-            Reported::of(example, &|| budgets.fresh()).map(|reported| match self.format {
-                ReportFormat::Html => reported.illustrated(&|| budgets.fresh()),
+        let time = if self.arguments.limits.time_limit.is_some() { Duration::MAX } else { TIME_PER_PROPERTY };
+        let budget = || supervisor::budget().within(time);
+        let reported = Watch::new(self.console.shows_progress(false)).run(&source.name, |_| {
+            Reported::of(example, &budget).map(|reported| match self.format {
+                ReportFormat::Html => reported.illustrated(&budget),
                 ReportFormat::Markdown => reported,
             })
         });

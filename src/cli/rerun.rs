@@ -12,10 +12,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::error::ErrorKind;
 
+use super::args::LimitArguments;
 use super::console::Console;
 use super::exit::Exit;
-use super::watch::Interrupt;
-use super::{Failure, files};
+use super::{Failure, files, supervisor};
 
 /// How often files are looked at.
 const LOOK: Duration = Duration::from_millis(100);
@@ -26,10 +26,11 @@ const MAX_MISSING: u32 = 10;
 type Stamp = Option<(SystemTime, u64, u64)>;
 
 /// Runs `work` once; with `is_watching` again after every change of `paths`, until Ctrl-C, which is then the usual
-/// end, or another signal, which is not.
+/// end, or another signal, which is not. `limits` apply to each run.
 pub(super) fn run(
     is_watching: bool,
     paths: &[PathBuf],
+    limits: LimitArguments,
     console: &mut Console,
     mut work: impl FnMut(&mut Console) -> Result<Exit, Failure>,
 ) -> Result<Exit, Failure> {
@@ -40,30 +41,31 @@ pub(super) fn run(
         let message = "--watch: standard input (`-`) does not change: name files";
         return Err(Failure::misuse(ErrorKind::ValueValidation, message));
     }
-    let interrupt = Interrupt::install();
-    interrupt.start();
+    supervisor::handle_signals();
     let mut is_first = true;
     loop {
         // Before it is read: what changes while the answers are found is seen afterwards.
         let before = stamps(paths);
+        supervisor::restart(limits);
         work(console)?;
+        supervisor::restart(LimitArguments::default());
         if std::mem::replace(&mut is_first, false) {
             let names = itertools::join(paths.iter().map(|path| files::name(path)), ", ");
             console.note(&format!("{}: waiting for a change of {names}; Ctrl-C ends it", time()));
         }
-        let Some(changed) = change(paths, before, &interrupt) else {
+        let Some(changed) = change(paths, before) else {
             // Ctrl-C is how whoever watches ends it; another signal ends it from outside.
-            return Ok(if interrupt.has_been_ended() { Exit::Interrupted } else { Exit::AllProved });
+            return Ok(if supervisor::is_terminated() { Exit::Interrupted } else { Exit::AllProved });
         };
         console.note(&format!("{}: {changed} has changed", time()));
     }
 }
 
 /// Waits for a change; the name of a file that has one. `None` after Ctrl-C.
-fn change(paths: &[PathBuf], mut before: Vec<Stamp>, interrupt: &Interrupt) -> Option<String> {
+fn change(paths: &[PathBuf], mut before: Vec<Stamp>) -> Option<String> {
     let (mut changed, mut missing) = (None, 0);
     loop {
-        if interrupt.has_ever_come() {
+        if supervisor::is_interrupted() {
             return None;
         }
         std::thread::sleep(LOOK);

@@ -14,7 +14,6 @@ use super::args::page::{Call, ServeArguments};
 use super::console::Console;
 use super::exit::Exit;
 use super::report::html::LICENCES;
-use super::watch::Interrupt;
 use super::{Failure, files, gallery};
 
 static ASSETS: [Asset; 5] = [
@@ -66,7 +65,6 @@ impl Site for Page {
 
 /// Runs the command.
 pub(super) fn run(arguments: ServeArguments, console: &mut Console) -> Result<Exit, Failure> {
-    Interrupt::install();
     if arguments
         .root
         .as_deref()

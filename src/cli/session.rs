@@ -5,14 +5,16 @@
 //! and in its results ([`Document`]); [`each_file`] runs a command about several files. What is answered is up
 //! to the command.
 
+mod record;
 mod shard;
 
 pub(super) use shard::cut_sizes;
 
 use std::fmt::{Debug, Display};
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use itertools::Itertools;
 use serde::Serialize;
 
 use paramcheck::report::document::Document;
@@ -27,23 +29,26 @@ use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::SourceFile;
 
-use super::args::LimitArguments;
+use self::record::{Pending, Record};
 use super::console::Console;
 use super::exit::Exit;
 use super::process::Instead;
-use super::watch::{Interrupt, Watch, refuse_memory_limit};
+use super::supervisor::{self, Watch};
 use super::{Failure, bug, files, live, model};
+
+/// A part of a document. The supervisor may print it from its own thread.
+pub(super) trait Serializable: Serialize + Send + Sync + 'static {}
+
+impl<T: Serialize + Send + Sync + 'static> Serializable for T {}
 
 /// A call in progress: what was found so far, and where it is reported.
 pub(super) struct Session<'a, F, R> {
     /// The streams.
     pub console: &'a mut Console,
-    /// The document, as far as it is.
-    pub document: Document<F, R>,
+    /// The results so far, shared with the supervisor.
+    record: Arc<RwLock<Record<F, R>>>,
     is_json: bool,
     is_quiet: bool,
-    /// The most urgent so far.
-    exit: Exit,
     /// How many bugs were reported.
     bugs: usize,
     /// What is printed instead of the document, with `--shard`.
@@ -61,23 +66,81 @@ pub(super) struct Style {
     pub is_quiet: bool,
 }
 
-impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
+impl<'a, F: Serializable, R: Serializable> Session<'a, F, R> {
     /// A session with nothing reported, about no file yet.
     pub(super) fn new(style: Style, console: &'a mut Console) -> Self {
         let Style { command, is_json, is_quiet } = style;
         if is_json {
             console.keep_diagnostics();
-            Interrupt::report_waits();
         }
-        Session {
-            console,
-            document: Document::new(command),
-            is_json,
-            is_quiet,
-            exit: Exit::AllProved,
-            bugs: 0,
-            shard: None,
+        let prefix = if is_quiet { "" } else { "  " }.to_owned();
+        let record =
+            Record { document: Document::new(command), pending: Vec::new(), prefix, exit: Exit::AllProved };
+        let record = Arc::new(RwLock::new(record));
+        let (shared, color) = (Arc::clone(&record), console.output_color());
+        supervisor::on_overrun(move |overrun| {
+            let record = shared.read().unwrap_or_else(PoisonError::into_inner);
+            if is_json { record.print_document(overrun) } else { record.print_lines(overrun, color) }
+        });
+        Session { console, record, is_json, is_quiet, bugs: 0, shard: None }
+    }
+
+    fn record(&self) -> RwLockReadGuard<'_, Record<F, R>> {
+        self.record.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn record_mut(&mut self) -> RwLockWriteGuard<'_, Record<F, R>> {
+        self.record.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The number of files begun so far.
+    pub(super) fn file_count(&self) -> usize {
+        self.record().document.files.len()
+    }
+
+    /// Announces properties of the current file whose results will follow. If the supervisor ends the process
+    /// first, it reports them as unknown. `key` is the key of a property's name in a JSON result.
+    pub(super) fn announce(&mut self, key: &'static str, names: impl IntoIterator<Item = impl Into<String>>) {
+        self.file_diagnostics();
+        let pending = &mut self.record_mut().pending;
+        pending.extend(names.into_iter().map(|name| Pending { key, name: name.into(), is_ambiguous: false }));
+        let counts = pending.iter().map(|property| property.name.clone()).counts();
+        pending.iter_mut().for_each(|property| property.is_ambiguous = counts[&property.name] > 1);
+    }
+
+    /// Announces errors and liveness properties, in this order.
+    pub(super) fn announce_all(&mut self, errors: &[NamedError], lives: &[NamedLive]) {
+        self.announce("error", errors.iter().map(|error| &error.name));
+        self.announce("live", lives.iter().map(|live| &live.name));
+    }
+
+    /// Adds a result about the current file to the document.
+    pub(super) fn add(&mut self, result: R) {
+        self.record_mut().document.add(result);
+    }
+
+    /// Reports the result of the announced property `name`, as `text` or in the document.
+    pub(super) fn report(&mut self, name: &str, text: &str, result: R) -> Result<(), Failure> {
+        let _atomically = std::io::stdout().lock();
+        let mut record = self.record_mut();
+        if let Some(position) = record.pending.iter().position(|property| property.name == name) {
+            record.pending.remove(position);
         }
+        record.document.add(result);
+        drop(record);
+        self.lines(text)
+    }
+
+    /// Reports the results of all announced properties, as `text` or in the document.
+    pub(super) fn report_all(
+        &mut self,
+        text: &str,
+        results: impl IntoIterator<Item = R>,
+    ) -> Result<(), Failure> {
+        let _atomically = std::io::stdout().lock();
+        self.record_mut().pending.clear();
+        results.into_iter().for_each(|result| self.add(result));
+        self.lines(text)
     }
 
     /// A session about one file.
@@ -90,35 +153,38 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
     /// Begins with another file: from now on everything is about it.
     pub(super) fn begin(&mut self, file: String) {
         self.file_diagnostics();
-        self.document.begin(file);
+        let mut record = self.record_mut();
+        record.pending.clear();
+        supervisor::PROGRESS.clear_outcomes();
+        record.document.begin(file);
     }
 
     /// Puts the diagnostics kept into the report about the current file.
     fn file_diagnostics(&mut self) {
         let kept = self.console.take_kept();
-        if let Some(report) = self.document.file() {
+        if let Some(report) = self.record_mut().document.file() {
             report.diagnostics.extend(kept);
         }
     }
 
     /// Sets what the command found out about the current file as a whole.
     pub(super) fn found(&mut self, found: F) {
-        if let Some(report) = self.document.file() {
+        if let Some(report) = self.record_mut().document.file() {
             report.found = Some(found);
         }
     }
 
     /// Reports what the current file is about: its name, and of a rewriting system how large it is.
     pub(super) fn describe(&mut self, name: String, statistics: Option<&Statistics>) {
-        if let Some(report) = self.document.file() {
+        if let Some(report) = self.record_mut().document.file() {
             report.system = Some(name);
             report.statistics = statistics.map(SizeReport::from);
         }
     }
 
-    /// Reads the model; `None`, with the reason reported, where there is none at `deadline`.
-    pub(super) fn read(&mut self, file: &Path, deadline: Option<Instant>) -> Option<(SourceFile, System)> {
-        let source = self.accept(model::read_text(file, deadline))?;
+    /// Reads the model; `None`, with the reason reported, where there is none.
+    pub(super) fn read(&mut self, file: &Path) -> Option<(SourceFile, System)> {
+        let source = self.accept(model::read_text(file))?;
         let system = self.system(&source)?;
         Some((source, system))
     }
@@ -134,12 +200,13 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
 
     /// Whether something in the call or its input was found wrong.
     pub(super) fn has_bad_input(&self) -> bool {
-        self.exit == Exit::InputError
+        self.record().exit == Exit::InputError
     }
 
     /// Makes the exit code at least this urgent.
     pub(super) fn raise(&mut self, exit: Exit) {
-        self.exit = self.exit.max(exit);
+        let mut record = self.record_mut();
+        record.exit = record.exit.max(exit);
     }
 
     /// The system of `source`; what is wrong with it is reported.
@@ -190,6 +257,7 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
             self.raise(Exit::InputError);
         }
         self.console.diagnostic(diagnostic, source);
+        self.file_diagnostics();
     }
 
     /// Reports what was found in definitions of the call.
@@ -274,25 +342,31 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
         result: impl FnOnce(Written) -> R,
     ) -> Result<(), Failure> {
         if let Some(written) = self.written(output, format, text)? {
-            self.document.add(result(written));
+            self.add(result(written));
         }
         Ok(())
     }
 
     /// Prints the document, if one is wanted: there is nothing more to report. The exit code of the call.
     pub(super) fn finish(mut self) -> Result<Exit, Failure> {
-        if Interrupt::installed().is_some_and(Interrupt::has_cut_input) {
+        if supervisor::is_interrupted() {
             self.raise(Exit::Interrupted);
         }
-        if let Some(shard) = self.shard.take() {
-            return Ok(self.finish_shard(shard)?);
-        }
-        if self.is_json {
-            self.file_diagnostics();
-            self.document.cluster = self.console.cluster();
-            self.console.print(&self.document.to_text().map_err(std::io::Error::from)?)?;
-        }
-        Ok(self.exit)
+        self.file_diagnostics();
+        let (text, exit) = match self.shard.take() {
+            Some(shard) => self.finish_shard(shard)?,
+            None if self.is_json => {
+                let cluster = self.console.cluster();
+                self.record_mut().document.cluster = cluster;
+                let record = self.record();
+                (record.document.to_text().map_err(std::io::Error::from)?, record.exit)
+            }
+            None => (String::new(), self.record().exit),
+        };
+        let _atomically = std::io::stdout().lock();
+        self.console.print(&text)?;
+        supervisor::finished(exit);
+        Ok(exit)
     }
 }
 
@@ -300,8 +374,6 @@ impl<'a, F: Serialize, R: Serialize> Session<'a, F, R> {
 pub(super) struct Files<'a> {
     /// Their files.
     pub files: &'a [PathBuf],
-    /// Time and memory.
-    pub limits: &'a LimitArguments,
     /// What the session is like.
     pub style: Style,
     /// Which shard it is, with the options in which all shards must agree.
@@ -309,35 +381,25 @@ pub(super) struct Files<'a> {
 }
 
 /// Runs `answer` on every text, with a report about it begun.
-///
-/// All files are read before the first answer, so that Ctrl-C has its usual effect while waiting for standard
-/// input.
-pub(super) fn each_file<F: Serialize, R: Serialize>(
+pub(super) fn each_file<F: Serializable, R: Serializable>(
     call: &Files<'_>,
     console: &mut Console,
     mut answer: impl FnMut(&mut Session<'_, F, R>, &Watch, &SourceFile) -> Result<(), Failure>,
 ) -> Result<Exit, Failure> {
     files::refuse_stdin_twice(call.files.iter().map(PathBuf::as_path))?;
-    refuse_memory_limit(call.limits.memory_limit)?;
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = call.limits.deadline(begin);
     let mut session = Session::new(call.style, console);
     if let Some((shard, options)) = call.shard.clone() {
         session.be_shard(shard, call.files.len(), options)?;
     }
-    let read = |path: &PathBuf| (files::name(path), model::read_text(path, deadline));
-    let inputs: Vec<_> = call.files.iter().map(read).collect();
-    interrupt.start();
-    let watch = Watch::new(interrupt, begin, call.limits, session.shows_progress());
-    for (name, input) in inputs {
-        session.begin(name);
-        if let Some(source) = session.accept(input) {
+    for path in call.files {
+        session.begin(files::name(path));
+        if call.style.is_quiet && call.files.len() > 1 {
+            session.record_mut().prefix = format!("{}: ", files::name(path));
+        }
+        if let Some(source) = session.accept(model::read_text(path)) {
+            let watch = Watch::new(session.shows_progress());
             answer(&mut session, &watch, &source)?;
         }
-    }
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
     }
     session.finish()
 }

@@ -9,7 +9,6 @@ mod rcheck;
 
 use std::io::{self, BufRead, IsTerminal, Read};
 use std::path::Path;
-use std::time::Instant;
 
 use clap::error::ErrorKind;
 
@@ -25,9 +24,8 @@ use super::exit::Exit;
 use super::labs::{given, is_labs};
 use super::process::Instead;
 use super::rcheck::is_rcheck;
-use super::session::{Session, Style};
+use super::session::{Serializable, Session, Style};
 use super::verify::usage;
-use super::watch::Interrupt;
 use super::{Failure, files, marking, selected};
 
 /// Longer lines are refused: no command is, and a device may never end.
@@ -37,9 +35,7 @@ const MAX_ECHO_LENGTH: usize = 1000;
 
 /// Runs the command.
 pub(super) fn run(arguments: &StepArguments, console: &mut Console) -> Result<Exit, Failure> {
-    // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    Interrupt::install();
-    let deadline = arguments.deadline(Instant::now());
+    let deadline = super::supervisor::deadline();
     let document = arguments.instance.document();
     if std::iter::once(arguments.file.as_path()).chain(document).any(files::is_stdin) {
         let message = "the commands come from standard input (`-`): name the model and the trace as files";
@@ -96,14 +92,14 @@ trait Driven {
     /// What `save` writes.
     type Document: Serialize;
     /// What `--json` has about a command.
-    type Report: Serialize;
+    type Report: Serializable;
 
     fn is_over(&self) -> bool;
     fn react(&mut self, line: &str) -> Reaction<Self::Document>;
     fn report(&self, input: String, text: String) -> Self::Report;
 }
 
-impl<W: Narrated> Driven for Walk<W> {
+impl<W: Narrated<Shown: Serializable>> Driven for Walk<W> {
     type Document = W::Document;
     type Report = CommandReport<W::Shown>;
 
@@ -124,7 +120,7 @@ impl<W: Narrated> Driven for Walk<W> {
 fn obey<D: Driven>(
     arguments: &StepArguments,
     simulator: &mut D,
-    session: &mut Session<'_, impl Serialize, D::Report>,
+    session: &mut Session<'_, impl Serializable, D::Report>,
 ) -> Result<(), Failure> {
     let is_terminal = io::stdin().is_terminal();
     let mut input = io::stdin().lock();
@@ -157,7 +153,7 @@ fn obey<D: Driven>(
         session.lines(&text)?;
         // Only there it is of use: on a terminal the calls may go on for ever.
         if arguments.json && !shown.is_empty() {
-            session.document.add(simulator.report(shown, text));
+            session.add(simulator.report(shown, text));
         }
         if matches!(effect, Effect::Quit) {
             return Ok(());

@@ -17,7 +17,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::folders::{below, models};
 use super::session::{Session, Style};
-use super::watch::{Interrupt, Watch, refuse_memory_limit};
+use super::supervisor::{self, Watch};
 use super::{Failure, files};
 
 mod answers;
@@ -37,9 +37,6 @@ type TestSession<'a> = Session<'a, (), TestResult>;
 
 /// Runs the command.
 pub(super) fn run(arguments: &TestArguments, console: &mut Console) -> Result<Exit, Failure> {
-    refuse_memory_limit(arguments.limits.memory_limit)?;
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
     let style = Style { command: "test", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session = Session::new(style, console);
     let folders = match folders(&arguments.folder, arguments.update) {
@@ -50,20 +47,16 @@ pub(super) fn run(arguments: &TestArguments, console: &mut Console) -> Result<Ex
             return session.finish();
         }
     };
-    interrupt.start();
-    let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
+    let watch = Watch::new(session.shows_progress());
     let mut call = Call { arguments, watch: &watch, session, count: Count::default(), late: Vec::new() };
     for folder in &folders {
-        if watch.interrupt.is_pressed() {
+        if supervisor::is_interrupted() {
             break;
         }
         call.folder(folder)?;
     }
     call.late()?;
     call.summary(folders.len())?;
-    if watch.interrupt.is_pressed() {
-        call.session.raise(Exit::Interrupted);
-    }
     call.session.finish()
 }
 
@@ -163,7 +156,7 @@ impl Call<'_> {
         answered: &[(String, Option<Vec<answers::Answered>>)],
     ) -> Result<bool, Failure> {
         // After an interrupt not all are there.
-        if self.watch.interrupt.is_pressed() {
+        if supervisor::is_interrupted() {
             return Ok(false);
         }
         let updated = update::updated(text, answered);
@@ -190,12 +183,12 @@ impl Call<'_> {
         all: &Expectations,
         text: &SourceFile,
     ) -> Result<Option<Vec<answers::Answered>>, Failure> {
-        if self.watch.interrupt.is_pressed() {
+        if supervisor::is_interrupted() {
             return Ok(None);
         }
         let name = files::name(path);
         self.session.begin(name.clone());
-        if self.watch.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+        if supervisor::deadline().is_some_and(|deadline| Instant::now() >= deadline) {
             self.late.push(name.clone());
         }
         let Some(answers) = answers::of_file(path, expected, &all.settings, self.watch, &mut self.session)
@@ -219,7 +212,7 @@ impl Call<'_> {
                 }
                 self.session.lines(&format!("{name}: {}\n", one.line(text)))?;
             }
-            self.session.document.add(one.result());
+            self.session.add(one.result());
         }
         Ok(Some(answers))
     }
@@ -249,7 +242,7 @@ impl Call<'_> {
             (true, written, 0) => format!(", {} written", plural(written, "change")),
             (true, written, open) => format!(", {} written, {open} not", plural(written, "change")),
         };
-        let time = self.watch.begin.elapsed().as_secs_f64();
+        let time = supervisor::elapsed().as_secs_f64();
         self.session.lines(&format!("{right}{wrong}, in {}  ({time:.1} s)\n", plural(folders, "folder")))
     }
 }

@@ -5,7 +5,7 @@
 //! and [`instance`] read what is in question; agents of LAbS have a road of their own, [`labs`](self::labs).
 //! The answers come from the crate *verdict*; nothing is decided here.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::error::ErrorKind;
 
@@ -37,7 +37,7 @@ use super::labs::{given, is_labs};
 use super::process::language_of;
 use super::rcheck::is_rcheck;
 use super::session::{Session, Style as SessionStyle};
-use super::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
+use super::supervisor::{self, Watch};
 use super::{Failure, bug, files, list};
 
 mod instance;
@@ -103,7 +103,6 @@ pub(super) fn run(
         let style = SessionStyle { command: "list", is_json: arguments.json, is_quiet: arguments.quiet };
         return list::run(std::slice::from_ref(&arguments.file), arguments.language, style, console);
     }
-    refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "verify", is_json: arguments.json, is_quiet: arguments.quiet };
     let session = Session::about(&arguments.file, style, console);
     let mut call = Call { arguments, schedule, job, session };
@@ -135,11 +134,11 @@ pub(super) struct Verifiers {
 }
 
 impl Verifiers {
-    /// Finds those that the call wants; a job of another one may have `memory` bytes.
+    /// Finds those that the call wants. Each job of another verifier gets the memory limit.
     ///
     /// # Errors
     /// The only one wanted is not installed.
-    pub(super) fn find(wanted: Wanted, memory: Option<u64>) -> Result<Verifiers, MissingBackend> {
+    pub(super) fn find(wanted: Wanted) -> Result<Verifiers, MissingBackend> {
         let is_native = !matches!(wanted, Wanted::One(_));
         let mut verifiers = Verifiers { is_native, others: Vec::new(), missing: Vec::new() };
         let backends: Vec<_> = match wanted {
@@ -148,7 +147,7 @@ impl Verifiers {
             Wanted::All => ALL.to_vec(),
         };
         for backend in backends {
-            match ready(backend, memory) {
+            match ready(backend, supervisor::memory_limit()) {
                 Ok(found) => verifiers.others.push(found),
                 Err(tool) => {
                     let name = backend.about().name.to_owned();
@@ -198,7 +197,7 @@ impl Call<'_> {
                 None => "--ltl is about an instance: say which one with --size N or --tree TERM",
             }));
         }
-        let verifiers = match Verifiers::find(arguments.backend, arguments.limits.memory_bytes()) {
+        let verifiers = match Verifiers::find(arguments.backend) {
             Ok(verifiers) => verifiers,
             Err(missing) => {
                 self.session.diagnostic(&not_here(missing), None);
@@ -206,12 +205,6 @@ impl Call<'_> {
             }
         };
         if is_instance { instance::run(self, verifiers) } else { process::run(self, verifiers) }
-    }
-
-    /// Limits for what is about to be answered.
-    fn watch(&self, begin: Instant, interrupt: Interrupt) -> Watch {
-        interrupt.start();
-        Watch::new(interrupt, begin, &self.arguments.limits, self.session.shows_progress())
     }
 
     /// Has the library answer.
@@ -223,22 +216,18 @@ impl Call<'_> {
     ) -> Decision<S::Violation> {
         let others: Vec<&dyn Verifier> =
             verifiers.others.iter().map(|ready| ready as &dyn Verifier).collect();
-        let decision = watch.run(subject.name(), |budget| {
+        watch.run(subject.name(), |budget| {
             let options = Options {
                 schedule: self.schedule,
                 max_states: self.arguments.max_states,
-                memory: self.job.and_then(|_| memory_left(self.arguments.limits.memory_bytes())),
+                memory: self.job.and_then(|_| supervisor::memory_left()),
                 threads: std::thread::available_parallelism().map_or(1, usize::from),
                 patience: self.arguments.limits.time_limit.is_none().then_some(PATIENCE),
                 budget,
                 ..Options::default()
             };
             process_verdict::decide_on(self.job, subject, verifiers.is_native, &others, &options)
-        });
-        if watch.interrupt.is_pressed() {
-            self.session.raise(Exit::Interrupted);
-        }
-        decision
+        })
     }
 
     /// The report of what was decided. `formulas` are what the checks demand; `show` adds to the result of a check
@@ -377,6 +366,7 @@ impl Call<'_> {
                 Answer::Unknown => Exit::Unknown,
             });
         }
+        let mut text = String::new();
         if !self.arguments.json {
             let style = Style {
                 color: self.session.console.output_color(),
@@ -387,7 +377,6 @@ impl Call<'_> {
                 ),
                 ..Style::default()
             };
-            let mut text = String::new();
             if !self.arguments.quiet {
                 text.push_str(&verification.header(&source.name, &style));
             }
@@ -397,10 +386,8 @@ impl Call<'_> {
             if matches!(self.arguments.backend, Wanted::All) && !self.arguments.quiet {
                 text.push_str(&verification.comparison());
             }
-            self.session.console.print(&text)?;
         }
-        let results = std::mem::take(&mut verification.results);
-        results.into_iter().for_each(|result| self.session.document.add(result));
+        self.session.report_all(&text, std::mem::take(&mut verification.results))?;
         self.session.found(verification);
         Ok(())
     }

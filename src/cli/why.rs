@@ -2,8 +2,6 @@
 //!
 //! Deciding and reporting is [`check`]'s; here is only which instance a proof is spelled out in.
 
-use serde::Serialize;
-
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::term::parse_term;
@@ -13,7 +11,7 @@ use paramcheck_text::source::SourceFile;
 use super::args::{ShownArguments, WhyArguments};
 use super::console::Console;
 use super::exit::Exit;
-use super::session::Session;
+use super::session::{Serializable, Session};
 use super::{Failure, check, selected};
 
 /// Runs the command.
@@ -25,7 +23,7 @@ pub(super) fn run(arguments: &WhyArguments, console: &mut Console) -> Result<Exi
 ///
 /// # Errors
 /// There is no such instance; that is reported.
-pub(super) fn instance<F: Serialize, R: Serialize>(
+pub(super) fn instance<F: Serializable, R: Serializable>(
     system: &System,
     wanted: &ShownArguments,
     budget: &Budget,

@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 use paramcheck_model::system::System;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::live::{self, FairnessChoice, LiveVerdict};
 use paramcheck_verdict::{Options, Verdict as ErrorVerdict};
 
@@ -31,6 +31,17 @@ pub struct Answer {
     pub time_ms: f64,
     /// As in `--json`.
     pub result: Document,
+}
+
+impl Answer {
+    /// The verdict *unknown* on the property `id`, whose search was ended from outside by `stop`.
+    pub fn stopped(id: &str, stop: Stop) -> Self {
+        let (verdict, summary) = (Verdict::Unknown, text::summary_of_reason(stop.word()).to_owned());
+        let reason = serde_json::json!({ "code": stop.word(), "text": stop.to_string(), "at": null });
+        let result = serde_json::json!({ "verdict": verdict, "reason": reason });
+        let text = format!("{}  {id}  {summary}\n", STYLE.verdict(verdict));
+        Answer { id: id.to_owned(), verdict, summary, text, time_ms: 0.0, result }
+    }
 }
 
 /// A question that was decided.

@@ -205,7 +205,8 @@ pub fn summary(question: &Question) -> String {
     }
 }
 
-fn summary_of_reason(code: &str) -> &'static str {
+/// The short form of the reason with this `code`, for a verdict line.
+pub fn summary_of_reason(code: &str) -> &'static str {
     match code {
         "spurious" | "too-many-limits" => "not proved, no violation found",
         "candidate-too-large" => "the candidate's instance is too large to explore",
@@ -435,7 +436,7 @@ pub fn time(ms: f64) -> String {
 }
 
 /// What can be done where a search of one system ended for the reason `code`.
-pub(crate) fn after_limit(code: &str) -> &'static str {
+pub fn after_limit(code: &str) -> &'static str {
     match code {
         "state-limit" => "allow more with --max-states",
         "time-limit" => "allow more with --time-limit",

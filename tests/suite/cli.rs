@@ -53,6 +53,8 @@ mod shards;
 #[cfg(target_os = "linux")]
 mod signals;
 mod step;
+#[cfg(target_os = "linux")]
+mod supervisor;
 mod testing;
 mod warnings;
 mod why;

@@ -1,13 +1,14 @@
 //! Limits of a run: time, memory, interruption. All end a run as a value, never as an abort.
 //!
-//! Long loops call [`Budget::check`] now and then. Who holds a [`StopSwitch`] (the command line's watchdog
-//! for memory) or the budget's flag (its Ctrl-C) makes the next check fail; a deadline does so by itself.
+//! Long loops call [`Budget::check`] now and then. Who holds a [`StopSwitch`] (the command line's
+//! supervisor) or the budget's flag (its Ctrl-C) makes the next check fail; a deadline does so by itself.
 //! This module reads the clock and nothing else: how much memory is used is measured by the owner of the
 //! switch. A part of a run may be bounded by work too ([`Budget::with_work`]): then it ends at the same point on
 //! every machine.
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// Why a run ended before its answer.
@@ -78,14 +79,30 @@ impl StopSwitch {
     }
 
     /// The reason given, if the switch was flipped.
-    pub(crate) fn reason(&self) -> Option<Stop> {
+    pub fn reason(&self) -> Option<Stop> {
         Stop::of_code(self.0.load(Ordering::Relaxed))
     }
 }
 
-/// What a run is doing, for a reader in another thread. Clones share the numbers.
+/// The current phase of a run and its verdicts so far, for a reader in another thread. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct Progress(Arc<(AtomicU8, AtomicU64)>);
+pub struct Progress(Arc<SharedProgress>);
+
+#[derive(Debug, Default)]
+struct SharedProgress {
+    phase: AtomicU8,
+    count: AtomicU64,
+    outcomes: Mutex<BTreeMap<String, Outcome>>,
+}
+
+/// A verdict other than *unknown*, without its evidence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The property holds.
+    Proved,
+    /// The property has a counterexample.
+    Violated,
+}
 
 /// A phase of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,18 +124,18 @@ pub enum Phase {
 impl Progress {
     /// Enters `phase`, the count at zero.
     pub fn enter(&self, phase: Phase) {
-        self.0.1.store(0, Ordering::Relaxed);
-        self.0.0.store(phase as u8, Ordering::Relaxed);
+        self.0.count.store(0, Ordering::Relaxed);
+        self.0.phase.store(phase as u8, Ordering::Relaxed);
     }
 
     /// Sets the count of the current phase.
     pub fn set(&self, count: u64) {
-        self.0.1.store(count, Ordering::Relaxed);
+        self.0.count.store(count, Ordering::Relaxed);
     }
 
     /// The phase and its count.
     pub fn get(&self) -> (Phase, u64) {
-        let phase = match self.0.0.load(Ordering::Relaxed) {
+        let phase = match self.0.phase.load(Ordering::Relaxed) {
             0 => Phase::Starting,
             1 => Phase::Proving,
             2 => Phase::Certifying,
@@ -126,7 +143,27 @@ impl Progress {
             4 => Phase::Listing,
             _ => Phase::Asking,
         };
-        (phase, self.0.1.load(Ordering::Relaxed))
+        (phase, self.0.count.load(Ordering::Relaxed))
+    }
+
+    /// Records the verdict on `property`, so that it survives if the run has to be ended from outside. The verdict
+    /// must be final: its evidence has been checked, and nothing found later can retract it.
+    pub fn record(&self, property: &str, outcome: Outcome) {
+        self.outcomes().insert(property.to_owned(), outcome);
+    }
+
+    /// The recorded verdict on `property`.
+    pub fn outcome(&self, property: &str) -> Option<Outcome> {
+        self.outcomes().get(property).copied()
+    }
+
+    /// Forgets the recorded verdicts, before another model is checked.
+    pub fn clear_outcomes(&self) {
+        self.outcomes().clear();
+    }
+
+    fn outcomes(&self) -> MutexGuard<'_, BTreeMap<String, Outcome>> {
+        self.0.outcomes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

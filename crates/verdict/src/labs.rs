@@ -271,6 +271,8 @@ pub fn decide_on(
             run.map(|run| FaultyRun { run, fault: found, place, property: None })
         }
     };
+    let is_faulty =
+        has_fault || claims.answers.iter().any(|(claim, _)| matches!(claim, engine::Claim::NoValue(..)));
     let mut answers = Vec::new();
     let mut rechecks = Rechecks::new(system, rules, &options.budget);
     for (property, (claim, searched)) in properties.iter().zip(claims.answers) {
@@ -322,6 +324,10 @@ pub fn decide_on(
                 }
             }
         };
+        // A runtime error retracts every proof below.
+        if bugs.is_empty() && !(is_faulty && matches!(status, Status::Proved(_))) {
+            status.record(&property.name, &options.budget);
+        }
         let elapsed = searched + begin.elapsed();
         let by_symmetry = options.reductions.symmetry
             && options.max_steps.is_none()

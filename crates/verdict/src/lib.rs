@@ -66,7 +66,7 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Outcome, Stop};
 
 /// How MONA is run.
 #[cfg(feature = "wsks")]
@@ -226,6 +226,18 @@ pub enum Status<P = Proved, V = Violated, U = Unknown> {
     Violated(V),
     /// Neither was found, and why.
     Unknown(U),
+}
+
+impl<P, V, U> Status<P, V, U> {
+    /// Records a final verdict on `property` in the progress of `budget`; see
+    /// [`Progress::record`](paramcheck_text::limits::Progress::record).
+    pub fn record(&self, property: &str, budget: &Budget) {
+        match self {
+            Status::Proved(_) => budget.progress.record(property, Outcome::Proved),
+            Status::Violated(_) => budget.progress.record(property, Outcome::Violated),
+            Status::Unknown(_) => {}
+        }
+    }
 }
 
 /// Evidence of *proved*.

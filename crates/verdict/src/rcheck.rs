@@ -350,6 +350,7 @@ impl<'a> Decider<'a> {
             Ok(status) => (status, None),
             Err(bug) => (Status::Unknown(NoAnswer::NoValue), Some(bug)),
         };
+        status.record(&spec.name(), &self.options.budget);
         Answer::new(status, begin.elapsed(), bug)
     }
 

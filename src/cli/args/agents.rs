@@ -185,6 +185,12 @@ pub(crate) enum FairArgument {
 }
 
 impl LabsArguments {
+    /// The limits, with SLiVER's `--timeout` as the time limit. There, zero means no limit.
+    pub(crate) fn limits(&self) -> LimitArguments {
+        let timeout = self.timeout.filter(|time| *time > Duration::ZERO);
+        LimitArguments { time_limit: timeout.or(self.limits.time_limit), ..self.limits }
+    }
+
     /// Why the call can't be carried out, if it can't.
     pub(crate) fn refusal(&self) -> Option<&'static str> {
         let is_both =

@@ -107,6 +107,9 @@ What to draw:
     /// Print one JSON document
     #[arg(long)]
     pub json: bool,
+
+    #[command(flatten)]
+    pub limits: super::LimitArguments,
 }
 
 /// What is drawn.

@@ -60,6 +60,9 @@ pub(crate) struct EmitArguments {
     /// Print one JSON document
     #[arg(long)]
     pub json: bool,
+
+    #[command(flatten)]
+    pub limits: super::LimitArguments,
 }
 
 /// What a question or an instance is written as.

@@ -5,20 +5,26 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum, ValueHint};
 
-use super::{parse_mebibytes, parse_seconds};
+use super::{LimitArguments, parse_mebibytes, parse_seconds};
 
-/// What one question may use.
+/// The limits of one call of the page.
 #[derive(Clone, Copy, Debug, Args)]
-pub(crate) struct QuestionLimits {
-    /// Leave a question open after this many seconds
+pub(crate) struct CallLimits {
+    /// End each request of the page after this many seconds; open properties are unknown
     #[arg(long, value_name = "SECONDS", default_value = "20")]
     #[arg(value_parser = parse_seconds, allow_negative_numbers = true)]
     pub time_limit: Duration,
 
-    /// Leave a question open when it uses this much memory, in MiB
+    /// End a request of the page when it uses this much memory, in MiB
     #[arg(long, value_name = "MIB", default_value = "1024")]
     #[arg(value_parser = parse_mebibytes, allow_negative_numbers = true)]
     pub memory_limit: u64,
+}
+
+impl From<CallLimits> for LimitArguments {
+    fn from(limits: CallLimits) -> Self {
+        LimitArguments { time_limit: Some(limits.time_limit), memory_limit: Some(limits.memory_limit) }
+    }
 }
 
 /// `serve`
@@ -41,7 +47,7 @@ pub(crate) struct ServeArguments {
     pub port: u16,
 
     #[command(flatten)]
-    pub limits: QuestionLimits,
+    pub limits: CallLimits,
 }
 
 /// `report`
@@ -68,7 +74,7 @@ pub(crate) struct ReportArguments {
     pub format: Option<ReportFormat>,
 
     #[command(flatten)]
-    pub limits: QuestionLimits,
+    pub limits: LimitArguments,
 }
 
 /// What a report is written in.
@@ -96,7 +102,7 @@ pub(crate) struct ApiArguments {
     pub attached: bool,
 
     #[command(flatten)]
-    pub limits: QuestionLimits,
+    pub limits: CallLimits,
 }
 
 /// The calls of the API.

@@ -57,6 +57,9 @@ pub(crate) struct ReplayArguments {
     /// Print the answer only, not the steps
     #[arg(long, short)]
     pub quiet: bool,
+
+    #[command(flatten)]
+    pub limits: super::LimitArguments,
 }
 
 impl ReplayArguments {

@@ -15,6 +15,8 @@ use std::time::Duration;
 use paramcheck_emulation::backend::Output;
 use paramcheck_text::limits::{Budget, Stop};
 
+use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
+
 /// The most that is read of what a child writes on a stream.
 pub(super) const MAX_OUTPUT: usize = 64 << 20;
 
@@ -54,15 +56,12 @@ pub(super) enum Ended {
 }
 
 /// A running child; dropping it ends it with its whole group.
-struct Running(Child);
+struct Running(Child, Option<Registration>);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        #[cfg(unix)]
-        if let Some(group) = i32::try_from(self.0.id()).ok().and_then(rustix::process::Pid::from_raw) {
-            // Fails only where no process is left.
-            let _ = rustix::process::kill_process_group(group, rustix::process::Signal::KILL);
-        }
+        // The group first: its id may be reused once the leader has been waited for.
+        self.1 = None;
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
@@ -85,8 +84,9 @@ pub(super) fn run(program: &Path, arguments: &[String], folder: &Path, limits: &
     if let Err(stop) = limits.budget.check() {
         return Job { end: Ended::Stopped(stop), memory: None };
     }
-    let mut child = match command.spawn() {
-        Ok(child) => Running(child),
+    let mut child = match leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id()))
+    {
+        Ok((child, group)) => Running(child, Some(group)),
         Err(error) => return Job { end: Ended::NotStarted(error), memory: None },
     };
     let is_too_much = Arc::new(AtomicBool::new(false));

@@ -54,12 +54,10 @@ impl Call<'_, '_> {
     fn decide_live(&self, subject: &Subject<'_>, live: &NamedLive, share: Option<Duration>) -> Found {
         self.watch.run(&format!("{}: {}", subject.source.name, live.name), |budget| {
             let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            decide(
-                subject.system,
-                live,
-                self.arguments.live.fairness.unwrap_or_default(),
-                &self.options(budget),
-            )
+            let (fairness, options) =
+                (self.arguments.live.fairness.unwrap_or_default(), self.options(budget));
+            let found = decide(subject.system, live, fairness, &options);
+            found.inspect(|verdict| verdict.status.record(&live.name, &options.budget))
         })
     }
 
@@ -80,9 +78,8 @@ impl Call<'_, '_> {
         let call = advice::Call { file, candidate: None, trace: trace.as_deref(), options };
         advice::live::add(&mut question, system, &call, self.arguments.invariants.is_some());
         self.raise(question.verdict);
-        self.session.lines(&text::live::question(&question, &self.prefix(subject), style))?;
-        self.session.document.add(Checked::Live(Box::new(question)));
-        Ok(())
+        let text = text::live::question(&question, &self.prefix(subject), style);
+        self.session.report(&live.name, &text, Checked::Live(Box::new(question)))
     }
 
     /// Writes the files that are wanted.

@@ -12,7 +12,7 @@ use super::call::Call;
 use super::{ClusterArguments, Command, Console, Exit, Failure, OPTIONS, usage};
 use crate::cli::files::{self, MODEL_BYTES, Refused, TRACE_BYTES};
 use crate::cli::session::Session;
-use crate::cli::watch::{Interrupt, REACHED};
+use crate::cli::supervisor::REACHED;
 
 /// The default of `--patience`.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -31,7 +31,6 @@ pub(super) fn run(command: Command<'_>, console: &mut Console) -> Result<Exit, F
     if is_stream(call.model) || call.candidate.is_some_and(is_stream) {
         return Err(usage(&format!("{OPTIONS} need files, not standard input or pipes")));
     }
-    Interrupt::install();
     let inputs = match read(&call, cluster) {
         Ok(inputs) => inputs,
         Err(refused) => {

@@ -29,7 +29,7 @@ pub(super) fn picture(
     refuse(arguments, what, "labs")?;
     let given = parameters(&arguments.parameters)?;
     let Some(path) = &arguments.instance.trace else {
-        let Some(loaded) = load(&arguments.file, &given, None, session) else { return Ok(None) };
+        let Some(loaded) = load(&arguments.file, &given, session) else { return Ok(None) };
         return Ok(drawn(what_they_do(arguments, &loaded), session));
     };
     let Some(text) = session.accept(files::read(path, files::TRACE_BYTES)) else { return Ok(None) };
@@ -43,7 +43,7 @@ pub(super) fn picture(
     };
     let mut values = run.rules.parameters.clone();
     values.extend(given);
-    let loaded = load(&arguments.file, &values, None, session);
+    let loaded = load(&arguments.file, &values, session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(run.rules.width(), session));
     let Some(loaded) = loaded else { return Ok(None) };
     let replayed = match replay(&loaded.system, &run) {

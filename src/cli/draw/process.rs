@@ -21,7 +21,7 @@ pub(super) fn picture(
     if !is_about_process(arguments, console)? {
         return Ok(None);
     }
-    let Some((source, lowered)) = console.accept(process::load(&arguments.file, None, None)) else {
+    let Some((source, lowered)) = console.accept(process::load(&arguments.file, None)) else {
         return Ok(None);
     };
     console.diagnostics(&lowered.diagnostics, &source);

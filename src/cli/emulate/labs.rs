@@ -3,8 +3,6 @@
 //!
 //! [`written`] is the one place that knows which formats there are of agents.
 
-use std::time::Instant;
-
 use clap::error::ErrorKind;
 
 use paramcheck::report::written::Written;
@@ -27,7 +25,7 @@ use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::labs::{Loaded, load, no_start, parameters};
 use crate::cli::session::{Session, Style};
-use crate::cli::watch::{Interrupt, Watch};
+use crate::cli::supervisor::Watch;
 use crate::cli::{Failure, files};
 use program::{NotMade, Wanted, needs_question};
 
@@ -54,12 +52,9 @@ enum NotPrinted {
 pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result<Exit, Failure> {
     refuse(arguments)?;
     let parameters = parameters(&arguments.parameters)?;
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = arguments.limits.deadline(begin);
     let style = Style { command: "emulate", is_json: arguments.json, is_quiet: false };
     let mut session: EmulateSession<'_> = Session::about(&arguments.file, style, console);
-    let loaded = load(&arguments.file, &parameters, deadline, &mut session);
+    let loaded = load(&arguments.file, &parameters, &mut session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(rules(arguments).width, &mut session));
     let Some(loaded) = loaded else {
         session.raise(Exit::InputError);
@@ -72,10 +67,9 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
         },
         false => None,
     };
-    interrupt.start();
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let shows_progress = session.console.shows_progress(output.is_none() || arguments.json);
-    let watch = Watch::new(interrupt, begin, &arguments.limits, shows_progress).within_memory();
+    let watch = Watch::new(shows_progress);
     match watch.run(&loaded.source.name, |budget| written(arguments, &loaded, wanted.as_ref(), &budget)) {
         Ok(text) => session.deliver(output, arguments.format.name(), text, |written| written)?,
         Err(reason) => report(arguments, &loaded, reason, &mut session),

@@ -1,7 +1,5 @@
 //! `emulate` about systems in R-CHECK: their triples, and programs for other verifiers.
 
-use std::time::Instant;
-
 use paramcheck::report::written::Written;
 use paramcheck_emulation::process::NotEncoded;
 use paramcheck_emulation::program::Program;
@@ -21,8 +19,8 @@ use crate::cli::args::emulate::{EmulateArguments, ProcessFormat};
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style};
+use crate::cli::supervisor::Watch;
 use crate::cli::verify::usage;
-use crate::cli::watch::{Interrupt, Watch};
 use crate::cli::{Failure, files, rcheck};
 
 /// Why a call can't have what it has.
@@ -50,17 +48,14 @@ pub(super) fn misfit(arguments: &EmulateArguments) -> Option<&'static str> {
 
 /// Runs the command.
 pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result<Exit, Failure> {
-    let (begin, interrupt) = (Instant::now(), Interrupt::install());
     let style = Style { command: "emulate", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Written> = Session::about(&arguments.file, style, console);
-    let read =
-        rcheck::read(&arguments.file, Reading::default(), arguments.limits.deadline(begin), &mut session);
+    let read = rcheck::read(&arguments.file, Reading::default(), &mut session);
     let Some((source, system)) = read else { return session.finish() };
     let goal = arguments.format.is_program().then(|| goal(arguments, &system)).transpose()?;
-    interrupt.start();
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let shows_progress = session.console.shows_progress(output.is_none() || arguments.json);
-    let watch = Watch::new(interrupt, begin, &arguments.limits, shows_progress);
+    let watch = Watch::new(shows_progress);
     match watch.run(&source.name, |budget| text(arguments, &source, &system, goal, &budget)) {
         Ok(text) => session.deliver(output, arguments.format.name(), text, |written| written)?,
         Err(reason) => {

@@ -1,7 +1,5 @@
 //! What `emulate` is about: a process, or an instance of a rewriting system.
 
-use std::time::Instant;
-
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::{MAX_TRIPLES, NotEncoded};
 use paramcheck_model::system::System as RewritingSystem;
@@ -26,27 +24,26 @@ pub(super) enum Subject {
 }
 
 impl Subject {
-    /// Reads what the call names, if it is there at `deadline`; where that can't be, how the call
+    /// Reads what the call names; where that can't be, how the call
     /// ends, with the reason reported.
     pub(super) fn load(
         arguments: &EmulateArguments,
-        deadline: Option<Instant>,
         console: &mut Console,
     ) -> Result<(SourceFile, Subject), Exit> {
         if !is_of_instance(arguments) {
-            let loaded = process::load(&arguments.file, arguments.language, deadline);
+            let loaded = process::load(&arguments.file, arguments.language);
             let (source, lowered) = console.accept(loaded).ok_or(Exit::InputError)?;
             console.diagnostics(&lowered.diagnostics, &source);
             let system = lowered.system.ok_or(Exit::InputError)?;
             return Ok((source, Subject::Process(Box::new(system))));
         }
-        let read = process::text(&arguments.file, deadline);
+        let read = process::text(&arguments.file);
         let source = console.accept(read).ok_or(Exit::InputError)?;
         let system = model::system(&source, console).ok_or(Exit::InputError)?;
         let tree = match arguments.which.selection(&system, 0) {
             Ok(Selection::Tree(tree)) => tree,
             Ok(Selection::Sizes(sizes)) => {
-                let (number, budget) = (arguments.which.instance, Budget { deadline, ..Budget::default() });
+                let (number, budget) = (arguments.which.instance, crate::cli::supervisor::budget());
                 let found = selected::of_size(&system, *sizes.end(), number, &budget, console);
                 found.map_err(NotSelected::exit)?
             }

@@ -1,13 +1,11 @@
 //! `explore` about systems in R-CHECK: how many states there are.
 
-use std::time::Instant;
-
 use crate::cli::args::explore::{ExploreArguments, ReductionArgument};
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
+use crate::cli::supervisor::{self, Watch};
 use crate::cli::verify::usage;
-use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 use crate::cli::{Failure, labs, rcheck};
 use paramcheck::report::rcheck::RcheckCounts;
 use paramcheck::report::text::Style;
@@ -46,7 +44,6 @@ pub(super) fn run(
     if let Some(message) = misfit(arguments) {
         return Err(usage(&message));
     }
-    refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "explore", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: Session<'_, RcheckCounts, ()> = Session::about(&arguments.file, style, console);
     explore(arguments, job, &mut session)?;
@@ -58,24 +55,17 @@ fn explore(
     job: Option<Job<'_>>,
     session: &mut Session<'_, RcheckCounts, ()>,
 ) -> Result<(), Failure> {
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = arguments.limits.deadline(begin);
-    let found = rcheck::read(&arguments.file, Reading::default(), deadline, session);
+    let found = rcheck::read(&arguments.file, Reading::default(), session);
     let Some((source, system)) = found else { return Ok(()) };
-    interrupt.start();
-    let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
+    let watch = Watch::new(session.shows_progress());
     let counted = watch.run(&source.name, |budget| {
-        let memory = memory_left(watch.memory);
+        let memory = supervisor::memory_left();
         count_on(
             job,
             &system,
             &Options { memory, max_states: arguments.max_states, budget, ..Options::default() },
         )
     });
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
-    }
     let counted = match counted {
         Ok(counted) => counted,
         Err(reason) => {
@@ -84,7 +74,7 @@ fn explore(
         }
     };
     session.raise(if counted.incomplete.is_some() { Exit::Unknown } else { Exit::AllProved });
-    let report = RcheckCounts::new(&system, &counted, begin.elapsed());
+    let report = RcheckCounts::new(&system, &counted, supervisor::elapsed());
     let style = Style { color: session.console.output_color(), ..Style::default() };
     let text = report.lines(&source.name, &style);
     session.lines(&text)?;

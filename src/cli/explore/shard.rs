@@ -55,9 +55,8 @@ impl Call<'_> {
             let lives = dealt(all.lives, all.errors.len(), share, shares);
             let exit =
                 explore(self, Asked { errors: &errors, lives: &lives, ..all }, &Selection::Sizes(sizes))?;
-            let found = self.session.document.file().and_then(|file| file.found.take());
+            let (found, results) = self.session.take_piece();
             goes_on = found.as_ref().is_some_and(|found| found.sizes.iter().all(|size| size.complete));
-            let results = std::mem::take(&mut self.session.document.results);
             let part = if share == 0 { Part::Sizes } else { Part::SameSizes };
             self.session.add_piece(part, found, results, exit)?;
         }

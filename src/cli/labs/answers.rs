@@ -1,7 +1,6 @@
 //! The answers to the properties of a system of agents: decided by the library, and printed.
 
 use std::path::Path;
-use std::time::Instant;
 
 use paramcheck::report::Answer;
 use paramcheck::report::backends::comparison;
@@ -23,8 +22,8 @@ use crate::cli::cluster::note_alone;
 use crate::cli::exit::Exit;
 use crate::cli::files;
 use crate::cli::session::Session;
+use crate::cli::supervisor::{self, Watch};
 use crate::cli::verify::usage;
-use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
 
 /// A session of these commands.
 pub(crate) type LabsSession<'a> = Session<'a, LabsReport, LabsResult>;
@@ -79,11 +78,7 @@ pub(super) struct Asked {
 
 /// Reads the system and what is asked; `None`, with the reason reported, where there is nothing to answer.
 pub(super) fn asked(request: &Request<'_>, session: &mut LabsSession<'_>) -> Result<Option<Asked>, Failure> {
-    refuse_memory_limit(request.limits.memory_limit)?;
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = request.limits.deadline(begin);
-    let loaded = load(request.file, &request.parameters, deadline, session);
+    let loaded = load(request.file, &request.parameters, session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(request.rules.width, session));
     let Some(loaded) = loaded else { return Ok(None) };
     let questions = match request.is_bare {
@@ -96,8 +91,8 @@ pub(super) fn asked(request: &Request<'_>, session: &mut LabsSession<'_>) -> Res
     }
     let questions = bounded(request, questions, session)?;
     let properties: Vec<Property> = questions.iter().map(|one| one.property.clone()).collect();
-    interrupt.start();
-    let watch = Watch::new(interrupt, begin, request.limits, session.shows_progress()).within_memory();
+    session.announce("check", properties.iter().map(|property| &property.name));
+    let watch = Watch::new(session.shows_progress());
     Ok(Some(Asked { loaded, questions, properties, watch }))
 }
 
@@ -129,7 +124,7 @@ pub(crate) fn run(
         let options = Options {
             max_states: request.max_states,
             // Without workers to divide it among, the watch keeps the limit.
-            memory: request.job.and_then(|_| memory_left(watch.memory)),
+            memory: request.job.and_then(|_| supervisor::memory_left()),
             max_steps: request.steps,
             threads: request.threads.unwrap_or_else(all_threads),
             reductions: request.reductions,
@@ -137,9 +132,6 @@ pub(crate) fn run(
         };
         decide_on(request.job, &loaded.system, &properties, request.rules, &options)
     });
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
-    }
     let decision = match decision {
         Ok(decision) => decision,
         Err(reason) => {
@@ -248,8 +240,7 @@ pub(super) fn show(
         let compared = results.iter().map(|result| (result.check.as_str(), result.backends.as_slice()));
         text.push_str(&comparison(compared, &report.missing));
     }
-    session.lines(&text)?;
-    results.iter().cloned().for_each(|result| session.document.add(result));
+    session.report_all(&text, results.iter().cloned())?;
     session.found(report);
     Ok(())
 }

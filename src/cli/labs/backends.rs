@@ -32,7 +32,7 @@ pub(super) fn run(
             "--fair: programs for other verifiers have all runs of agents; leave out --fair or --backend";
         return Err(usage(message));
     }
-    let verifiers = match Verifiers::find(request.backend, request.limits.memory_bytes()) {
+    let verifiers = match Verifiers::find(request.backend) {
         Ok(verifiers) => verifiers,
         Err(missing) => {
             session.diagnostic(&not_here(missing), None);
@@ -71,9 +71,6 @@ pub(super) fn run(
         let (native, answers) = query(question, &others, &options, native)?;
         Ok((native?, answers))
     });
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
-    }
     let (native, answers) = match answered {
         Ok(answered) => answered,
         Err(reason) => {

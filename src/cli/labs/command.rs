@@ -1,21 +1,17 @@
 //! `paramcheck labs`: the properties of agents, with the options, exit codes and traces of SLiVER.
 
-use std::time::Duration;
-
 use paramcheck::report::Answer;
 use paramcheck::report::labs::LabsResult;
 use paramcheck_labs::format::format;
 
 use super::answers::{self, LabsSession, Request};
 use super::{load, parameters, simulated};
-use crate::cli::args::LimitArguments;
 use crate::cli::args::agents::{LabsArguments, TraceForm};
 use crate::cli::args::verify::Wanted;
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style};
 use crate::cli::verify::{Verifiers, usage};
-use crate::cli::watch::Interrupt;
 use crate::cli::{Failure, files};
 
 /// Runs the command.
@@ -25,8 +21,7 @@ pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Ex
     }
     arguments.refused.ignored().for_each(|note| console.note(&format!("note: {note}")));
     let runs = arguments.simulate.filter(|runs| *runs > 0);
-    let time = arguments.timeout.filter(|time| *time > Duration::ZERO);
-    let limits = LimitArguments { time_limit: time.or(arguments.limits.time_limit), ..arguments.limits };
+    let limits = arguments.limits();
     let steps = arguments.steps.filter(|steps| *steps > 0);
     let style = Style { command: "labs", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: LabsSession<'_> = Session::about(&arguments.file, style, console);
@@ -66,7 +61,7 @@ pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Ex
     };
     // A file or a back end that is not there is a wrong call; what is wrong inside of the file is not.
     let is_file = files::is_stdin(&arguments.file) || arguments.file.is_file();
-    let is_there = is_file && Verifiers::find(arguments.backend, limits.memory_bytes()).is_ok();
+    let is_there = is_file && Verifiers::find(arguments.backend).is_ok();
     let exit = session.finish()?;
     Ok(if arguments.sliver_exit {
         // Where no property is asked about, time alone ends the search early, but for what the call limits.
@@ -79,8 +74,7 @@ pub(crate) fn run(arguments: &LabsArguments, console: &mut Console) -> Result<Ex
 
 /// Prints the canonical text, with what the parameters are.
 fn show(request: &Request<'_>, session: &mut LabsSession<'_>) -> Result<(), Failure> {
-    Interrupt::install();
-    let Some(loaded) = load(request.file, &request.parameters, None, session) else { return Ok(()) };
+    let Some(loaded) = load(request.file, &request.parameters, session) else { return Ok(()) };
     let values = loaded.system.parameters.iter().map(|(name, value)| format!("# _{name} = {value}\n"));
     let text = format(&loaded.source.text).unwrap_or_default();
     session.lines(&format!("{}{text}", values.collect::<String>()))

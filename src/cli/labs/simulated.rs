@@ -31,9 +31,6 @@ pub(super) fn run(
         let simulation = Simulation { runs, steps, seed, threads, keeps_runs, budget };
         simulate(&loaded.system, &properties, request.rules, &simulation)
     });
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
-    }
     let simulated = match simulated {
         Ok(simulated) => simulated,
         Err(reason) => {
@@ -86,8 +83,7 @@ pub(super) fn run(
         text.push_str(&report.simulation_header(&source.name, &simulated, seed, &style));
     }
     results.iter().for_each(|result| text.push_str(&report.result(result, &style)));
-    session.lines(&text)?;
-    results.iter().cloned().for_each(|result| session.document.add(result));
+    session.report_all(&text, results.iter().cloned())?;
     session.found(report);
     Ok(Some(results))
 }

@@ -4,8 +4,6 @@
 use std::io;
 use std::path::Path;
 
-use serde::Serialize;
-
 use paramcheck::replay::rcheck::NotReplayed;
 use paramcheck::report::rcheck::document::{self, RcheckTrace};
 use paramcheck::report::reproducer::quoted;
@@ -17,7 +15,7 @@ use paramcheck_text::source::SourceFile;
 
 use super::check_name;
 use crate::cli::files;
-use crate::cli::session::Session;
+use crate::cli::session::{Serializable, Session};
 
 /// A model, and the run that the call names.
 pub(in crate::cli) struct Input {
@@ -30,7 +28,7 @@ pub(in crate::cli) struct Input {
 
 impl Input {
     /// Reads both; nothing, with the reason reported, where one can't be read.
-    pub(in crate::cli) fn read<D: Serialize, R: Serialize>(
+    pub(in crate::cli) fn read<D: Serializable, R: Serializable>(
         model: &Path,
         as_rcheck: bool,
         trace: Option<&Path>,
@@ -39,7 +37,7 @@ impl Input {
     ) -> Option<Input> {
         let document = session.accept(trace.map(|path| document(path, check)).transpose())?;
         let options = Options { as_rcheck: as_rcheck || document.as_ref().is_some_and(|run| run.as_rcheck) };
-        let (source, system) = super::read(model, options, None, session)?;
+        let (source, system) = super::read(model, options, session)?;
         Some(Input { source, system, options, document })
     }
 }

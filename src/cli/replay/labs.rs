@@ -40,7 +40,7 @@ pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<
     };
     let mut values = document.rules.parameters.clone();
     values.extend(given.clone());
-    let loaded = load(&arguments.model, &values, None, &mut session);
+    let loaded = load(&arguments.model, &values, &mut session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(document.rules.width(), &mut session));
     let Some(loaded) = loaded else { return session.finish() };
     let question = match question(arguments, &loaded, &document, &mut session) {
@@ -58,7 +58,7 @@ pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<
     }
     session.lines(&format!("{}\n", answer.line))?;
     session.raise(answer.exit);
-    session.document.add(LabsReplayReport {
+    session.add(LabsReplayReport {
         check: question.as_ref().map(|one| one.property.name.clone()).or(document.check.clone()),
         formula: question.as_ref().map(|one| one.formula.clone()).or(document.formula.clone()),
         verdict: answer.verdict(),

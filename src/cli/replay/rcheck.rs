@@ -32,13 +32,7 @@ pub(super) fn run(arguments: &ReplayArguments, console: &mut Console) -> Result<
     session.lines(&format!("{}\n", answer.line))?;
     session.raise(answer.exit);
     let (check, verdict) = (trace.check.clone(), answer.verdict());
-    session.document.add(RcheckReplayReport {
-        check,
-        verdict,
-        steps: answer.steps,
-        refusal: answer.refusal,
-        trace,
-    });
+    session.add(RcheckReplayReport { check, verdict, steps: answer.steps, refusal: answer.refusal, trace });
     session.finish()
 }
 

@@ -10,7 +10,7 @@ use paramcheck::report::shard::{Part, Piece, Shard, ShardDocument, converted};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 
-use super::Session;
+use super::{Serializable, Session};
 use crate::cli::exit::Exit;
 
 /// Larger sizes are taken to have instances. Finding out must be quick: no limit may cut it short, or shards
@@ -28,7 +28,7 @@ pub(in crate::cli) fn cut_sizes(
     sizes.clone().filter(is_end).map(|end| std::mem::replace(&mut start, end + 1)..=end).collect()
 }
 
-impl<F: Serialize, R: Serialize> Session<'_, F, R> {
+impl<F: Serializable, R: Serializable> Session<'_, F, R> {
     /// Makes it a shard of a call about so many `models`. `options` is an object with those of the command in
     /// which all shards must agree.
     pub(in crate::cli) fn be_shard(
@@ -38,15 +38,17 @@ impl<F: Serialize, R: Serialize> Session<'_, F, R> {
         mut options: Value,
     ) -> io::Result<()> {
         options["deny"] = self.console.denied_codes().into();
-        self.shard = Some(ShardDocument::new(shard, self.document.command, models, converted(options)?));
+        let command = self.record().document.command;
+        self.shard = Some(ShardDocument::new(shard, command, models, converted(options)?));
         Ok(())
     }
 
     /// Deals out all `pieces` of the current file, the largest last, and gives those that are to be done here.
     /// Each of these must be added or skipped, in this order.
     pub(in crate::cli) fn deal<T>(&mut self, pieces: Vec<T>) -> Vec<T> {
+        let file = self.file_count().saturating_sub(1);
         match &mut self.shard {
-            Some(shard) => shard.deal(self.document.files.len().saturating_sub(1), pieces),
+            Some(shard) => shard.deal(file, pieces),
             None => pieces,
         }
     }
@@ -74,14 +76,19 @@ impl<F: Serialize, R: Serialize> Session<'_, F, R> {
         }
     }
 
-    /// Prints the document of the shard. The exit code says whether it ran, not what it found.
-    pub(super) fn finish_shard(mut self, shard: ShardDocument) -> io::Result<Exit> {
-        self.file_diagnostics();
+    /// Removes what was reported about the current file, to make a piece of it.
+    pub(in crate::cli) fn take_piece(&mut self) -> (Option<F>, impl Serialize + use<F, R>) {
+        let document = &mut self.record_mut().document;
+        (document.file().and_then(|file| file.found.take()), std::mem::take(&mut document.results))
+    }
+
+    /// The document of the shard and the exit code, which says whether the shard ran, not what it found.
+    pub(super) fn finish_shard(&mut self, shard: ShardDocument) -> io::Result<(String, Exit)> {
         if self.console.has_denied() {
             self.raise(Exit::InputError);
         }
-        self.console.print(&shard.into_text(converted(&self.document.files)?, self.exit.code())?)?;
-        Ok(failure(self.exit))
+        let record = self.record();
+        Ok((shard.into_text(converted(&record.document.files)?, record.exit.code())?, failure(record.exit)))
     }
 }
 

@@ -51,7 +51,7 @@ pub(super) fn run(
     values.extend(given);
     let rules = arguments.rules.rules(arguments.schedule == Some(Order::RoundRobin), None);
     let width = run.as_ref().map_or(rules.width, |run| run.rules.width());
-    let loaded = load(&arguments.file, &values, deadline, &mut session);
+    let loaded = load(&arguments.file, &values, &mut session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(width, &mut session));
     let Some(loaded) = loaded else { return session.finish() };
     let replayed = run.as_ref().map(|run| replay(&loaded.system, run)).transpose();

@@ -25,7 +25,7 @@ use super::TestSession;
 use super::expected::{FileExpectations, SCHEDULES, Settings};
 use crate::cli::exit::Exit;
 use crate::cli::labs::{self, Loaded};
-use crate::cli::watch::Watch;
+use crate::cli::supervisor::Watch;
 use crate::cli::{files, model, process};
 
 /// The answer to one question.
@@ -74,20 +74,19 @@ pub(super) fn of_file(
     let own = expected.map_or(&none, |file| &file.settings);
     let decider = Decider { watch, time_limit: own.time_limit.or(all.time_limit), own, all };
     if labs::is_labs(path) {
-        let loaded = labs::load(path, &own.parameters, None, session)?;
+        let loaded = labs::load(path, &own.parameters, session)?;
         return decider.of_agents(&loaded, expected, session);
     }
     if crate::cli::rcheck::is_rcheck(path) {
         return decider.of_rcheck(path, expected, session);
     }
     if process::language_of(path).is_some() {
-        let (source, Lowered { system, diagnostics, .. }) =
-            session.accept(process::load(path, None, None))?;
+        let (source, Lowered { system, diagnostics, .. }) = session.accept(process::load(path, None))?;
         session.diagnostics(&diagnostics, &source);
         let system = system?;
         return decider.of_process(&source, &system, expected, session);
     }
-    let source = session.accept(model::read_text(path, None))?;
+    let source = session.accept(model::read_text(path))?;
     let system = session.system(&source)?;
     decider.of_system(&source, &system, session)
 }

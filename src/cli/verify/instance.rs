@@ -1,7 +1,5 @@
 //! The errors of one instance of a rewriting system: read, selected, decided.
 
-use std::time::Instant;
-
 use paramcheck::report::explored::{run_document, trace_document};
 use paramcheck::report::processes::InstanceHead;
 use paramcheck_model::error::print::print_formula;
@@ -13,13 +11,11 @@ use super::{Call, Verifiers, live};
 use crate::cli::args::SelectedArguments;
 use crate::cli::args::verify::{VerifyArguments, Wanted};
 use crate::cli::cluster::note_alone;
-use crate::cli::watch::Interrupt;
+use crate::cli::supervisor::Watch;
 use crate::cli::{Failure, files, model, process, selected};
 
 /// Runs the call.
 pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failure> {
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
     let arguments = call.arguments;
     if !files::is_stdin(&arguments.file) && !process::is_rewriting_system(&arguments.file) {
         let name = files::name(&arguments.file);
@@ -30,8 +26,7 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
         call.session.diagnostic(&files::plain(&OTHER_KIND_OF_FILE, message).help(help), None);
         return Ok(());
     }
-    let deadline = arguments.limits.deadline(begin);
-    let Some((source, system)) = call.session.read(&arguments.file, deadline) else { return Ok(()) };
+    let Some((source, system)) = call.session.read(&arguments.file) else { return Ok(()) };
     let (mut errors, mut lives) =
         call.session.all_questions(&system, &arguments.errors, &arguments.live.lives);
     if call.session.has_bad_input() {
@@ -53,7 +48,10 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
     let VerifyArguments { size, instance, .. } = *arguments;
     let tree = arguments.tree.clone();
     let wanted = SelectedArguments { size, instance, tree, ..SelectedArguments::default() };
-    let watch = call.watch(begin, interrupt);
+    let names =
+        errors.iter().map(|error| &error.name).chain(properties.iter().map(|property| &property.name));
+    call.session.announce("check", names.chain(lives.iter().map(|live| &live.name)));
+    let watch = Watch::new(call.session.shows_progress());
     let found = watch
         .run(&source.name, |budget| selected::find(&system, &source, &wanted, &budget, call.session.console));
     let selected = match found? {

@@ -16,7 +16,7 @@ use paramcheck_verdict::process::CheckVerdict;
 use super::Call;
 use crate::cli::files;
 use crate::cli::selected::SelectedInstance;
-use crate::cli::watch::Watch;
+use crate::cli::supervisor::Watch;
 
 /// Adds the answers about `lives` to `verification`.
 pub(super) fn answer(
@@ -31,7 +31,10 @@ pub(super) fn answer(
     let file = if files::is_stdin(&call.arguments.file) { "-" } else { &source.name };
     let mut instance = LiveInstance::new(system, net, call.arguments.max_states);
     for live in lives {
-        let found = watch.run(&source.name, |budget| instance.decide(live, choice, &budget));
+        let found = watch.run(&source.name, |budget| {
+            let found = instance.decide(live, choice, &budget);
+            found.inspect(|(answer, _)| answer.status.record(&live.name, &budget))
+        });
         let Ok((answer, rung)) = found.map_err(|bug| call.session.live_bug(source, live, &bug)) else {
             continue;
         };

@@ -1,7 +1,5 @@
 //! The checks of a process or choreography: read, selected, decided.
 
-use std::time::Instant;
-
 use paramcheck::report::processes::RunReport;
 use paramcheck_process::model::{Check, System};
 use paramcheck_process::show;
@@ -11,15 +9,12 @@ use paramcheck_verdict::process::ProcessChecks;
 
 use super::{Call, Verifiers};
 use crate::cli::cluster::note_alone;
-use crate::cli::watch::Interrupt;
+use crate::cli::supervisor::Watch;
 use crate::cli::{Failure, files, process};
 
 /// Runs the call.
 pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failure> {
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = call.arguments.limits.deadline(begin);
-    let loaded = process::load(&call.arguments.file, call.arguments.language, deadline);
+    let loaded = process::load(&call.arguments.file, call.arguments.language);
     let Some((source, lowered)) = call.session.accept(loaded) else { return Ok(()) };
     call.session.diagnostics(&lowered.diagnostics, &source);
     let Some(system) = lowered.system else { return Ok(()) };
@@ -30,7 +25,8 @@ pub(super) fn run(call: &mut Call<'_>, verifiers: Verifiers) -> Result<(), Failu
         return Ok(());
     }
     let subject = ProcessChecks { name: &source.name, system: &system, checks: &checks };
-    let watch = call.watch(begin, interrupt);
+    call.session.announce("check", checks.iter().map(|check| &check.name));
+    let watch = Watch::new(call.session.shows_progress());
     let decision = call.decide(&subject, &verifiers, &watch);
     note_alone(call.job, decision.alone.iter().map(|check| &checks[*check].name), call.session.console);
     let formulas: Vec<String> = checks.iter().map(|check| show::goal(&system, &check.goal)).collect();

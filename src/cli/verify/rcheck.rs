@@ -1,14 +1,12 @@
 //! The properties of systems in R-CHECK.
 
-use std::time::Instant;
-
 use super::{PATIENCE, Verifiers, not_here, usage};
 use crate::cli::args::verify::{VerifyArguments, Wanted};
 use crate::cli::cluster::note_alone;
 use crate::cli::console::Console;
 use crate::cli::exit::Exit;
 use crate::cli::session::{Session, Style as SessionStyle};
-use crate::cli::watch::{Interrupt, Watch, memory_left, refuse_memory_limit};
+use crate::cli::supervisor::{self, Watch};
 use crate::cli::{Failure, files, rcheck};
 use paramcheck::report::Answer;
 use paramcheck::report::backends::comparison;
@@ -53,11 +51,10 @@ pub(super) fn run(
     if let Some(message) = misfit(arguments) {
         return Err(usage(message));
     }
-    refuse_memory_limit(arguments.limits.memory_limit)?;
     let style = SessionStyle { command: "verify", is_json: arguments.json, is_quiet: arguments.quiet };
     let mut session: Session<'_, RcheckReport, RcheckResult> =
         Session::about(&arguments.file, style, console);
-    match Verifiers::find(arguments.backend, arguments.limits.memory_bytes()) {
+    match Verifiers::find(arguments.backend) {
         Ok(verifiers) => answer(arguments, job, verifiers, &mut session)?,
         Err(missing) => session.diagnostic(&not_here(missing), None),
     }
@@ -70,35 +67,30 @@ fn answer(
     verifiers: Verifiers,
     session: &mut Session<'_, RcheckReport, RcheckResult>,
 ) -> Result<(), Failure> {
-    let begin = Instant::now();
-    let interrupt = Interrupt::install();
-    let deadline = arguments.limits.deadline(begin);
     let as_rcheck = arguments.as_rcheck;
-    let found = rcheck::read(&arguments.file, Reading { as_rcheck }, deadline, session);
+    let found = rcheck::read(&arguments.file, Reading { as_rcheck }, session);
     let Some((source, mut system)) = found else { return Ok(()) };
     rcheck::select(&mut system, &arguments.checks)?;
     if job.is_some() {
         note_alone(job, unshared(&system).iter().map(|spec| spec.name()), session.console);
     }
-    interrupt.start();
-    let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());
+    let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
+    let names = system.specs.iter().map(|spec| spec.name());
+    session.announce("check", names.chain(deadlock.then(|| "deadlock".to_owned())));
+    let watch = Watch::new(session.shows_progress());
     let fairness = rcheck::fairness(arguments.runs.fair);
     let others: Vec<&dyn Verifier> = verifiers.others.iter().map(|ready| ready as &dyn Verifier).collect();
     let patience = arguments.limits.time_limit.is_none().then_some(PATIENCE);
     let asked = Asked { name: &source.name, is_native: verifiers.is_native, verifiers: &others, patience };
     let decision = watch.run(&source.name, |budget| {
-        let memory = memory_left(watch.memory);
+        let memory = supervisor::memory_left();
         let max_states = arguments.max_states;
-        let deadlock = arguments.errors.iter().chain(&arguments.checks).any(|name| name == "deadlock");
         let options = Options { fairness, max_states, memory, deadlock, budget };
         match job {
             Some(_) => decide_on(job, &system, &options),
             None => compare(&system, asked, &options),
         }
     });
-    if watch.interrupt.is_pressed() {
-        session.raise(Exit::Interrupted);
-    }
     let decision = match decision {
         Ok(decision) => decision,
         Err(reason) => {
@@ -144,15 +136,17 @@ fn answer(
         text +=
             &comparison(results.iter().map(|one| (one.check.as_str(), &one.backends[..])), &report.missing);
     }
-    session.lines(&text)?;
-    if let Some(path) = &arguments.trace
-        && let Some(run) = results.iter().find_map(|result| RcheckTrace::of(&report, result))
+    let run = arguments
+        .trace
+        .as_ref()
+        .and_then(|_| results.iter().find_map(|result| RcheckTrace::of(&report, result)));
+    session.report_all(&text, results)?;
+    if let Some((path, run)) = arguments.trace.as_ref().zip(run)
         && let Some(line) = session.accept(rcheck::runs::write(path, &run, &source.name))
         && !arguments.quiet
     {
         session.lines(&line)?;
     }
-    results.into_iter().for_each(|result| session.document.add(result));
     session.found(report);
     Ok(())
 }

@@ -15,6 +15,7 @@ pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
 #[track_caller]
 pub(super) fn assert_valid(document: &Value) {
     let command = document["command"].as_str().expect("every document has its command");
+    let command = if document.get("stopped").is_some() { "stopped" } else { command };
     // The alternatives of the top level say only that none holds; this one says why.
     let found = problems(&SCHEMA, &SCHEMA["$defs"][command], document, "");
     assert!(found.is_empty(), "{found:#?}");

@@ -27,26 +27,28 @@ fn end(mut child: Child, signals: &[&str]) -> ExitStatus {
     child.wait().unwrap()
 }
 
+/// Whether the program has installed its signal handlers.
+pub(super) fn catches_signals(child: &Child) -> bool {
+    let status = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap();
+    let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
+    // A zombie has no such line.
+    let caught = caught.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+    // SIGTERM, signal 15, gets its handler last.
+    caught.is_some_and(|mask| mask & 1 << 14 != 0)
+}
+
 /// Waits until the program catches signals, or has ended.
 fn wait_until_it_catches(child: &mut Child) {
-    let status = format!("/proc/{}/status", child.id());
-    while child.try_wait().unwrap().is_none() {
-        let text = fs::read_to_string(&status).unwrap();
-        let caught = text.lines().find_map(|line| line.strip_prefix("SigCgt:"));
-        // `SIGHUP`, the last that gets its handler, is the lowest bit. A zombie has no such line.
-        let caught = caught.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-        if caught.is_some_and(|mask| mask & 1 != 0) {
-            break;
-        }
+    while child.try_wait().unwrap().is_none() && !catches_signals(child) {
         std::thread::sleep(Duration::from_millis(1));
     }
 }
 
-/// Waits until the program waits for its input, which it does by a thread of its own where it is to print a
-/// document.
+/// Waits until the program, which already catches signals, blocks on its standard input.
 fn wait_until_it_reads(child: &Child) {
-    let tasks = format!("/proc/{}/task", child.id());
-    while fs::read_dir(&tasks).is_ok_and(|tasks| tasks.count() < 2) {
+    let call = format!("/proc/{}/syscall", child.id());
+    // The number of the system call, then its arguments: the first is the file descriptor.
+    while fs::read_to_string(&call).is_ok_and(|call| call.split(' ').nth(1) != Some("0x0")) {
         std::thread::sleep(Duration::from_millis(1));
     }
 }
@@ -134,9 +136,9 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
         let output = child.wait_with_output().unwrap();
         drop(input);
         let errors = String::from_utf8(output.stderr).unwrap();
-        assert_eq!(output.status.code(), Some(2), "{call:?}: {errors}");
+        assert_eq!(output.status.code(), Some(3), "{call:?}: {errors}");
         assert!(
-            errors.contains("E0001") && errors.contains("the time limit was reached"),
+            errors.contains("E0504") && errors.contains("the time limit was reached"),
             "{call:?}: {errors}"
         );
     }
@@ -182,7 +184,7 @@ fn input_that_does_not_come_is_part_of_a_document_that_is_interrupted() {
             let document = serde_json::from_slice(&output.stdout).unwrap();
             super::schema::assert_valid(&document);
             let found = &document["files"][0]["diagnostics"][0];
-            assert_eq!(found["code"], "E0001", "{call:?}: {document}");
+            assert_eq!(found["code"], "E0504", "{call:?}: {document}");
             assert!(found["message"].as_str().unwrap().contains("interrupted"), "{call:?}: {document}");
             assert_eq!(document["results"].as_array().unwrap().len(), 0, "{call:?}");
         }

@@ -295,13 +295,16 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         let budget = &self.options.budget;
         let mut answers: Vec<Option<Result<_, _>>> = goals.iter().map(|_| None).collect();
         let mut late: Vec<(usize, Duration)> = Vec::new();
+        let names = self.process.checks();
+        let conclude = |check: usize, status: Status<_, _, _>, begin| {
+            status.record(&names[check], budget);
+            native(status, Some(P::steps), begin)
+        };
         for check in 0..goals.len() {
             let begin = Instant::now();
             let status = budget.check().and_then(|()| self.answer(known, check, &goals[check], budget));
             match status {
-                Ok(status) => {
-                    answers[check] = Some(status.map(|status| native(status, Some(P::steps), begin)))
-                }
+                Ok(status) => answers[check] = Some(status.map(|status| conclude(check, status, begin))),
                 Err(_) => late.push((check, begin.elapsed())),
             }
         }
@@ -324,7 +327,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
                 let incomplete = incomplete.unwrap_or(Incomplete::Stopped(stop));
                 Ok(Status::Unknown(NoAnswer::Incomplete(incomplete)))
             });
-            answers[check] = Some(status.map(|status| native(status, Some(P::steps), begin)));
+            answers[check] = Some(status.map(|status| conclude(check, status, begin)));
         }
         answers.into_iter().flatten().collect()
     }

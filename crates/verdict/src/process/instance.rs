@@ -133,6 +133,7 @@ impl Subject for InstanceQuestions<'_> {
             explored.is_complete &= found.is_complete;
             explored.elapsed += begin.elapsed();
             answers.push(status.map(|status| {
+                status.record(&property.name, &options.budget);
                 let steps = match &status {
                     Status::Violated(run) => Some(Self::steps(run)),
                     Status::Proved(_) | Status::Unknown(_) => None,
@@ -182,6 +183,7 @@ impl InstanceQuestions<'_> {
         };
         let one = |(error, reach): (&NamedError, &ErrorReach)| {
             let status = self.status(error, reach, found.end, options.max_states)?;
+            status.record(&error.name, &options.budget);
             Ok(answer(status, reach.trace.as_ref().map(|trace| trace.steps.len()), begin))
         };
         (explored, self.errors.iter().zip(&found.errors).map(one).collect())

@@ -27,7 +27,7 @@ impl Decider<'_> {
         expected: Option<&FileExpectations>,
         session: &mut TestSession<'_>,
     ) -> Option<Vec<Answered>> {
-        let (source, whole) = rcheck::read(path, Reading::default(), None, session)?;
+        let (source, whole) = rcheck::read(path, Reading::default(), session)?;
         let mut answers = Vec::new();
         for (schedule, fairness) in SCHEDULES {
             let is_wanted = |name: &str| super::is_wanted(expected, schedule, name);

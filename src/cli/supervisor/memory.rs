@@ -1,0 +1,46 @@
+//! The memory of this process and of the machine, as Linux reports it. Other systems report nothing.
+
+use std::path::Path;
+use std::sync::LazyLock;
+
+/// The resident memory of this process, in bytes.
+pub(super) fn resident() -> Option<u64> {
+    number("/proc/self/status", "VmRSS:")?.checked_mul(1024)
+}
+
+/// The default memory limit, in bytes: two thirds of what this process has or could still get. It falls when other
+/// processes take memory, so several runs on one machine do not exhaust it together.
+pub(super) fn affordable() -> Option<u64> {
+    /// Much of an address space is reserved and never used, so only half of a limited one counts.
+    static QUOTA: LazyLock<Option<u64>> = LazyLock::new(|| {
+        let addresses = number("/proc/self/limits", "Max address space").map(|bytes| bytes / 2);
+        addresses.into_iter().chain(control_group_limit()).min()
+    });
+    let machine = number("/proc/meminfo", "MemAvailable:").zip(resident()).map(|(kib, own)| kib * 1024 + own);
+    machine.into_iter().chain(*QUOTA).min().map(|bytes| bytes / 3 * 2)
+}
+
+/// The lowest limit among the control groups of this process and their ancestors, in bytes. Containers and batch
+/// schedulers set these.
+fn control_group_limit() -> Option<u64> {
+    let groups = std::fs::read_to_string("/proc/self/cgroup").ok()?;
+    let limit = |line: &str| {
+        let (controllers, group) = line.split_once(':')?.1.split_once(":/")?;
+        let (root, file) = match controllers {
+            "" => ("/sys/fs/cgroup", "memory.max"),
+            "memory" => ("/sys/fs/cgroup/memory", "memory.limit_in_bytes"),
+            _ => return None,
+        };
+        Path::new(group)
+            .ancestors()
+            .filter_map(|group| number(Path::new(root).join(group).join(file), ""))
+            .min()
+    };
+    groups.lines().filter_map(limit).min()
+}
+
+/// The number after `key`, in the first line of the file that starts with `key`.
+fn number(path: impl AsRef<Path>, key: &str) -> Option<u64> {
+    let text = std::fs::read_to_string(path).ok()?;
+    text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
+}

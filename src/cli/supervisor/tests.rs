@@ -1,0 +1,77 @@
+use paramcheck_text::limits::Phase;
+
+use super::*;
+
+const MIB: u64 = 1 << 20;
+
+fn after(milliseconds: u64) -> Option<Duration> {
+    Some(Duration::from_millis(milliseconds))
+}
+
+#[test]
+fn the_time_limit_escalates_within_a_second() {
+    let action = |since_limit| Usage { since_limit, ..Usage::default() }.action();
+    assert_eq!(action(None), Action::Continue);
+    assert_eq!(action(after(100)), Action::Continue);
+    assert_eq!(action(after(400)), Action::StopEvidence(Stop::Time));
+    assert_eq!(action(Some(Duration::from_secs(1) - PRINTING - MAX_POLL)), Action::End(Stop::Time));
+}
+
+#[test]
+fn a_large_process_is_ended_earlier() {
+    let action = |resident| Usage { since_limit: after(100), resident, ..Usage::default() }.action();
+    assert_eq!([action(MIB), action(16 << 30)], [Action::Continue, Action::End(Stop::Time)]);
+}
+
+#[test]
+fn a_signal_has_a_grace_period_unless_it_is_urgent() {
+    let action = |since_signal, is_urgent| Usage { since_signal, is_urgent, ..Usage::default() }.action();
+    assert_eq!(action(None, true), Action::Continue);
+    assert_eq!(action(after(0), false), Action::Continue);
+    assert_eq!(action(after(0), true), Action::End(Stop::Interrupted));
+    assert_eq!(action(after(700), false), Action::End(Stop::Interrupted));
+}
+
+#[test]
+fn memory_escalates_below_the_promised_peak() {
+    for limit in [MIB, 40 * MIB, 1000 * MIB, 20_000 * MIB] {
+        let usage = |resident| Usage { resident, memory_limit: Some(limit), ..Usage::default() };
+        assert_eq!(usage(limit - 1).action(), Action::Continue);
+        assert_eq!(usage(limit).action(), Action::StopSearch(Stop::Memory));
+        assert_eq!(usage(memory_ceiling(limit) - 1).action(), Action::StopEvidence(Stop::Memory));
+        let promised = limit + limit / 4 + 30 * MIB;
+        assert_eq!(usage(promised - MAX_GROWTH).action(), Action::End(Stop::Memory));
+        assert_eq!(usage(limit).poll_interval(), MIN_POLL);
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn there_is_a_default_memory_limit() {
+    assert!(memory::affordable().unwrap() > memory::resident().unwrap());
+}
+
+#[test]
+fn a_lost_process_stops_the_searches_that_follow() {
+    let watch = Watch::new(false);
+    assert_eq!(watch.run("first", |budget| budget.check()), Ok(()));
+    watch.run("second", |budget| budget.switch.stop(Stop::Lost));
+    assert_eq!(watch.run("third", |budget| budget.check()), Err(Stop::Lost));
+}
+
+#[test]
+fn a_panic_ends_the_progress_line() {
+    let result =
+        std::panic::catch_unwind(|| progress::show("", &Progress::default(), || panic!("on purpose")));
+    assert!(result.is_err());
+}
+
+#[test]
+fn the_progress_line_fits_a_terminal() {
+    let counts = Progress::default();
+    counts.enter(Phase::Exploring);
+    counts.set(12345);
+    let text = progress::line("ring.rs: exclusion", &counts, Duration::from_millis(3200));
+    assert_eq!(text, "ring.rs: exclusion: exploring, 12,345 states, 3.2 s");
+    assert_eq!(progress::line(&"ü".repeat(200), &counts, Duration::ZERO).chars().count(), 79);
+}

@@ -1,0 +1,194 @@
+//! Limits and signals hold for every command on every hostile input, and for code that checks no budget.
+//!
+//! The exact thresholds are unit-tested beside the supervisor. The bounds here leave room for a busy machine, and
+//! are still far below what any of these inputs takes without supervision.
+
+use std::fs;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use pretty_assertions::assert_eq;
+use serde_json::Value;
+
+use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
+
+/// Inputs that take minutes or gigabytes in some phase of some command.
+const HOSTILE: &[&str] = &[
+    "found-3/attack-choices.labs",
+    "found-3/attack-doubling.rs",
+    "found-3/attack-many-starts.rcp",
+    "found-3/attack-nested-calls.labs",
+    "found-3/attack-parity-init.rcp",
+    "found-3/attack-pick.labs",
+    "found-3/attack-ranges.labs",
+    "found/limit-count.rs",
+    "found/wide-new-10000.rs",
+];
+
+/// Every command that processes a model, which is named `MODEL` here.
+const CALLS: &[&str] = &[
+    "MODEL --json",
+    "why MODEL",
+    "verify MODEL --json",
+    "verify MODEL --size 40",
+    "labs MODEL --simulate 100 --steps 100",
+    "explore MODEL --json",
+    "explore MODEL --max-size 60",
+    "instances MODEL --max-size 500 --json",
+    "crosscheck MODEL --max-size 60 --json",
+    "step MODEL --json",
+    "step MODEL --size 40",
+    "draw MODEL -o out.svg",
+    "emit MODEL --as smv -o out.smv",
+    "emit MODEL --as mona --json",
+    "emulate MODEL --as lts",
+    "emulate MODEL --as promela -o out.pml",
+    "replay MODEL /dev/zero",
+    "certify MODEL /dev/zero --json",
+    "report MODEL -o out.html",
+    "test .",
+    "api ask",
+    "api report",
+    "api step",
+];
+
+const MEMORY_MIB: u64 = 60;
+
+/// The resources that a process had used when it was last seen.
+#[derive(Debug, Default)]
+struct Used {
+    peak_mib: u64,
+    /// The processor time of its main thread.
+    seconds: u64,
+}
+
+/// Waits for `child` to end, and kills it once it is clear that no limit holds.
+fn observe(child: &mut Child, mut on_poll: impl FnMut(&Child)) -> (Option<i32>, Used) {
+    let read = |pid: u32, name: &str| fs::read_to_string(format!("/proc/{pid}/{name}")).unwrap_or_default();
+    let mut used = Used::default();
+    loop {
+        let status = read(child.id(), "status");
+        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next());
+        used.peak_mib = peak.map_or(used.peak_mib, |kib| kib.parse::<u64>().unwrap() >> 10);
+        let stat = read(child.id(), &format!("task/{}/stat", child.id()));
+        let ticks = stat.rsplit(") ").next().and_then(|fields| fields.split(' ').nth(11));
+        used.seconds = ticks.map_or(used.seconds, |ticks| ticks.parse::<u64>().unwrap() / 100);
+        if let Some(status) = child.try_wait().unwrap() {
+            return (status.code(), used);
+        }
+        if used.seconds > 10 || used.peak_mib > 2000 {
+            child.kill().unwrap();
+        }
+        on_poll(child);
+        std::thread::sleep(Duration::from_millis(2));
+    }
+}
+
+/// Runs `call` on `model` in a folder of its own, and checks that it ends cleanly within the limits.
+fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Child), scratch: &str) {
+    let (streams, folder) = (folder(&format!("{scratch}-streams")), folder(scratch));
+    let (name, text) = (model.file_name().unwrap().to_str().unwrap(), fs::read_to_string(model).unwrap());
+    file(&folder, name, &text);
+    let request = serde_json::json!({ "model": { "name": name, "text": text } });
+    let input = if call.starts_with("api") { format!("{request}\n") } else { "random 1000\n".to_owned() };
+    let arguments: Vec<&str> =
+        call.split(' ').map(|word| if word == "MODEL" { name } else { word }).collect();
+    let mut child = command(&[&arguments, limits].concat())
+        .current_dir(&folder)
+        .env("TMPDIR", &folder)
+        .stdin(fs::File::open(file(&streams, "input", input)).unwrap())
+        .stdout(fs::File::create(streams.join("output")).unwrap())
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap();
+    let (code, used) = observe(&mut child, on_poll);
+    let context = format!("{call} {limits:?} on {name}: {code:?}, {used:?}");
+    assert!(matches!(code, Some(0..=3 | 130)), "{context}");
+    assert!(used.seconds < 3 && used.peak_mib < 2 * MEMORY_MIB + 30, "{context}");
+    let output = fs::read_to_string(streams.join("output")).unwrap();
+    if call.contains("--json") && !output.is_empty() {
+        schema::assert_valid(&serde_json::from_str(&output).expect(&context));
+    }
+    if call.starts_with("api") {
+        assert!(output.lines().all(|line| serde_json::from_str::<Value>(line).is_ok()), "{context}");
+    }
+    for entry in fs::read_dir(&folder).unwrap() {
+        let left = entry.unwrap().file_name().into_string().unwrap();
+        assert!(left == name || arguments.contains(&left.as_str()), "{context}: {left} remains");
+    }
+}
+
+fn each_call(mut check: impl FnMut(&str, &Path)) {
+    for (model, call) in itertools::iproduct!(HOSTILE, CALLS) {
+        check(call, &Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(model));
+    }
+}
+
+#[test]
+fn every_command_keeps_its_limits_on_every_hostile_input() {
+    let limits = ["--time-limit", "0.15", "--memory-limit", &MEMORY_MIB.to_string()];
+    each_call(|call, model| check_call(call, model, &limits, |_| (), "hostile-limits"));
+}
+
+#[test]
+fn every_command_obeys_sigterm_on_every_hostile_input() {
+    each_call(|call, model| {
+        let mut polls = 0;
+        let terminate = |child: &Child| {
+            polls += usize::from(super::signals::catches_signals(child));
+            if polls == 20 {
+                Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap();
+            }
+        };
+        check_call(call, model, &["--memory-limit", &MEMORY_MIB.to_string()], terminate, "hostile-signal");
+    });
+}
+
+/// A named pipe. Opening it blocks forever, where no budget can be checked.
+fn pipe(folder: &Path, name: &str) -> String {
+    let path = folder.join(name).to_str().unwrap().to_owned();
+    assert!(Command::new("mkfifo").arg(&path).status().unwrap().success());
+    path
+}
+
+#[test]
+fn results_of_earlier_files_survive() {
+    let stuck = pipe(&folder("supervisor-files"), "stuck.rs");
+    let call = |limit: &str| run(&[MUX, &stuck, "--error", "lost", "--json", "--time-limit", limit]);
+    let run = with_enough_time(call, |run| run.output.contains("\"proved\""));
+    let document: Value = serde_json::from_str(&run.output_of(3)).unwrap();
+    assert_eq!(document["stopped"]["code"], "time-limit");
+    assert_eq!(document["results"][0]["verdict"], "proved");
+    assert_eq!(document["files"][1]["diagnostics"][0]["code"], "E0504");
+}
+
+#[test]
+fn a_checked_verdict_survives_although_its_report_is_incomplete() {
+    let stuck = pipe(&folder("supervisor-verdict"), "trace.json");
+    let call = |limit: &str| run(&[HERMAN, "-q", "--error", "one", "--trace", &stuck, "--time-limit", limit]);
+    let output = with_enough_time(call, |run| run.code == 1).output_of(1);
+    assert_eq!(output, "violated  one  (time limit reached before the details could be printed)\n");
+}
+
+#[test]
+fn memory_is_limited_where_no_budget_is_checked() {
+    let errors = run(&["certify", MUX, "/dev/zero", "--memory-limit", "50"]).errors_of(3);
+    assert!(errors.contains("the memory limit was reached"), "{errors}");
+}
+
+#[test]
+fn without_a_limit_the_available_memory_is_the_limit() {
+    let mut shell = Command::new("sh");
+    shell.args(["-c", r#"ulimit -v 1000000 && exec "$0" certify "$1" /dev/zero"#]);
+    shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX]).current_dir(env!("CARGO_MANIFEST_DIR"));
+    let errors = super::finish(shell).errors_of(3);
+    assert!(errors.contains("the memory limit was reached"), "{errors}");
+}
+
+#[test]
+fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
+    let call = ["draw", MUX, "--size", "150", "--json", "--time-limit", "0.5"];
+    let mut child = command(&call).spawn().unwrap();
+    assert_eq!(child.wait().unwrap().code(), Some(3));
+}
