@@ -109,8 +109,7 @@ fn candidate(system: &System, candidate: &paramcheck_verdict::Candidate) -> Cand
 
 pub(super) fn proof_size(certificate: &Certificate) -> ProofSize {
     let mut size = ProofSize { configurations: 0, sets: 0, parts: 0 };
-    let dropped = certificate.dropped.iter().map(|dropped| &dropped.proof);
-    for Proof { parts, sets, configurations, .. } in dropped.chain([&certificate.proof]) {
+    for Proof { parts, sets, configurations, .. } in certificate.proofs() {
         size.configurations += configurations.len();
         size.sets += sets.len();
         size.parts += parts.len();

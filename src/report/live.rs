@@ -228,8 +228,7 @@ impl LiveQuestion {
 /// What a proof rests on, beside what holds of every limit.
 fn means(certificate: &LiveCertificate) -> Vec<String> {
     let safety = || certificate.never_proof.iter().chain(&certificate.ending);
-    let proofs =
-        safety().flat_map(|one| one.dropped.iter().map(|dropped| &dropped.proof).chain([&one.proof]));
+    let proofs = safety().flat_map(|one| one.proofs());
     let words = proofs.flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
     let words: BTreeSet<&str> = words.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(words.iter().filter_map(|word| word.parse().ok()));

@@ -56,7 +56,7 @@ pub fn of(
         // What needs no more than was found already is no other proof.
         let is_new = |kind: &InvariantKind| {
             !proved.invariants.contains(kind)
-                && other.proof.sets.iter().any(|set| set.kind == kind.to_string())
+                && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
         };
         if !kinds.iter().any(is_new) {
             continue;

@@ -117,6 +117,7 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
         exclusive: Vec::new(),
         pairs: None,
         proof,
+        cases: Vec::new(),
     }
 }
 

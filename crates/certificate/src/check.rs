@@ -9,6 +9,7 @@
 //! document; the table of invariant kinds ([`kind`]), the evaluation of errors ([`formula`]) and the
 //! meaning of interactions ([`question`]) are written a second time on purpose.
 
+mod cases;
 mod closure;
 mod collective;
 mod exclusive;
@@ -57,7 +58,7 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     check_header(system, error, certificate)?;
-    let formula = Formula::new(&error.formula)?;
+    let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
@@ -84,7 +85,12 @@ pub fn check(
             &claim.proof,
         )?;
     }
-    checker.check(Section::Main, formula, None, (&dropped, &exclusive), &certificate.proof)
+    match whole {
+        Some(formula) => {
+            checker.check(Section::Main, formula, None, (&dropped, &exclusive), &certificate.proof)
+        }
+        None => checker.check_cases(error, certificate, &dropped),
+    }
 }
 
 fn check_header(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
@@ -190,6 +196,34 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
+    /// Checks a proof by cases. The interactions in `dropped` are known never to fire.
+    fn check_cases(
+        &self,
+        error: &NamedError,
+        certificate: &Certificate,
+        dropped: &[Combination],
+    ) -> Result<(), Rejection> {
+        let Certificate { exclusive, pairs, proof, cases, .. } = certificate;
+        if !exclusive.is_empty() || pairs.is_some() || *proof != Proof::default() {
+            let problem = "`exclusive`, `pairs` and `proof` must be empty in a proof by cases".to_owned();
+            return Err(Rejection::Case { index: 0, problem });
+        }
+        let formulas = cases::formulas(self.system, &error.formula, cases, self.budget)?;
+        let mut table = pairs::Table::default();
+        for (index, (case, formula)) in cases.iter().zip(&formulas).enumerate() {
+            let reject = |problem| Rejection::Case { index, problem };
+            let gone = dropped.get(..case.dropped);
+            let gone =
+                gone.ok_or_else(|| reject(format!("fewer than {} interactions are dropped", case.dropped)))?;
+            if case.pairs.is_some() {
+                table = pairs::check(self.system, &self.names, case.pairs.as_ref(), gone, self.budget)?;
+            }
+            let known = Exclusive { views: table.only(&case.views).map_err(reject)?, ..Exclusive::default() };
+            self.check(Section::Case(index), Formula::new(formula)?, None, (gone, &known), &case.proof)?;
+        }
+        Ok(())
+    }
+
     /// Checks one proof: of the error `formula` or, where there is a `suspect`, that its pre-places are
     /// never all marked; with the transitions of the dropped interactions gone, and for markings without the
     /// exclusive pairs.

@@ -52,14 +52,48 @@ pub struct Certificate {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pairs: Option<pairs::Pairs>,
     /// The proof for the error itself, the dropped interactions gone, for markings without exclusive pairs.
+    /// Empty in a proof by cases.
     pub proof: Proof,
+    /// The cases of the error, if it is proved by cases. Then `exclusive`, `pairs` and `proof` are empty.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cases: Vec<Case>,
 }
 
 impl Certificate {
     /// All its tables of exclusive views, in the order in which they are proved.
     pub fn tables(&self) -> impl Iterator<Item = &pairs::Pairs> {
-        self.dropped.iter().filter_map(|dropped| dropped.pairs.as_ref()).chain(&self.pairs)
+        let of_cases = self.cases.iter().filter_map(|case| case.pairs.as_ref());
+        self.dropped.iter().filter_map(|dropped| dropped.pairs.as_ref()).chain(&self.pairs).chain(of_cases)
     }
+
+    /// All its proofs: those of the dropped interactions, then that of the error or those of its cases.
+    pub fn proofs(&self) -> impl Iterator<Item = &Proof> {
+        self.dropped.iter().map(|dropped| &dropped.proof).chain(self.error_proofs().map(|(proof, _)| proof))
+    }
+
+    /// The proof of the error, or those of its cases, each with the number of dropped interactions that it assumes.
+    pub fn error_proofs(&self) -> impl Iterator<Item = (&Proof, usize)> {
+        let whole = self.cases.is_empty().then_some((&self.proof, self.dropped.len()));
+        whole.into_iter().chain(self.cases.iter().map(|case| (&case.proof, case.dropped)))
+    }
+}
+
+/// One disjunct of an error, with the proof that it is unreachable.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Case {
+    /// The disjunct, printed like [`Certificate::formula`].
+    pub formula: String,
+    /// The number of dropped interactions that `pairs` and `proof` assume, counted from the first.
+    pub dropped: usize,
+    /// A new table of views that no reachable marking has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pairs: Option<pairs::Pairs>,
+    /// The views that `proof` uses: positions in this case's table, or else in that of the last case with one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub views: Vec<usize>,
+    /// The proof. Its error states are those of the disjunct.
+    pub proof: Proof,
 }
 
 /// At no node with this rule are the two components in these states at once. Both are private to the rule:

@@ -231,6 +231,26 @@ fn type_named(system: &System, name: &str) -> Option<TypeId> {
 }
 
 impl Grammar {
+    /// The grammar that derives no set.
+    pub(crate) fn empty(system: &System) -> Grammar {
+        let of_rule = system.rules.iter().map(|_| Vec::new()).collect();
+        Grammar { listed: vec![], shapes: vec![], productions: vec![], of_rule, crowds: vec![] }
+    }
+
+    /// Adds the sets of `other`, which has no crowds. Its shapes stay separate: combining the shapes of several
+    /// cases would give exponentially many productions.
+    pub(crate) fn append(&mut self, other: Grammar) {
+        let offset = self.shapes.len();
+        for mut production in other.productions {
+            production.shape += offset;
+            production.children.iter_mut().for_each(|child| *child += offset);
+            self.of_rule[production.rule].push(self.productions.len());
+            self.productions.push(production);
+        }
+        self.shapes.extend(other.shapes);
+        self.listed.extend(other.listed);
+    }
+
     /// The grammar of `proof`, in which the interactions of `dropped` never fire.
     ///
     /// # Errors
@@ -290,8 +310,7 @@ impl Grammar {
         }
         also_of_like_types(system, &mut parts);
         also_nothing(system, &shapes, &mut parts);
-        let of_rule = system.rules.iter().map(|_| Vec::new()).collect();
-        let mut grammar = Grammar { listed, shapes, productions: Vec::new(), of_rule, crowds: Vec::new() };
+        let mut grammar = Grammar { listed, shapes, ..Grammar::empty(system) };
         let kinds: BTreeSet<InvariantKind> = grammar.shapes.iter().map(|shape| shape.kind).collect();
         let mut attempts = 0;
         for kind in kinds {

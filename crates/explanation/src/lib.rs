@@ -228,20 +228,22 @@ fn explained(
             Goal::Anything
         }
     };
+    let tables =
+        certificate.pairs.iter().chain(certificate.cases.iter().filter_map(|case| case.pairs.as_ref()));
     let mut writer = Writer {
         system,
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
         pairs: used_views(system, certificate).ok_or(NotExplained::Foreign)?,
-        all_pairs: certificate.exclusive.len()
-            + certificate.pairs.as_ref().map_or(0, |all| all.exclusive.len()),
+        all_pairs: certificate.exclusive.len() + tables.map(|all| all.exclusive.len()).sum::<usize>(),
         instances,
         checked,
         budget,
     };
     let mut derivations = Vec::new();
     let everything = certificate.dropped.len();
-    let mut found = writer.choice(goal, &certificate.proof, everything)?;
+    let proofs: Vec<_> = certificate.error_proofs().collect();
+    let mut found = writer.choice(goal, &proofs, everything)?;
     let covered = found.covered.iter().filter_map(|at| Some(writer.checked.get(*at)?.0.clone()));
     let covered: Vec<RewritingTree> = covered.filter(|_| has_error).collect();
     let added = std::mem::take(&mut found.added);
@@ -259,8 +261,8 @@ fn explained(
         writer.instances.swap(0, first);
     }
     let mut main = writer.reason(goal, found, everything, &mut derivations)?;
-    let is_trivial =
-        !has_error && certificate.proof.sets.is_empty() && everything == 0 && writer.pairs.is_empty();
+    let has_sets = proofs.iter().any(|(proof, _)| !proof.sets.is_empty());
+    let is_trivial = !has_error && !has_sets && everything == 0 && writer.pairs.is_empty();
     if is_trivial {
         main.contradiction = vec![sentence::nowhere_an_error()];
     }
@@ -280,7 +282,7 @@ fn explained(
         writer.pairs = views.collect::<Option<_>>().ok_or(NotExplained::Foreign)?;
         writer.all_pairs = table.len();
         let goal = Goal::Fires(suspect);
-        let found = writer.choice(goal, &claim.proof, position)?;
+        let found = writer.choice(goal, &[(&claim.proof, position)], position)?;
         let reason = writer.reason(goal, found, position, &mut derivations)?;
         open.extend(reason.needs().into_iter().filter(|one| needed.insert(*one)));
         reasons.push((position, reason));

@@ -88,8 +88,18 @@ pub(crate) fn moves(system: &System, dropped: &Dropped) -> Vec<Move> {
 /// The exclusive views that the proof of the error uses.
 pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<Vec<View>> {
     let used = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).filter(|view| view.used);
+    let (mut used, mut table): (Vec<_>, &[_]) = (used.collect(), &[]);
+    for case in &certificate.cases {
+        table = case.pairs.as_ref().map_or(table, |pairs| &pairs.exclusive);
+        for &at in &case.views {
+            let view = table.get(at)?;
+            if !used.contains(&view) {
+                used.push(view);
+            }
+        }
+    }
     let private = certificate.exclusive.iter().map(|pair| private_pair(system, pair));
-    used.map(|view| View::resolve(system, view)).chain(private).collect()
+    used.into_iter().map(|view| View::resolve(system, view)).chain(private).collect()
 }
 
 /// A pair of a certificate of version 1, as a view.
@@ -104,11 +114,21 @@ fn private_pair(system: &System, pair: &ExclusivePair) -> Option<View> {
 }
 
 impl Writer<'_> {
-    /// What is needed to exclude the goal, by `proof`, in which the first `dropped` interactions never fire.
-    pub(crate) fn choice(&self, goal: Goal<'_>, proof: &Proof, gone: usize) -> Result<Found, NotExplained> {
+    /// What is needed to exclude the goal, by `proofs`, if the first `gone` interactions never fire. Each proof
+    /// comes with the number of these that it assumes.
+    pub(crate) fn choice(
+        &self,
+        goal: Goal<'_>,
+        proofs: &[(&Proof, usize)],
+        gone: usize,
+    ) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
         let (dropped, pairs) = self.known(gone);
-        let mut grammar = Grammar::new(system, proof, dropped, budget)?;
+        let mut grammar = Grammar::empty(system);
+        for &(proof, assumed) in proofs {
+            let dropped = dropped.get(..assumed).ok_or(NotExplained::Foreign)?;
+            grammar.append(Grammar::new(system, proof, dropped, budget)?);
+        }
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
         grammar.add_crowds(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {

@@ -13,9 +13,10 @@
 //! the loop ends; it ends early because what one instance teaches holds in all.
 //!
 //! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
-//! learnt for one question serves all later ones.
+//! learnt for one question serves all later ones. An error with many disjuncts is split into [`cases`].
 
 mod by_pairs;
+mod cases;
 mod certify;
 mod dead;
 mod derivation;
@@ -51,7 +52,7 @@ use crate::outcome::{self, Halt, Scout};
 use crate::pairs::{Precision, view::View};
 use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
-use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
+use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
@@ -59,6 +60,7 @@ use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
+use cases::Case;
 use dead::DeadInteractions;
 use derivation::Derivation;
 use error::ErrorAutomaton;
@@ -132,31 +134,30 @@ impl<'a> Direct<'a> {
         scout: &mut dyn Scout,
         budget: &Budget,
     ) -> Outcome {
-        let automaton = match ErrorAutomaton::new(&error.formula) {
-            Ok(automaton) => automaton,
+        let mut session = match Session::new(self, &error.formula, budget) {
+            Ok(session) => session,
             Err(error::Unsupported(what)) => return unsupported(what, scout),
         };
         budget.progress.enter(Phase::Proving);
-        let mut session = Session::new(self, automaton, budget);
         let attempts = invariants.attempts(
             self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, scout);
-        let failure = session.question.frame.structure().and_then(|terms| terms.failure());
+        let failure = session.open.iter().find_map(|case| case.question.frame.structure()?.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
             return unsupported(limit.to_string(), scout);
         }
-        let Session { pairs, dropped, supports, .. } = session;
         match proved {
             Ok(Some((_, proof))) => {
-                let invariants = kinds_of(&proof, &dropped);
-                let mut evidence = Box::new(certify::certificate(self.system, error, &dropped, pairs, proof));
-                supports.into_iter().for_each(|support| support.add_to(&mut evidence));
+                let evidence = session.certificate(error, proof);
+                let kinds =
+                    evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
+                let invariants = InvariantKind::sorted(kinds);
                 let exclusive = evidence.tables().map(|table| table.exclusive.len()).sum();
-                Outcome::Proved { invariants, dropped: dropped.len(), exclusive, evidence }
+                Outcome::Proved { invariants, dropped: evidence.dropped.len(), exclusive, evidence }
             }
-            Ok(None) => findings.without_proof(firings(dropped)),
-            Err(stop) => findings.unfinished(stop.into(), firings(dropped)),
+            Ok(None) => findings.without_proof(firings(session.dropped)),
+            Err(stop) => findings.unfinished(stop.into(), firings(session.dropped)),
         }
     }
 
@@ -169,10 +170,9 @@ impl<'a> Direct<'a> {
         effort: u64,
         budget: &Budget,
     ) -> Option<Box<Certificate>> {
-        let automaton = ErrorAutomaton::new(&error.formula).ok()?;
-        let mut session = Session::new(self, automaton, budget);
+        let mut session = Session::new(self, &error.formula, budget).ok()?;
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
-        Some(Box::new(certify::certificate(self.system, error, &session.dropped, None, proof)))
+        Some(session.certificate(error, proof))
     }
 
     /// Proves that none of these firings ever happens, with these kinds of invariants: the certificate drops
@@ -185,36 +185,38 @@ impl<'a> Direct<'a> {
         budget: &Budget,
     ) -> Option<(NamedError, Box<Certificate>)> {
         let error = NamedError { name: "nothing".to_owned(), formula: ErrorFormula::Or(Vec::new()) };
-        let mut session = Session::new(self, ErrorAutomaton::new(&error.formula).ok()?, budget);
+        let mut session = Session::new(self, &error.formula, budget).ok()?;
         for firing in firings {
             let subject = Subject::Enabled(firing.clone());
             let Ok(Answer::Proved(proof)) = session.ask(&subject, kinds, u64::MAX) else { return None };
             session.drop_dead(firing, proof);
         }
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else { return None };
-        let certificate = certify::certificate(self.system, &error, &session.dropped, None, proof);
-        Some((error, Box::new(certificate)))
+        let certificate = session.certificate(&error, proof);
+        Some((error, certificate))
     }
 }
 
 /// The questions about one error.
 struct Session<'e, 'a> {
     learner: Learner<'e, 'a>,
-    /// The question about the error itself.
-    question: Question<'e>,
-    /// Whether something was dropped or left out since that question was prepared.
-    is_stale: bool,
+    /// The cases that are not proved yet. An error that is not split is one case, which stays here.
+    open: Vec<Case<'e>>,
+    /// The proved cases, each with its position.
+    proved: Vec<(usize, data::Case)>,
     dropped: Vec<(InteractionFiring, Proof)>,
     /// The exclusive views that were found so far.
     tables: FxHashMap<Precision, Rc<[View]>>,
-    /// Those that the proof of the error rests on.
-    pairs: Option<Pairs>,
     /// Those that proofs about dropped interactions rest on.
     supports: Vec<by_pairs::rounds::Support>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
-    fn new(engine: &'e Direct<'a>, automaton: ErrorAutomaton, budget: &'e Budget) -> Self {
+    fn new(
+        engine: &'e Direct<'a>,
+        error: &ErrorFormula,
+        budget: &'e Budget,
+    ) -> Result<Self, error::Unsupported> {
         let learner = Learner {
             engine,
             budget,
@@ -224,16 +226,29 @@ impl<'e, 'a> Session<'e, 'a> {
             exclusive: Exclusive::default(),
             spent: 0,
         };
-        let question = learner.question(None, automaton);
-        Session {
+        let mut open = Vec::new();
+        for (position, formula) in cases::split(engine.system, error).into_iter().enumerate() {
+            let question = learner.question(None, ErrorAutomaton::new(&formula)?);
+            open.push(Case::new(position, formula, question));
+        }
+        Ok(Session {
             learner,
-            question,
-            is_stale: false,
+            open,
+            proved: vec![],
             dropped: vec![],
             tables: FxHashMap::default(),
-            pairs: None,
             supports: vec![],
-        }
+        })
+    }
+
+    /// The certificate, once [`Prover::ask`] or one of its variants has returned `proof` for the error.
+    fn certificate(mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
+        let pairs = self.open.pop().and_then(|whole| whole.pairs);
+        let mut certificate =
+            certify::certificate(self.learner.engine.system, error, &self.dropped, pairs, proof);
+        certificate.cases = cases::listed(self.proved);
+        self.supports.into_iter().for_each(|support| support.add_to(&mut certificate));
+        Box::new(certificate)
     }
 }
 
@@ -247,18 +262,20 @@ impl Prover for Session<'_, '_> {
         kinds: &[InvariantKind],
         effort: u64,
     ) -> Result<Answer<Proof>, Stop> {
-        let Session { learner, question, .. } = self;
+        let learner = &mut self.learner;
         let effort = effort.saturating_mul(learner.engine.scale.effort).min(learner.engine.max_effort);
         if let Subject::Enabled(firing) = subject {
             let mut question = learner.question(Some(firing), ErrorAutomaton::suspect());
             return learner.settle(&mut question, kinds, effort);
         }
-        if std::mem::take(&mut self.is_stale) {
-            *question = learner.question(None, question.frame.take_error());
-        }
-        Ok(match learner.settle(question, kinds, effort)? {
-            Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
-            open => open,
+        self.for_each_case(|learner, Case { question, is_stale, .. }| {
+            if std::mem::take(is_stale) {
+                *question = learner.question(None, question.frame.take_error());
+            }
+            Ok(match learner.settle(question, kinds, effort)? {
+                Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
+                open => open,
+            })
         })
     }
 
@@ -267,10 +284,11 @@ impl Prover for Session<'_, '_> {
         if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_collective() {
             // Summaries are about other choices from now on.
             self.learner.learnt.clear();
+            self.open.iter_mut().for_each(|case| case.learned.clear());
             self.learner.interned = Interned::default();
         }
         self.dropped.push((firing, proof));
-        self.is_stale = true;
+        self.open.iter_mut().for_each(|case| case.is_stale = true);
     }
 
     fn ask_with_pairs(
@@ -527,14 +545,6 @@ fn unsupported(why: String, scout: &mut dyn Scout) -> Outcome {
 
 fn firings(dropped: Vec<(InteractionFiring, Proof)>) -> Vec<InteractionFiring> {
     dropped.into_iter().map(|(firing, _)| firing).collect()
-}
-
-/// The kinds of sets that a proof and the proofs it rests on use, cheapest first.
-fn kinds_of(proof: &Proof, dropped: &[(InteractionFiring, Proof)]) -> Vec<InvariantKind> {
-    let kinds = std::iter::once(proof)
-        .chain(dropped.iter().map(|(_, proof)| proof))
-        .flat_map(|proof| proof.sets.iter().filter_map(|set| set.kind.parse().ok()));
-    InvariantKind::sorted(kinds)
 }
 
 #[cfg(test)]

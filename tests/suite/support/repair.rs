@@ -66,6 +66,7 @@ pub(crate) fn repair(
         exclusive: Vec::new(),
         pairs: None,
         proof: start.clone(),
+        cases: Vec::new(),
     };
     for dropped in &mut certificate.dropped {
         dropped.proof = start.clone();
@@ -81,11 +82,12 @@ pub(crate) fn repair(
         let proof = match section {
             Section::Main => &mut certificate.proof,
             Section::Dropped(index) => &mut certificate.dropped[index].proof,
+            Section::Case(_) => unreachable!("there are no cases"),
         };
         match *fault {
             Fault::Malformed { item, problem } => panic!("malformed {item}: {problem}"),
             Fault::NotRefuted { .. } => match section {
-                Section::Main => return Outcome::NotRefuted,
+                Section::Main | Section::Case(_) => return Outcome::NotRefuted,
                 Section::Dropped(index) => {
                     certificate.dropped.remove(index);
                 }

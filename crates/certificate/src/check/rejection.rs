@@ -48,6 +48,14 @@ pub enum Rejection {
         /// What is wrong.
         problem: String,
     },
+    /// The cases do not cover the error, or one of them is malformed.
+    #[error("case {index}: {problem}")]
+    Case {
+        /// Its position in the certificate.
+        index: usize,
+        /// The reason.
+        problem: String,
+    },
     /// Two states are claimed to exclude each other, and don't, or the claim makes no sense.
     #[error("exclusive pair {index}: {problem}")]
     Exclusive {
@@ -117,6 +125,8 @@ pub enum Section {
     Main,
     /// The proof that a dropped interaction (by position) never fires.
     Dropped(usize),
+    /// The proof that a case of the error (by position) is not reached.
+    Case(usize),
 }
 
 impl fmt::Display for Section {
@@ -124,6 +134,7 @@ impl fmt::Display for Section {
         match self {
             Section::Main => f.write_str("the proof"),
             Section::Dropped(index) => write!(f, "the proof of dropped interaction {index}"),
+            Section::Case(index) => write!(f, "the proof of case {index}"),
         }
     }
 }

@@ -69,8 +69,7 @@ fn going_on(configurations: &[&Configuration], parameters: &[&str]) -> String {
 }
 
 fn by(proof: &Certificate) -> String {
-    let proofs = proof.dropped.iter().map(|one| &one.proof).chain([&proof.proof]);
-    let kinds = proofs.flat_map(|one| &one.sets).map(|set| set.kind.as_str()).unique();
+    let kinds = proof.proofs().flat_map(|one| &one.sets).map(|set| set.kind.as_str()).unique();
     match kinds.chain(proof.tables().next().map(|_| "pairs")).join(" + ").as_str() {
         "" => "in every such marking something can still happen".to_owned(),
         kinds => format!("every such marking in which nothing need happen is excluded, by {kinds}"),

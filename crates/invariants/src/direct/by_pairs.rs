@@ -16,6 +16,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
+use super::cases::Case;
 use super::error::ErrorAutomaton;
 use super::exclusive::{Exclusive, slots};
 use super::{Direct, Learner, Question, Session};
@@ -34,7 +35,7 @@ const MAX_LOOKS: u64 = 100_000_000;
 const MAX_ALONE: u64 = 100_000;
 
 /// An instance and a marking of it.
-type Candidate = (RewritingTree, TreeMarking);
+pub(super) type Candidate = (RewritingTree, TreeMarking);
 
 impl Session<'_, '_> {
     /// See [`Prover::ask_with_pairs`](crate::strategy::Prover::ask_with_pairs).
@@ -48,43 +49,14 @@ impl Session<'_, '_> {
         let engine = self.learner.engine;
         let effort = effort.min(engine.max_effort);
         let Some(views) = self.table(precision, effort)? else { return Ok(Answer::Exhausted) };
-        if let Some((tree, marking)) =
-            known.filter(|(tree, marking)| Selection::new(engine, &views).had_by(tree, marking).is_empty())
-        {
-            return Ok(Answer::Candidate(tree.clone(), marking.clone()));
-        }
-        self.by_views(&views, precision, kinds, effort)
-    }
-
-    /// The question about the error, for markings without these exclusive views.
-    fn by_views(
-        &mut self,
-        views: &[View],
-        precision: Precision,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
-        let Session { learner, question, .. } = self;
-        let engine = learner.engine;
-        let mut selection = Selection::new(engine, views);
-        let alone = if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) };
-        let mut answer = learner.refine((None, question), &mut selection, &[], alone)?;
-        if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
-            selection = Selection::new(engine, views);
-            answer = learner.refine((None, question), &mut selection, kinds, effort)?;
-        }
-        if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
-            let named = views
-                .iter()
-                .enumerate()
-                .map(|(at, view)| view.named(engine.system, selection.used.contains(&at)));
-            self.pairs =
-                Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
-        }
-        // Later questions do without pairs.
-        self.learner.exclusive = Exclusive::default();
-        self.is_stale = true;
-        Ok(answer)
+        let known =
+            known.filter(|(tree, marking)| Selection::new(engine, &views).had_by(tree, marking).is_empty());
+        self.for_each_case(|learner, case| {
+            match known.filter(|&known| case.candidate.as_ref() == Some(known)) {
+                Some((tree, marking)) => Ok(Answer::Candidate(tree.clone(), marking.clone())),
+                None => learner.by_views(case, &views, precision, kinds, effort),
+            }
+        })
     }
 
     /// The exclusive views, if they are found with an effort like that of so many joins.
@@ -105,6 +77,37 @@ fn looks(joins: u64) -> u64 {
 }
 
 impl<'e> Learner<'e, '_> {
+    /// Tries to prove a case of the error for the markings without these exclusive views.
+    fn by_views(
+        &mut self,
+        case: &mut Case<'e>,
+        views: &[View],
+        precision: Precision,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<Answer<Proof>, Stop> {
+        let (engine, question) = (self.engine, &mut case.question);
+        let mut selection = Selection::new(engine, views);
+        let alone = if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) };
+        let mut answer = self.refine((None, question), &mut selection, &[], alone)?;
+        if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
+            selection = Selection::new(engine, views);
+            answer = self.refine((None, question), &mut selection, kinds, effort)?;
+        }
+        if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
+            let named = views
+                .iter()
+                .enumerate()
+                .map(|(at, view)| view.named(engine.system, selection.used.contains(&at)));
+            case.pairs =
+                Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
+        }
+        // Later questions do without pairs.
+        self.exclusive = Exclusive::default();
+        case.is_stale = true;
+        Ok(answer)
+    }
+
     /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
     fn refine<'q>(
         &mut self,

@@ -42,6 +42,7 @@ pub(crate) fn certificate(
         pairs,
         dropped,
         proof,
+        cases: Vec::new(),
     }
 }
 

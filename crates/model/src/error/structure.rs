@@ -8,6 +8,8 @@
 
 use std::collections::BTreeSet;
 
+use rustc_hash::FxHashMap;
+
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 
@@ -48,6 +50,60 @@ impl StructuralFormula {
         let inner = self.text.strip_prefix("!(").and_then(|text| text.strip_suffix(')'));
         let text = inner.map_or_else(|| format!("!({})", self.text), str::to_owned);
         StructuralFormula { subformulas: subformulas.collect(), whole: self.whole, text }
+    }
+
+    /// Splits the formula at its first disjunction that is below only conjunctions and existential quantifiers, if it
+    /// has one. These distribute over disjunction, so the formula holds if and only if one of the results does.
+    ///
+    /// There are at least two results. Their texts name their position, and cannot be parsed.
+    pub fn disjuncts(&self) -> Option<impl ExactSizeIterator<Item = StructuralFormula> + '_> {
+        let (path, count) = self.first_disjunction(self.whole)?;
+        Some((0..count).map(move |choice| {
+            let mut copied = (IndexVec::new(), FxHashMap::default());
+            let whole = self.copy(self.whole, &[&path[..], &[choice]].concat(), &mut copied);
+            let text = format!("disjunct {} of {}", choice + 1, self.text);
+            StructuralFormula { subformulas: copied.0, whole, text }
+        }))
+    }
+
+    /// The path to the disjunction, as positions of operands, and the number of its disjuncts.
+    fn first_disjunction(&self, id: SubformulaId) -> Option<(Vec<usize>, usize)> {
+        let conjuncts = match &self.subformulas[id] {
+            Subformula::Or(parts) if parts.len() > 1 => return Some((Vec::new(), parts.len())),
+            Subformula::Or(parts) | Subformula::And(parts) => parts,
+            Subformula::Quantified(Quantifier { is_universal: false, .. }, _, body) => {
+                std::slice::from_ref(body)
+            }
+            Subformula::Quantified(..) | Subformula::Literal(..) => return None,
+        };
+        conjuncts.iter().enumerate().find_map(|(position, &part)| {
+            let (mut path, count) = self.first_disjunction(part)?;
+            path.insert(0, position);
+            Some((path, count))
+        })
+    }
+
+    /// Copies a subformula. The last step of `path` selects the operand that replaces its disjunction.
+    fn copy(
+        &self,
+        id: SubformulaId,
+        path: &[usize],
+        copied: &mut (IndexVec<SubformulaId, Subformula>, FxHashMap<Subformula, SubformulaId>),
+    ) -> SubformulaId {
+        let mut subformula = self.subformulas[id].clone();
+        let operands = match &mut subformula {
+            Subformula::Literal(..) => &mut [],
+            Subformula::And(parts) | Subformula::Or(parts) => &mut parts[..],
+            Subformula::Quantified(_, _, body) => std::slice::from_mut(body),
+        };
+        if let &[choice] = path {
+            return self.copy(operands[choice], &[], copied);
+        }
+        for (position, operand) in operands.iter_mut().enumerate() {
+            *operand = self.copy(*operand, path.strip_prefix(&[position]).unwrap_or_default(), copied);
+        }
+        let (all, known) = copied;
+        *known.entry(subformula).or_insert_with_key(|new| all.push(new.clone()))
     }
 
     /// The atoms of its literals.

@@ -18,6 +18,7 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 
 pub mod counting;
+mod disjuncts;
 pub(crate) mod evaluate;
 mod print;
 

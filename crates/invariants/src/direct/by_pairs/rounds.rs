@@ -59,7 +59,9 @@ impl Session<'_, '_> {
                 }
                 suspects = self.exclude(suspects, &views, kinds, &mut left)?;
                 if has_changed || self.dropped.len() > before {
-                    answer = self.by_views(&views, precision, kinds, effort)?;
+                    answer = self.for_each_case(|learner, case| {
+                        learner.by_views(case, &views, precision, kinds, effort)
+                    })?;
                     if matches!(answer, Answer::Proved(_)) {
                         return Ok(answer);
                     }

@@ -10,7 +10,7 @@
 //! 1. its extent is least,
 //! 2. the greatest extent of the parts of its first stretch is least,
 //! 3. a sum of squares is least: of the heights of all its stretches that do not branch, and of the sizes of all
-//!    subtrees that go on a stretch that does,
+//!    subtrees that begin or continue a stretch that does,
 //! 4. its first stretch has the fewest nodes; so there are no idle rounds.
 //!
 //! What is left is decided by the order of the rules in the text, then by sizes, the larger first. Every

@@ -136,7 +136,7 @@ impl<'a> Planner<'a> {
                     let choice =
                         height.checked_sub(1).and_then(|level| layers[level].get(&(predicate, size)));
                     let squares = choice.and_then(Option::as_ref).map(|choice| choice.cost.squares);
-                    let own = if shapes.branches[number] { 0 } else { square(height) };
+                    let own = square(if shapes.branches[number] { size } else { height });
                     planner.squares[predicate][size] = squares.map(|squares| squares + own);
                 }
                 planner.layers.insert((number, parts), layers);

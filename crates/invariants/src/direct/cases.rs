@@ -1,0 +1,223 @@
+//! Case splitting: an error with many disjuncts is proved one disjunct at a time.
+//!
+//! The automaton of an error is the product of those of its atoms, and a configuration follows all learned
+//! invariants at once. Both are exponential in the number of independent disjuncts. So [`split`] turns the error
+//! into *cases* whose union it is, and each case has its own automaton and learns its own invariants.
+//!
+//! The strategy still sees one error: each attempt is made on all open cases, and dropped interactions are shared.
+//! The certificate checker repeats the splitting with its own code.
+
+use rustc_hash::FxHashMap;
+
+use paramcheck_certificate::data::{self, Proof, pairs::Pairs};
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::error::structure::Set;
+use paramcheck_model::error::{ErrorFormula, print::print_formula};
+use paramcheck_model::rule::PatternGroupId;
+use paramcheck_model::system::System;
+use paramcheck_text::limits::Stop;
+
+use super::by_pairs::Candidate;
+use super::{Learner, Learnt, Question, Session};
+use crate::strategy::Answer;
+
+/// The maximum number of cases.
+const MAX_CASES: usize = 1_024;
+/// The maximum number of cases times the size of the error.
+const MAX_TOTAL_SIZE: usize = 4_000_000;
+
+/// The estimated factor by which each atom multiplies the cost of a proof, at least.
+const ATOM_FACTOR: u64 = 8;
+/// The estimated fixed cost of a case. An error with two small atoms is not worth splitting.
+const CASE_COST: u64 = ATOM_FACTOR * ATOM_FACTOR;
+
+/// Formulas whose union is `error`. The result is `error` alone unless splitting is estimated to be cheaper.
+pub(super) fn split(system: &System, error: &ErrorFormula) -> Vec<ErrorFormula> {
+    let mut room = MAX_CASES.min(MAX_TOTAL_SIZE / Atoms::of(error).size);
+    cheapest(system, error.clone(), &mut room).0
+}
+
+/// The cheapest cases of `formula` and their estimated cost. Every disjunct that is tried uses up `room`.
+fn cheapest(system: &System, formula: ErrorFormula, room: &mut usize) -> (Vec<ErrorFormula>, u64) {
+    let whole = Atoms::of(&formula).factors.values().fold(1u64, |all, &one| all.saturating_mul(one));
+    let whole = whole.saturating_add(CASE_COST);
+    let is_promising = |count: usize| count <= *room && CASE_COST * (count as u64) < whole;
+    if let Some(parts) = disjuncts(system, &formula, true).filter(|parts| is_promising(parts.len())) {
+        *room -= parts.len();
+        let (mut cases, mut cost) = (Vec::new(), 0u64);
+        for part in parts {
+            let (more, added) = cheapest(system, part, room);
+            cases.extend(more);
+            cost = cost.saturating_add(added);
+        }
+        if cost < whole {
+            return (cases, cost);
+        }
+    }
+    (vec![formula], whole)
+}
+
+type Disjuncts<'a> = Box<dyn ExactSizeIterator<Item = ErrorFormula> + 'a>;
+
+/// Splits at the first disjunction: `formula` has the value `truth` if and only if one of the results has.
+fn disjuncts<'a>(system: &'a System, formula: &'a ErrorFormula, truth: bool) -> Option<Disjuncts<'a>> {
+    use ErrorFormula::{And, Components, Count, Deadlock, Not, Or, Pattern, Structure};
+    Some(match (formula, truth) {
+        (Or(parts), true) | (And(parts), false) if parts.len() > 1 => Box::new(parts.iter().cloned()),
+        (Or(parts) | And(parts), _) => {
+            let mut all = parts.iter().enumerate();
+            let (at, inner) = all.find_map(|(at, part)| Some((at, disjuncts(system, part, truth)?)))?;
+            Box::new(inner.map(move |part| {
+                let parts = [&parts[..at], &[part], &parts[at + 1..]].concat();
+                if matches!(formula, And(_)) { And(parts) } else { Or(parts) }
+            }))
+        }
+        (Not(inner), _) => Box::new(disjuncts(system, inner, !truth)?.map(|part| Not(Box::new(part)))),
+        (Components(inner), _) => {
+            Box::new(inner.disjuncts(system, truth)?.map(|part| Components(part.into())))
+        }
+        (Structure(inner), true) => Box::new(inner.disjuncts()?.map(|part| Structure(part.into()))),
+        (Structure(_), false) | (Deadlock | Count(_) | Pattern(_), _) => return None,
+    })
+}
+
+/// Something that the automaton of an error keeps track of.
+#[derive(PartialEq, Eq, Hash)]
+enum Atom<'a> {
+    Deadlock,
+    Pattern(PatternGroupId),
+    Sum(&'a [(TypeId, StateId, u64)]),
+    States(&'a [(TypeId, StateId)]),
+}
+
+/// The distinct atoms of a formula, each with the factor that it adds to the cost, and the formula's size.
+struct Atoms<'a> {
+    factors: FxHashMap<Atom<'a>, u64>,
+    size: usize,
+}
+
+impl<'a> Atoms<'a> {
+    fn of(formula: &'a ErrorFormula) -> Self {
+        let mut atoms = Atoms { factors: FxHashMap::default(), size: 0 };
+        let mut open = vec![formula];
+        while let Some(formula) = open.pop() {
+            atoms.size += 1;
+            match formula {
+                ErrorFormula::Deadlock => atoms.add(Atom::Deadlock, 0),
+                ErrorFormula::Pattern(group) => atoms.add(Atom::Pattern(*group), 0),
+                ErrorFormula::Count(count) => {
+                    atoms.size += count.weights.len();
+                    atoms.add(Atom::Sum(&count.weights), count.bound.saturating_add(2));
+                }
+                ErrorFormula::Components(inner) => {
+                    atoms.size += inner.parts().len();
+                    inner.sets().iter().for_each(|set| atoms.add(Atom::States(&set.states), 0));
+                }
+                ErrorFormula::Structure(inner) => {
+                    atoms.size += inner.subformulas.len();
+                    for set in inner.sets() {
+                        if let Set::States(states) = set {
+                            atoms.add(Atom::States(states), 0);
+                        }
+                    }
+                }
+                ErrorFormula::Not(inner) => open.push(inner),
+                ErrorFormula::And(parts) | ErrorFormula::Or(parts) => open.extend(parts),
+            }
+        }
+        atoms
+    }
+
+    fn add(&mut self, atom: Atom<'a>, values: u64) {
+        let factor = self.factors.entry(atom).or_insert(ATOM_FACTOR);
+        *factor = values.max(*factor);
+    }
+}
+
+/// A case that is not proved yet.
+pub(super) struct Case<'e> {
+    /// Its position among the cases of the error.
+    position: usize,
+    formula: ErrorFormula,
+    pub(super) question: Question<'e>,
+    /// Whether something was dropped or left out since `question` was prepared.
+    pub(super) is_stale: bool,
+    /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
+    pub(super) learned: Vec<Learnt>,
+    /// Its latest potential counterexample.
+    pub(super) candidate: Option<Candidate>,
+    /// The exclusive views that its proof uses.
+    pub(super) pairs: Option<Pairs>,
+}
+
+impl<'e> Case<'e> {
+    pub(super) fn new(position: usize, formula: ErrorFormula, question: Question<'e>) -> Self {
+        Case { position, formula, question, is_stale: false, learned: vec![], candidate: None, pairs: None }
+    }
+}
+
+impl<'e, 'a> Session<'e, 'a> {
+    /// Makes one attempt on every open case.
+    ///
+    /// The result is `Exhausted` if it is for some case, so that the strategy comes back with more effort. Otherwise
+    /// it is the smallest potential counterexample, if there is one. The proof of a split error is empty: the proofs
+    /// of its cases are collected in `self.proved`.
+    pub(super) fn for_each_case(
+        &mut self,
+        mut attempt: impl FnMut(&mut Learner<'e, 'a>, &mut Case<'e>) -> Result<Answer<Proof>, Stop>,
+    ) -> Result<Answer<Proof>, Stop> {
+        let Session { learner, open, proved, dropped, .. } = self;
+        if let ([whole], []) = (&mut open[..], &proved[..]) {
+            let answer = attempt(learner, whole)?;
+            if let Answer::Candidate(tree, marking) = &answer {
+                whole.candidate = Some((tree.clone(), marking.clone()));
+            }
+            return Ok(answer);
+        }
+        let (mut at, mut is_exhausted) = (0, false);
+        while let Some(case) = open.get_mut(at) {
+            std::mem::swap(&mut learner.learnt, &mut case.learned);
+            let answer = attempt(learner, case);
+            std::mem::swap(&mut learner.learnt, &mut case.learned);
+            match answer? {
+                Answer::Proved(proof) => {
+                    let Case { position, formula, pairs, .. } = open.remove(at);
+                    let formula = print_formula(learner.engine.system, &formula);
+                    let case = data::Case { formula, dropped: dropped.len(), pairs, views: vec![], proof };
+                    proved.push((position, case));
+                    continue;
+                }
+                Answer::Candidate(tree, marking) => case.candidate = Some((tree, marking)),
+                Answer::Exhausted => is_exhausted = true,
+            }
+            at += 1;
+        }
+        if is_exhausted {
+            return Ok(Answer::Exhausted);
+        }
+        let smallest =
+            open.iter().filter_map(|case| case.candidate.as_ref()).min_by_key(|(tree, _)| tree.size());
+        Ok(match smallest {
+            Some((tree, marking)) => Answer::Candidate(tree.clone(), marking.clone()),
+            None => Answer::Proved(Proof::default()),
+        })
+    }
+}
+
+/// The proved cases as a certificate lists them: in order, and without repeating a table of views.
+pub(super) fn listed(mut proved: Vec<(usize, data::Case)>) -> Vec<data::Case> {
+    proved.sort_by_key(|(position, _)| *position);
+    let mut cases: Vec<data::Case> = Vec::new();
+    for (_, mut case) in proved {
+        for (at, view) in case.pairs.iter_mut().flat_map(|table| &mut table.exclusive).enumerate() {
+            if std::mem::take(&mut view.used) {
+                case.views.push(at);
+            }
+        }
+        if case.pairs.as_ref() == cases.iter().rev().find_map(|earlier| earlier.pairs.as_ref()) {
+            case.pairs = None;
+        }
+        cases.push(case);
+    }
+    cases
+}
