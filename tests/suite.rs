@@ -6,6 +6,7 @@ mod suite {
     mod advice;
     mod agree;
     mod backends;
+    mod cases;
     mod certificate;
     mod choices;
     #[cfg(feature = "cli")]
@@ -54,6 +55,7 @@ mod suite {
     mod syntax;
     mod terms;
     mod tidy;
+    mod uniform;
     mod unobserved;
     mod verdicts;
 }

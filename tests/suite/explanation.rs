@@ -158,6 +158,16 @@ fn what_is_said_of_structure_is_true_and_enough() {
     }
 }
 
+#[test]
+fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
+    let system = support::case("found-3/outside-depots.rws");
+    let error = system.error_named("overloaded").expect("it is defined");
+    let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
+    assert_eq!(found.explanation.reason.sets.len(), 4);
+    assert!(assert_true(&system, &found, "depots") > 0);
+    assert_excludes(&system, &error, &found, "depots");
+}
+
 /// The explanation, if the error is proved.
 fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
     let options = Options { max_states: 2_000, invariants: invariants.clone(), ..Options::default() };

@@ -44,6 +44,7 @@ mod unobserved;
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
@@ -70,11 +71,15 @@ use frame::Frame;
 use grammar::{Grammar, SymbolId};
 use memory::Memory;
 use place::Places;
+use refute::Uniform;
 use scale::Scale;
 use sets::{Interned, SetState, Sets};
 use summaries::Summaries;
 
 pub use stronger::{Excluded, excluded};
+
+/// The threshold for [`Learner::restart`]: the joins of an attempt that ended without a result.
+const RESTART_EFFORT: u64 = 100_000;
 
 /// What the engine found, with the certificate of a proof.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;
@@ -225,6 +230,7 @@ impl<'e, 'a> Session<'e, 'a> {
             dead: DeadInteractions::default(),
             exclusive: Exclusive::default(),
             spent: 0,
+            prefers_uniform: false,
         };
         let mut open = Vec::new();
         for (position, formula) in cases::split(engine.system, error).into_iter().enumerate() {
@@ -274,6 +280,10 @@ impl Prover for Session<'_, '_> {
             }
             Ok(match learner.settle(question, kinds, effort)? {
                 Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
+                Answer::Exhausted if effort >= RESTART_EFFORT.saturating_mul(learner.engine.scale.effort) => {
+                    learner.restart(kinds);
+                    Answer::Exhausted
+                }
                 open => open,
             })
         })
@@ -338,6 +348,8 @@ struct Learner<'e, 'a> {
     exclusive: Exclusive,
     /// The joins of all questions so far.
     spent: u64,
+    /// Whether uniform sets are learned where there are any: see [`Learner::restart`].
+    prefers_uniform: bool,
 }
 
 impl<'e> Learner<'e, '_> {
@@ -400,6 +412,19 @@ impl<'e> Learner<'e, '_> {
         Ok(answer)
     }
 
+    /// Forgets the sets of these kinds and prefers uniform sets from now on. Happens at most once.
+    ///
+    /// A minimal set of a small instance may exploit its shape, and then refutes little elsewhere. Each such set adds
+    /// states that combine with all others, so the number of configurations can grow exponentially before the general
+    /// invariant is found. A uniform set cannot depend on the shape of the instance.
+    fn restart(&mut self, kinds: &[InvariantKind]) {
+        let is_forgotten = |(_, state): &Learnt| kinds.contains(&state.kind);
+        if !self.prefers_uniform && self.learnt.iter().any(is_forgotten) {
+            self.prefers_uniform = true;
+            self.learnt.retain(|learnt| !is_forgotten(learnt));
+        }
+    }
+
     /// Learns from failing markings, ordered by size, or returns the first of the smallest that no set
     /// refutes. (A larger one that no set refutes shows nothing yet: a smaller one may have been overlooked.)
     fn learn(
@@ -432,10 +457,17 @@ impl<'e> Learner<'e, '_> {
             let component = |created: Option<derivation::Owner>| net.component_at(created?.0, created?.1);
             let joins = derivation.joins().map(|(created, parts)| (component(created), parts)).collect();
             let mut refuted = None;
-            for &kind in kinds {
-                let Some(set) = instance.refute(&joins, &self.dead, kind, &marked, self.budget)? else {
-                    continue;
+            let uniform =
+                [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
+            for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
+                let (dead, budget) = (&self.dead, self.budget);
+                let found = match uniform {
+                    Some(uniform) => {
+                        refute::find_uniform((&derivation.tree, net), uniform, dead, kind, &marked, budget)?
+                    }
+                    None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
+                let Some(set) = found else { continue };
                 let weight = |node: usize, atom: usize, state| {
                     net.component_at(node, atom).map_or(0, |component| set[net.place(component, state)])
                 };

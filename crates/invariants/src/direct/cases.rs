@@ -144,6 +144,7 @@ pub(super) struct Case<'e> {
     pub(super) is_stale: bool,
     /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
     pub(super) learned: Vec<Learnt>,
+    prefers_uniform: bool,
     /// Its latest potential counterexample.
     pub(super) candidate: Option<Candidate>,
     /// The exclusive views that its proof uses.
@@ -152,7 +153,21 @@ pub(super) struct Case<'e> {
 
 impl<'e> Case<'e> {
     pub(super) fn new(position: usize, formula: ErrorFormula, question: Question<'e>) -> Self {
-        Case { position, formula, question, is_stale: false, learned: vec![], candidate: None, pairs: None }
+        Case {
+            position,
+            formula,
+            question,
+            is_stale: false,
+            learned: vec![],
+            prefers_uniform: false,
+            candidate: None,
+            pairs: None,
+        }
+    }
+
+    fn swap_learned(&mut self, learner: &mut Learner<'_, '_>) {
+        std::mem::swap(&mut learner.learnt, &mut self.learned);
+        std::mem::swap(&mut learner.prefers_uniform, &mut self.prefers_uniform);
     }
 }
 
@@ -176,9 +191,9 @@ impl<'e, 'a> Session<'e, 'a> {
         }
         let (mut at, mut is_exhausted) = (0, false);
         while let Some(case) = open.get_mut(at) {
-            std::mem::swap(&mut learner.learnt, &mut case.learned);
+            case.swap_learned(learner);
             let answer = attempt(learner, case);
-            std::mem::swap(&mut learner.learnt, &mut case.learned);
+            case.swap_learned(learner);
             match answer? {
                 Answer::Proved(proof) => {
                     let Case { position, formula, pairs, .. } = open.remove(at);

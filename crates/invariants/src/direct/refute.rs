@@ -11,13 +11,15 @@ pub(super) mod rank;
 mod weighted;
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
-use rustc_hash::{FxBuildHasher, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::kind::InvariantKind;
-use paramcheck_model::component::TypeId;
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
@@ -65,11 +67,43 @@ pub(crate) fn find(
         let alive = net.transitions().iter().filter(|transition| !is_dead(net, dead, transition));
         return weighted::find(net, joins, (alive, &dead.collectives_left(net)), kind, marking, budget);
     }
+    Encoder::of_transitions(net, dead, kind, budget)?.refuting(net, kind, marking)
+}
+
+/// The components of which a *uniform* set contains the same states.
+#[derive(Clone, Copy)]
+pub(super) enum Uniform {
+    /// Those of one type.
+    ByType,
+    /// Those that one instance atom of one rule creates.
+    ByAtom,
+}
+
+/// Like [`find`], but only considers uniform sets, and none for weighted kinds. `net` is the instance of `tree`.
+pub(super) fn find_uniform(
+    (tree, net): (&RewritingTree, &Net),
+    uniform: Uniform,
+    dead: &DeadInteractions,
+    kind: InvariantKind,
+    marking: &Marking,
+    budget: &Budget,
+) -> Result<Option<Vec<i8>>, Stop> {
+    if kind.is_weighted() {
+        return Ok(None);
+    }
     let mut encoder = Encoder::of_transitions(net, dead, kind, budget)?;
-    let (initial, marked) = (encoder.marked(net, &net.initial()), encoder.marked(net, marking));
-    encoder.refutes(kind, &initial, &marked);
-    let members = encoder.minimal()?;
-    Ok(members.map(|members| members.into_iter().map(i8::from).collect()))
+    let mut first_of = FxHashMap::default();
+    for (id, component) in net.components().enumerate() {
+        let atom =
+            matches!(uniform, Uniform::ByAtom).then(|| (tree.nodes[component.node].rule, component.atom));
+        let first = *first_of.entry((component.component_type, atom)).or_insert(id);
+        for state in (0..component.state_count).map(StateId::new) {
+            let [own, other] = [id, first].map(|id| encoder.members[net.place(id, state)]);
+            encoder.clause([own, !other]);
+            encoder.clause([!own, other]);
+        }
+    }
+    encoder.refuting(net, kind, marking)
 }
 
 /// Whether a transition of an instance is one of the dropped interactions.
@@ -128,6 +162,18 @@ impl<'a> Encoder<'a> {
         let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
         collective::keep(&mut encoder, net, &dead.collectives_left(net), kind, lacks)?;
         Ok(encoder)
+    }
+
+    /// A minimal set that refutes `marking`: the weight of each place.
+    fn refuting(
+        mut self,
+        net: &Net,
+        kind: InvariantKind,
+        marking: &Marking,
+    ) -> Result<Option<Vec<i8>>, Stop> {
+        let (initial, marked) = (self.marked(net, &net.initial()), self.marked(net, marking));
+        self.refutes(kind, &initial, &marked);
+        Ok(self.minimal()?.map(|members| members.into_iter().map(i8::from).collect()))
     }
 
     /// The variables of the places that a marking marks.

@@ -27,6 +27,14 @@ const RAYMOND: &str = "
     Main() <- new r . T(r);
     T(x) <- new y, z . <p(x) p(y) + p(x) p(z)> (N(x), T(y), T(z)) | new y . <p(x) p(y)> (N(x), T(y)) | N(x);";
 const FULL: &str = "T() <- new x . <p(x)> (N(x), T(), T()) | new x . <p(x)> N(x);";
+/// Trees whose root has a rule of its own, so that its subtrees are separate parts.
+const ROOTED: &str = "
+    Main() <- new x . <p(x)> (N(x), T(), T());
+    T() <- new x . <p(x)> (N(x), T(), T()) | new x . <p(x)> N(x);";
+const ROOTED_TERNARY: &str = "
+    Main() <- new x . <p(x)> (N(x), T(), T(), T());
+    T() <- new x . <p(x)> (N(x), T(), T(), T()) | new x . <p(x)> N(x);";
+const ROOTED_LEAVES: &str = "Main() <- (T(), T()); T() <- (T(), T()) | new x . <p(x)> N(x);";
 /// Idle rounds, and rows of passing rules.
 const ROUNDS: &str = "
     A() <- B() | new x . <p(x)> (N(x), B());
@@ -97,7 +105,7 @@ impl<'a> Naive<'a> {
                 squares += below.2 + if self.branches(own) { size * size } else { 0 };
                 nodes += below.3;
             } else {
-                let key = self.whole(self.component[head], below);
+                let key = self.whole(self.component[head], size, below);
                 if key != self.least(head, size)? {
                     return None;
                 }
@@ -110,12 +118,12 @@ impl<'a> Naive<'a> {
 
     fn key(&mut self, tree: &RewritingTree) -> Option<Key> {
         let stretch = self.stretch(tree, 0)?;
-        Some(self.whole(self.component[self.head(tree, 0)], stretch))
+        Some(self.whole(self.component[self.head(tree, 0)], tree.size(), stretch))
     }
 
     /// What is minimised of a tree that begins with a stretch.
-    fn whole(&self, component: u32, (height, parts, squares, nodes): Key) -> Key {
-        let own = if self.branches(component) { 0 } else { height * height };
+    fn whole(&self, component: u32, size: usize, (height, parts, squares, nodes): Key) -> Key {
+        let own = if self.branches(component) { size * size } else { height * height };
         (height + parts, parts, squares + own, nodes)
     }
 
@@ -133,8 +141,9 @@ impl<'a> Naive<'a> {
 #[test]
 fn it_is_the_most_even_of_all() {
     let mut found = 0;
-    for (rules, most) in [(RING_OF_STARS, 11), (RAYMOND, 8), (FULL, 11), (ROUNDS, 7), (THREE, 8), (MUTUAL, 9)]
-    {
+    let rooted = [(ROOTED, 13), (ROOTED_TERNARY, 13), (ROOTED_LEAVES, 7)];
+    let others = [(RING_OF_STARS, 11), (RAYMOND, 8), (FULL, 11), (ROUNDS, 7), (THREE, 8), (MUTUAL, 9)];
+    for (rules, most) in others.into_iter().chain(rooted) {
         let system = system(rules);
         let mut naive = Naive::new(&system);
         for size in 0..=most {
@@ -168,6 +177,26 @@ fn trees_are_balanced_and_leaves_spread() {
         "Ring.1(Star.1(Leaves.1(Leaves.2)), Chain.1(Star.1(Leaves.1(Leaves.2)), \
          Chain.1(Star.1(Leaves.1(Leaves.2)), Chain.2(Star.1(Leaves.1(Leaves.2))))))",
     );
+}
+
+#[test]
+fn siblings_differ_in_size_as_little_as_possible() {
+    let mut compared = 0;
+    // With each grammar, the difference between consecutive sizes of its subtrees.
+    for (rules, step) in [(FULL, 2), (RAYMOND, 1), (ROOTED, 2), (ROOTED_TERNARY, 3), (ROOTED_LEAVES, 1)] {
+        let system = system(rules);
+        for size in (1..=70).chain([499]) {
+            let Some(tree) = most_even(&system, size, &Budget::unlimited()).unwrap() else { continue };
+            for node in &tree.nodes {
+                let sizes: Vec<usize> =
+                    node.children.iter().map(|&child| Naive::size(&tree, child)).collect();
+                let is_even = sizes.iter().all(|one| sizes.iter().all(|other| one.abs_diff(*other) <= step));
+                assert!(is_even, "{rules}: {sizes:?} in a tree of {size}");
+                compared += usize::from(sizes.len() > 1);
+            }
+        }
+    }
+    assert!(compared > 1_000, "{compared}");
 }
 
 #[test]
