@@ -13,9 +13,10 @@
 //! the loop ends; it ends early because what one instance teaches holds in all.
 //!
 //! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
-//! learnt for one question serves all later ones.
+//! learnt for one question serves all later ones. An error with many disjuncts is split into [`cases`].
 
 mod by_pairs;
+mod cases;
 mod certify;
 mod dead;
 mod derivation;
@@ -43,6 +44,7 @@ mod unobserved;
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
@@ -51,7 +53,7 @@ use crate::outcome::{self, Halt, Scout};
 use crate::pairs::{Precision, view::View};
 use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
-use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
+use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
@@ -59,6 +61,7 @@ use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
+use cases::Case;
 use dead::DeadInteractions;
 use derivation::Derivation;
 use error::ErrorAutomaton;
@@ -68,11 +71,15 @@ use frame::Frame;
 use grammar::{Grammar, SymbolId};
 use memory::Memory;
 use place::Places;
+use refute::Uniform;
 use scale::Scale;
 use sets::{Interned, SetState, Sets};
 use summaries::Summaries;
 
 pub use stronger::{Excluded, excluded};
+
+/// The threshold for [`Learner::restart`]: the joins of an attempt that ended without a result.
+const RESTART_EFFORT: u64 = 100_000;
 
 /// What the engine found, with the certificate of a proof.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;
@@ -132,31 +139,30 @@ impl<'a> Direct<'a> {
         scout: &mut dyn Scout,
         budget: &Budget,
     ) -> Outcome {
-        let automaton = match ErrorAutomaton::new(&error.formula) {
-            Ok(automaton) => automaton,
+        let mut session = match Session::new(self, &error.formula, budget) {
+            Ok(session) => session,
             Err(error::Unsupported(what)) => return unsupported(what, scout),
         };
         budget.progress.enter(Phase::Proving);
-        let mut session = Session::new(self, automaton, budget);
         let attempts = invariants.attempts(
             self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, scout);
-        let failure = session.question.frame.structure().and_then(|terms| terms.failure());
+        let failure = session.open.iter().find_map(|case| case.question.frame.structure()?.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
             return unsupported(limit.to_string(), scout);
         }
-        let Session { pairs, dropped, supports, .. } = session;
         match proved {
             Ok(Some((_, proof))) => {
-                let invariants = kinds_of(&proof, &dropped);
-                let mut evidence = Box::new(certify::certificate(self.system, error, &dropped, pairs, proof));
-                supports.into_iter().for_each(|support| support.add_to(&mut evidence));
+                let evidence = session.certificate(error, proof);
+                let kinds =
+                    evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
+                let invariants = InvariantKind::sorted(kinds);
                 let exclusive = evidence.tables().map(|table| table.exclusive.len()).sum();
-                Outcome::Proved { invariants, dropped: dropped.len(), exclusive, evidence }
+                Outcome::Proved { invariants, dropped: evidence.dropped.len(), exclusive, evidence }
             }
-            Ok(None) => findings.without_proof(firings(dropped)),
-            Err(stop) => findings.unfinished(stop.into(), firings(dropped)),
+            Ok(None) => findings.without_proof(firings(session.dropped)),
+            Err(stop) => findings.unfinished(stop.into(), firings(session.dropped)),
         }
     }
 
@@ -169,10 +175,9 @@ impl<'a> Direct<'a> {
         effort: u64,
         budget: &Budget,
     ) -> Option<Box<Certificate>> {
-        let automaton = ErrorAutomaton::new(&error.formula).ok()?;
-        let mut session = Session::new(self, automaton, budget);
+        let mut session = Session::new(self, &error.formula, budget).ok()?;
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
-        Some(Box::new(certify::certificate(self.system, error, &session.dropped, None, proof)))
+        Some(session.certificate(error, proof))
     }
 
     /// Proves that none of these firings ever happens, with these kinds of invariants: the certificate drops
@@ -185,36 +190,38 @@ impl<'a> Direct<'a> {
         budget: &Budget,
     ) -> Option<(NamedError, Box<Certificate>)> {
         let error = NamedError { name: "nothing".to_owned(), formula: ErrorFormula::Or(Vec::new()) };
-        let mut session = Session::new(self, ErrorAutomaton::new(&error.formula).ok()?, budget);
+        let mut session = Session::new(self, &error.formula, budget).ok()?;
         for firing in firings {
             let subject = Subject::Enabled(firing.clone());
             let Ok(Answer::Proved(proof)) = session.ask(&subject, kinds, u64::MAX) else { return None };
             session.drop_dead(firing, proof);
         }
         let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else { return None };
-        let certificate = certify::certificate(self.system, &error, &session.dropped, None, proof);
-        Some((error, Box::new(certificate)))
+        let certificate = session.certificate(&error, proof);
+        Some((error, certificate))
     }
 }
 
 /// The questions about one error.
 struct Session<'e, 'a> {
     learner: Learner<'e, 'a>,
-    /// The question about the error itself.
-    question: Question<'e>,
-    /// Whether something was dropped or left out since that question was prepared.
-    is_stale: bool,
+    /// The cases that are not proved yet. An error that is not split is one case, which stays here.
+    open: Vec<Case<'e>>,
+    /// The proved cases, each with its position.
+    proved: Vec<(usize, data::Case)>,
     dropped: Vec<(InteractionFiring, Proof)>,
     /// The exclusive views that were found so far.
     tables: FxHashMap<Precision, Rc<[View]>>,
-    /// Those that the proof of the error rests on.
-    pairs: Option<Pairs>,
     /// Those that proofs about dropped interactions rest on.
     supports: Vec<by_pairs::rounds::Support>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
-    fn new(engine: &'e Direct<'a>, automaton: ErrorAutomaton, budget: &'e Budget) -> Self {
+    fn new(
+        engine: &'e Direct<'a>,
+        error: &ErrorFormula,
+        budget: &'e Budget,
+    ) -> Result<Self, error::Unsupported> {
         let learner = Learner {
             engine,
             budget,
@@ -223,17 +230,31 @@ impl<'e, 'a> Session<'e, 'a> {
             dead: DeadInteractions::default(),
             exclusive: Exclusive::default(),
             spent: 0,
+            prefers_uniform: false,
         };
-        let question = learner.question(None, automaton);
-        Session {
+        let mut open = Vec::new();
+        for (position, formula) in cases::split(engine.system, error).into_iter().enumerate() {
+            let question = learner.question(None, ErrorAutomaton::new(&formula)?);
+            open.push(Case::new(position, formula, question));
+        }
+        Ok(Session {
             learner,
-            question,
-            is_stale: false,
+            open,
+            proved: vec![],
             dropped: vec![],
             tables: FxHashMap::default(),
-            pairs: None,
             supports: vec![],
-        }
+        })
+    }
+
+    /// The certificate, once [`Prover::ask`] or one of its variants has returned `proof` for the error.
+    fn certificate(mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
+        let pairs = self.open.pop().and_then(|whole| whole.pairs);
+        let mut certificate =
+            certify::certificate(self.learner.engine.system, error, &self.dropped, pairs, proof);
+        certificate.cases = cases::listed(self.proved);
+        self.supports.into_iter().for_each(|support| support.add_to(&mut certificate));
+        Box::new(certificate)
     }
 }
 
@@ -247,18 +268,24 @@ impl Prover for Session<'_, '_> {
         kinds: &[InvariantKind],
         effort: u64,
     ) -> Result<Answer<Proof>, Stop> {
-        let Session { learner, question, .. } = self;
+        let learner = &mut self.learner;
         let effort = effort.saturating_mul(learner.engine.scale.effort).min(learner.engine.max_effort);
         if let Subject::Enabled(firing) = subject {
             let mut question = learner.question(Some(firing), ErrorAutomaton::suspect());
             return learner.settle(&mut question, kinds, effort);
         }
-        if std::mem::take(&mut self.is_stale) {
-            *question = learner.question(None, question.frame.take_error());
-        }
-        Ok(match learner.settle(question, kinds, effort)? {
-            Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
-            open => open,
+        self.for_each_case(|learner, Case { question, is_stale, .. }| {
+            if std::mem::take(is_stale) {
+                *question = learner.question(None, question.frame.take_error());
+            }
+            Ok(match learner.settle(question, kinds, effort)? {
+                Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
+                Answer::Exhausted if effort >= RESTART_EFFORT.saturating_mul(learner.engine.scale.effort) => {
+                    learner.restart(kinds);
+                    Answer::Exhausted
+                }
+                open => open,
+            })
         })
     }
 
@@ -267,10 +294,11 @@ impl Prover for Session<'_, '_> {
         if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_collective() {
             // Summaries are about other choices from now on.
             self.learner.learnt.clear();
+            self.open.iter_mut().for_each(|case| case.learned.clear());
             self.learner.interned = Interned::default();
         }
         self.dropped.push((firing, proof));
-        self.is_stale = true;
+        self.open.iter_mut().for_each(|case| case.is_stale = true);
     }
 
     fn ask_with_pairs(
@@ -320,6 +348,8 @@ struct Learner<'e, 'a> {
     exclusive: Exclusive,
     /// The joins of all questions so far.
     spent: u64,
+    /// Whether uniform sets are learned where there are any: see [`Learner::restart`].
+    prefers_uniform: bool,
 }
 
 impl<'e> Learner<'e, '_> {
@@ -382,6 +412,19 @@ impl<'e> Learner<'e, '_> {
         Ok(answer)
     }
 
+    /// Forgets the sets of these kinds and prefers uniform sets from now on. Happens at most once.
+    ///
+    /// A minimal set of a small instance may exploit its shape, and then refutes little elsewhere. Each such set adds
+    /// states that combine with all others, so the number of configurations can grow exponentially before the general
+    /// invariant is found. A uniform set cannot depend on the shape of the instance.
+    fn restart(&mut self, kinds: &[InvariantKind]) {
+        let is_forgotten = |(_, state): &Learnt| kinds.contains(&state.kind);
+        if !self.prefers_uniform && self.learnt.iter().any(is_forgotten) {
+            self.prefers_uniform = true;
+            self.learnt.retain(|learnt| !is_forgotten(learnt));
+        }
+    }
+
     /// Learns from failing markings, ordered by size, or returns the first of the smallest that no set
     /// refutes. (A larger one that no set refutes shows nothing yet: a smaller one may have been overlooked.)
     fn learn(
@@ -414,10 +457,17 @@ impl<'e> Learner<'e, '_> {
             let component = |created: Option<derivation::Owner>| net.component_at(created?.0, created?.1);
             let joins = derivation.joins().map(|(created, parts)| (component(created), parts)).collect();
             let mut refuted = None;
-            for &kind in kinds {
-                let Some(set) = instance.refute(&joins, &self.dead, kind, &marked, self.budget)? else {
-                    continue;
+            let uniform =
+                [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
+            for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
+                let (dead, budget) = (&self.dead, self.budget);
+                let found = match uniform {
+                    Some(uniform) => {
+                        refute::find_uniform((&derivation.tree, net), uniform, dead, kind, &marked, budget)?
+                    }
+                    None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
+                let Some(set) = found else { continue };
                 let weight = |node: usize, atom: usize, state| {
                     net.component_at(node, atom).map_or(0, |component| set[net.place(component, state)])
                 };
@@ -527,14 +577,6 @@ fn unsupported(why: String, scout: &mut dyn Scout) -> Outcome {
 
 fn firings(dropped: Vec<(InteractionFiring, Proof)>) -> Vec<InteractionFiring> {
     dropped.into_iter().map(|(firing, _)| firing).collect()
-}
-
-/// The kinds of sets that a proof and the proofs it rests on use, cheapest first.
-fn kinds_of(proof: &Proof, dropped: &[(InteractionFiring, Proof)]) -> Vec<InvariantKind> {
-    let kinds = std::iter::once(proof)
-        .chain(dropped.iter().map(|(_, proof)| proof))
-        .flat_map(|proof| proof.sets.iter().filter_map(|set| set.kind.parse().ok()));
-    InvariantKind::sorted(kinds)
 }
 
 #[cfg(test)]
