@@ -182,7 +182,7 @@ pub(super) fn property(system: &System, text: &str) -> Result<(Property, Found),
     let source = SourceFile::new(PROPERTY, text);
     let (definition, mut diagnostics) = parser::parse_property(text);
     if let Some(definition) = definition {
-        match lower::lower_property(system, &definition, text) {
+        match lower::lower_property(system, &definition) {
             Ok((property, warnings)) if diagnostics.is_empty() => {
                 return Ok((property, Found { source, diagnostics: warnings }));
             }

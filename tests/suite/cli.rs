@@ -38,6 +38,7 @@ mod live;
 mod long_names;
 mod mistakes;
 mod new;
+mod precedence;
 mod processes;
 mod rcheck;
 mod rcheck_backends;

@@ -21,7 +21,7 @@ use super::support::{random, seeds};
 fn property(system: &System, text: &str) -> Property {
     let (definition, diagnostics) = parse_property(text);
     assert!(diagnostics.is_empty(), "{text}: {diagnostics:?}");
-    let lowered = lower_property(system, &definition.expect("it can be read"), text);
+    let lowered = lower_property(system, &definition.expect("it can be read"));
     lowered.unwrap_or_else(|diagnostics| panic!("{text}: {diagnostics:?}")).0
 }
 

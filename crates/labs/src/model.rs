@@ -540,8 +540,12 @@ pub struct Property {
 }
 
 impl Property {
-    /// What it demands as written in `text`, in one line and without comments.
+    /// What it demands as written in `text`, in one line and without comments. An LTL property has the
+    /// parentheses that show how it was read.
     pub fn text(&self, text: &str) -> String {
+        if let Modality::Ltl(temporal) = &self.modality {
+            return format!("ltl {}", temporal.text);
+        }
         let demand = text.get(self.demand.start..self.demand.end).unwrap_or_default();
         let lines = demand.lines().map(|line| line.split('#').next().unwrap_or_default());
         let words: Vec<&str> = lines.flat_map(str::split_whitespace).collect();

@@ -5,7 +5,7 @@
 //! those without which the text would be read otherwise. A line longer than 100 columns is broken where it
 //! can be.
 
-use crate::ast::File;
+use crate::ast::{Expr, File};
 
 mod expression;
 mod process;
@@ -29,6 +29,13 @@ pub fn print(file: &File) -> String {
 pub(crate) fn written(file: &File, source: Source<'_>) -> String {
     let printer = Printer { source };
     Layout::text(&Doc::group(printer.file(file), true), source)
+}
+
+/// The canonical text of a property's formula, on one line.
+pub(crate) fn one_line(formula: &Expr) -> String {
+    let source = Source::default();
+    let text = Layout::text(&Printer { source }.condition(formula, false), source);
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Makes documents of trees.

@@ -14,7 +14,7 @@ use paramcheck_text::source::Span;
 pub struct Property {
     /// Its name.
     pub name: String,
-    /// The formula as it is written.
+    /// The formula on one line, with the parentheses that show how it was read.
     pub text: String,
     /// The formula.
     pub formula: Formula<Atom>,

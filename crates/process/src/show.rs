@@ -8,7 +8,6 @@ use std::convert::Infallible;
 use super::model::{
     Atom, Formula, Goal, Label, LabelId, RelabellingId, RestrictionId, Synchronisation, System, Term, TermId,
 };
-use paramcheck_temporal::formula as temporal;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -208,14 +207,7 @@ pub fn goal(system: &System, goal: &Goal) -> String {
         Goal::NoDeadlock => "deadlock".to_owned(),
         Goal::Always(inner) => format!("always {}", formula(system, inner, 0)),
         Goal::Eventually(inner) => format!("eventually {}", formula(system, inner, 0)),
-        Goal::Ltl(inner) => {
-            let named = inner.try_map(
-                &mut |one| Ok::<_, Infallible>(temporal::Formula::Atom(atom(system, one))),
-                &mut |one| Ok(atom(system, one)),
-            );
-            let Ok(named) = named;
-            format!("ltl {named}")
-        }
+        Goal::Ltl(inner) => format!("ltl {}", inner.map(|one| atom(system, one))),
     }
 }
 

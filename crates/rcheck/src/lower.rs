@@ -18,6 +18,7 @@ mod initial;
 mod misplaced;
 mod names;
 mod observation;
+mod precedence;
 mod readings;
 mod relabel;
 mod scope;

@@ -23,6 +23,8 @@ mod print;
 #[cfg(test)]
 mod tests;
 
+use std::convert::Infallible;
+
 /// What an atom is about, once a language has given it a meaning: one bit of a [letter](crate::system).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Atom(pub u32);
@@ -138,6 +140,13 @@ impl<A> Formula<A> {
                 Formula::Observation(*modality, one, Box::new(inner.try_map(atom, observation)?))
             }
         })
+    }
+
+    /// The formula with each atom, those of observations included, replaced by its image under `atom`.
+    pub fn map<B>(&self, atom: impl Fn(&A) -> B) -> Formula<B> {
+        let Ok(mapped) =
+            self.try_map::<B, Infallible>(&mut |one| Ok(Formula::Atom(atom(one))), &mut |one| Ok(atom(one)));
+        mapped
     }
 
     /// Its atoms, those of observations included, in source order.

@@ -98,9 +98,9 @@ fn with_pairs(seed: u64) -> String {
     let [p, q, r] = atoms[..] else { panic!("{checks}") };
     let any = temporal(&mut random::Chance::new(seed), &atoms, 2 + seed as usize % 2);
     let pairs = [
-        (format!("always {p}"), format!("G {p}")),
-        (format!("eventually {q}"), format!("F {q}")),
-        (format!("from ({p}) until (false), thereIs {r}"), format!("!({p}) W (({p}) & F {r})")),
+        (format!("always {p}"), format!("G ({p})")),
+        (format!("eventually {q}"), format!("F ({q})")),
+        (format!("from ({p}) until (false), thereIs {r}"), format!("!({p}) W (({p}) & F ({r}))")),
         (format!("from ({p}) until ({q}), always {r}"), format!("G (({p}) -> ({r}) W ({q}))")),
         // With `X` no state is left out.
         (format!("ltl {any}"), format!("{any} & X true")),

@@ -20,6 +20,15 @@ fn formulas_are_answered_under_each_schedule() {
         ("exists A a, G F x of a = 2", [0, 0, 0]),
         ("G F forall A a, x of a = 2", [1, 1, 0]),
         ("forall A a, G F exists A b, id of a != id of b and x of b = 1", [1, 0, 0]),
+        // Quantifiers extend to the right.
+        ("G forall A a, x of a = 1 -> F x of a = 2", [1, 0, 0]),
+        ("G F exists A a, x of a = 2 & X x of a = 0", [0, 0, 0]),
+        ("! exists A a, x of a = 1 | id of a = 1", [1, 1, 1]),
+        ("(forall A a, G F x of a = 2) -> G F x of 1 = 1", [0, 0, 0]),
+        ("(exists A a, G F x of a = 2) -> G F x of 1 = 1", [1, 0, 0]),
+        ("forall A a, G exists A b, id of a != id of b & F x of b = 1", [1, 0, 0]),
+        // A quantified condition is one atom, which is not true where it is undefined.
+        ("G forall A a, !(u of a = 1) and x of a < 3", [1, 1, 1]),
         ("X x of 0 = 1", [1, 1, 0]),
         ("G (x of 0 = 1 -> x of 0 = 1 W x of 0 = 2)", [0, 0, 0]),
         ("G !(u of 0 = 1)", [0, 0, 0]),
@@ -50,8 +59,10 @@ fn what_could_be_misread_is_refused() {
     let errors = |formula: &str| run(&["verify", &path, "--check", &format!("P = {formula}")]).errors_of(2);
     let wrong = [
         "G x of 0 = 1",
-        "ltl G forall A a, x of a = 1 -> F x of a = 2",
-        "ltl G forall A a, F x of a = 2",
+        "ltl G x of 0 = 1 or x of 1 = 1",
+        "ltl x of 0 = 1 or x of 1 = 1 & F x of 0 = 2",
+        "ltl x of 0 = 1 or F x of 0 = 2",
+        "ltl (forall A a, F x of a = 1) -> F x of a = 2",
         "ltl G !(x of 0 = 1) and x of 1 = 1",
         "ltl GF x of 0 = 1",
         "ltl <<x>> true",
@@ -59,6 +70,8 @@ fn what_could_be_misread_is_refused() {
     ];
     assert_snapshot!("labs-ltl-wrong", wrong.map(errors).concat());
     assert!(errors(&format!("ltl {} true", "G (".repeat(5_000))).contains("too deep"));
+    assert!(errors(&format!("ltl G {} F true", "forall A a, ".repeat(5_000))).contains("too deep"));
+    assert!(errors(&format!("ltl {} F x of a = 1", "X forall A a, ".repeat(99))).contains("10000 parts"));
     assert!(errors(&format!("ltl {} F x of a = 1", "forall A a, ".repeat(40))).contains("10000 parts"));
 }
 
@@ -68,6 +81,8 @@ fn formatting_keeps_meaning_and_comments() {
         "{COUNTERS}check {{ P = ltl forall A a,G(x of a=1-> # then
         F(x of a+1)*2=6)
         R = ltl (F x of 0)<->!x of 1=1 U exists A a,x of a=0 or x of a=1
+        Q = ltl G forall A a,exists A b,x of a=1-> # some
+        F x of b=2
         U = ltl (x of 0=1) and (x of 1=1)|true&X!(G false) # last
         }}"
     );

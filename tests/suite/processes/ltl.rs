@@ -115,7 +115,7 @@ fn formulas_have_the_right_answers() {
     let rows = [
         ("[[check@y]] false", [true; 4]),
         ("G [[a@[x, y]]] !did check", [true; 4]),
-        ("F did check U did a", [false; 4]),
+        ("F (did check U did a)", [false; 4]),
     ];
     for (formula, expected) in rows {
         assert_eq!(holds(chor, formula, Chor), expected, "{formula}");

@@ -160,6 +160,11 @@ impl<'a> Resolver<'a> {
         self.bound.len() - 1
     }
 
+    /// Ends the scope of the `count` innermost bound names.
+    pub(super) fn unbind(&mut self, count: usize) {
+        self.bound.truncate(self.bound.len().saturating_sub(count));
+    }
+
     /// A kind; that it has no agents is worth a warning.
     pub(super) fn kind(&mut self, name: &Ident) -> Option<KindId> {
         let Some((id, kind)) = self.system.kinds.enumerate().find(|(_, kind)| kind.name == name.text) else {

@@ -1,5 +1,6 @@
-//! Temporal formulas: conditions become atoms, and the quantifiers in front conjunctions and disjunctions.
+//! Temporal formulas: conditions become atoms, and quantifiers over formulas become conjunctions and disjunctions.
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 
 use paramcheck_temporal::formula::{Atom, Formula};
@@ -8,10 +9,18 @@ use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 
 use super::expression::{Resolver, Setting};
 use crate::ast::{self, ExprKind};
-use crate::model::{AgentId, KindId, System, Temporal};
+use crate::model::{AgentId, Expr, KindId, System, Temporal};
 
 /// The most operators and atoms of a formula whose quantifiers are written out.
 const MAX_PARTS: usize = 10_000;
+
+/// An atom of a formula whose names are resolved, but whose quantifiers are not expanded yet.
+enum Part {
+    /// The condition with this index.
+    Condition(usize),
+    /// A quantifier (whether it is universal, and its kind) and its body.
+    Quantified(bool, KindId, Box<Formula<Part>>),
+}
 
 /// The formula behind `ltl`; `None`, with the reason reported, if it has no meaning.
 pub(super) fn temporal(
@@ -19,66 +28,87 @@ pub(super) fn temporal(
     expr: &ast::Expr,
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Option<Temporal> {
-    let (quantifiers, body) = match &expr.kind {
-        ExprKind::Quantified(quantifiers, body) => (quantifiers.as_slice(), body.as_ref()),
-        _ => (&[][..], expr),
-    };
-    let body = match &body.kind {
-        ExprKind::Temporal(body) => body.as_ref(),
-        _ => &Formula::Atom(body.clone()),
-    };
-    let mut resolver = Resolver::new(system, Setting::Formula, diagnostics);
-    let mut kinds = Vec::new();
-    for quantifier in quantifiers {
-        let kind = resolver.kind(&quantifier.kind)?;
-        resolver.bind(&quantifier.variable, kind);
-        kinds.push((quantifier.is_universal, kind));
-    }
-    let sizes = kinds.iter().map(|(_, kind)| system.kinds[*kind].agents.len().max(1));
-    if sizes.fold(parts(body), usize::saturating_mul) > MAX_PARTS {
+    let mut conditions = Vec::new();
+    let resolved =
+        resolved(&mut Resolver::new(system, Setting::Formula, diagnostics), expr, &mut conditions)?;
+    if expanded_size(system, &resolved) > MAX_PARTS {
         let message = format!("written out for all agents, the formula has more than {MAX_PARTS} parts");
         let help =
             "ask about one agent, as in `x of 0`, or put quantifiers into conditions: `G (forall Kind a, …)`";
         diagnostics.push(Diagnostic::new(&codes::TOO_LARGE, message, expr.span, "").help(help));
         return None;
     }
-    let mut conditions = Vec::new();
-    let body = numbered(body, |atom| {
-        let condition = resolver.expr(atom);
-        conditions.iter().position(|known| *known == condition).unwrap_or_else(|| {
-            conditions.push(condition);
-            conditions.len() - 1
+    let (mut atoms, mut numbers) = (Vec::new(), BTreeMap::new());
+    let formula = expanded(system, &resolved, &[], &mut |condition, bound| {
+        *numbers.entry((condition, bound.to_vec())).or_insert_with_key(|atom| {
+            atoms.push(atom.clone());
+            Atom(atoms.len() as u32 - 1)
         })
     });
-    let mut bindings = Vec::new();
-    let formula = written_out(system, &kinds, &[], &mut |bound| {
-        let first = bindings.len() * conditions.len();
-        bindings.push(bound.to_vec());
-        numbered(&body, |atom| first + atom.0 as usize)
-    });
-    Some(Temporal { formula, conditions, bindings })
+    Some(Temporal { formula, text: crate::print::one_line(expr), conditions, atoms })
 }
 
-fn parts<A>(formula: &Formula<A>) -> usize {
-    1 + formula.parts().map(parts).sum::<usize>()
+/// Resolves the names in `expr` and adds its new conditions to `conditions`.
+fn resolved(
+    resolver: &mut Resolver<'_>,
+    expr: &ast::Expr,
+    conditions: &mut Vec<Expr>,
+) -> Option<Formula<Part>> {
+    match &expr.kind {
+        // The parser allows no observations.
+        ExprKind::Temporal(formula) => {
+            formula.try_map(&mut |atom| resolved(resolver, atom, conditions).ok_or(()), &mut |_| Err(())).ok()
+        }
+        ExprKind::Quantified(quantifiers, body) if matches!(body.kind, ExprKind::Temporal(_)) => {
+            let mut kinds = Vec::new();
+            for quantifier in quantifiers {
+                let kind = resolver.kind(&quantifier.kind)?;
+                resolver.bind(&quantifier.variable, kind);
+                kinds.push((quantifier.is_universal, kind));
+            }
+            let body = resolved(resolver, body, conditions)?;
+            resolver.unbind(kinds.len());
+            Some(kinds.into_iter().rfold(body, |body, (is_universal, kind)| {
+                Formula::Atom(Part::Quantified(is_universal, kind, Box::new(body)))
+            }))
+        }
+        _ => {
+            let condition = resolver.expr(expr);
+            let index = conditions.iter().position(|known| *known == condition).unwrap_or_else(|| {
+                conditions.push(condition);
+                conditions.len() - 1
+            });
+            Some(Formula::Atom(Part::Condition(index)))
+        }
+    }
 }
 
-/// The formula with a number for each atom. The parser allows no observations.
-fn numbered<A>(formula: &Formula<A>, mut number: impl FnMut(&A) -> usize) -> Formula<Atom> {
-    let mut atom = |atom: &A| Ok::<_, Infallible>(Formula::Atom(Atom(number(atom) as u32)));
-    let Ok(formula) = formula.try_map(&mut atom, &mut |_| Ok(Atom(0)));
-    formula
+/// The number of operators and atoms after expansion, not counting the quantifiers.
+fn expanded_size(system: &System, formula: &Formula<Part>) -> usize {
+    match formula {
+        Formula::Atom(Part::Quantified(_, kind, body)) => {
+            expanded_size(system, body).saturating_mul(system.kinds[*kind].agents.len().max(1))
+        }
+        _ => formula.parts().map(|part| expanded_size(system, part)).fold(1, usize::saturating_add),
+    }
 }
 
-/// The body for each combination of agents, joined as the quantifiers (whether for all, of which kind) say.
-fn written_out(
+/// Expands the quantifiers. `atom` numbers a condition together with the agents that are bound around it.
+fn expanded(
     system: &System,
-    quantifiers: &[(bool, KindId)],
+    formula: &Formula<Part>,
     bound: &[AgentId],
-    body: &mut impl FnMut(&[AgentId]) -> Formula<Atom>,
+    atom: &mut dyn FnMut(usize, &[AgentId]) -> Atom,
 ) -> Formula<Atom> {
-    let Some(((is_universal, kind), rest)) = quantifiers.split_first() else { return body(bound) };
-    let each =
-        system.agents_of(*kind).map(|agent| written_out(system, rest, &[bound, &[agent]].concat(), body));
-    if *is_universal { Formula::And(each.collect()) } else { Formula::Or(each.collect()) }
+    let mut part = |part: &Part| match part {
+        Part::Condition(index) => Formula::Atom(atom(*index, bound)),
+        Part::Quantified(is_universal, kind, body) => {
+            let each = system
+                .agents_of(*kind)
+                .map(|agent| expanded(system, body, &[bound, &[agent]].concat(), atom));
+            if *is_universal { Formula::And(each.collect()) } else { Formula::Or(each.collect()) }
+        }
+    };
+    let Ok(formula) = formula.try_map(&mut |one| Ok::<_, Infallible>(part(one)), &mut |_| Ok(Atom(0)));
+    formula
 }

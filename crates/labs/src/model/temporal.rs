@@ -1,4 +1,4 @@
-//! A formula of linear temporal logic about agents, with the quantifiers in front of it written out.
+//! A formula of linear temporal logic about agents, with its quantifiers over formulas expanded.
 
 use paramcheck_temporal::formula::{Atom, Formula, Unary};
 
@@ -9,16 +9,18 @@ use super::{AgentId, Expr};
 pub struct Temporal {
     /// The formula; its atoms are numbered as [`Temporal::atoms`] gives them.
     pub formula: Formula<Atom>,
+    /// The formula on one line, with the parentheses that show how it was read.
+    pub(crate) text: String,
     /// The conditions as they are written, each once.
     pub(crate) conditions: Vec<Expr>,
-    /// Each combination of agents that the quantifiers in front stand for, the outermost first.
-    pub(crate) bindings: Vec<Vec<AgentId>>,
+    /// For each atom, the index of its condition and the agents bound around it, the outermost first.
+    pub(crate) atoms: Vec<(usize, Vec<AgentId>)>,
 }
 
 impl Temporal {
     /// Per atom its condition, and the agents that are bound around it.
     pub fn atoms(&self) -> impl Iterator<Item = (&Expr, &[AgentId])> {
-        self.bindings.iter().flat_map(|bound| self.conditions.iter().map(|one| (one, bound.as_slice())))
+        self.atoms.iter().map(|(condition, bound)| (&self.conditions[*condition], bound.as_slice()))
     }
 
     /// Whether it has `X`. Without, it can't see steps that change nothing (Lamport 1983).

@@ -48,7 +48,7 @@ pub(crate) fn count(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
 }
 
 /// `Kind x,` behind the word that is next.
-fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
+pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
     let word = input.word();
     let at = input.advance();
     if at.at_form(Form::Low) {

@@ -1,20 +1,25 @@
 //! What stands behind `ltl`: quantifiers, and a temporal formula whose atoms are conditions of LAbS.
 //!
-//! The operators are read by the crate *temporal*. Here is where an atom begins and ends. What could be read in
-//! two ways is refused: `!a and b`, and `G forall A a, p -> q`.
+//! The operators are read by the crate *temporal*. Here is where an atom begins and ends. A condition that could
+//! be misread needs parentheses: `!a and b`, `G a or b`.
 
-use paramcheck_temporal::formula::parser::{self, Notation};
+use paramcheck_temporal::formula::Formula;
+use paramcheck_temporal::formula::parser::{self, Binder, Notation};
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
+use paramcheck_text::source::Span;
 
 use super::expression::{Scope, comparison};
 use super::input::{Input, LabsInput, ParseResult};
-use super::quantifier::{formula, quantified};
-use crate::ast::{Expr, ExprKind};
+use super::quantifier::{bound, formula, quantified};
+use crate::ast::{Expr, ExprKind, Operator, Quantifier};
 use crate::vocabulary::{Labs, Symbol};
 
-/// The first tokens of the operators between temporal formulas.
-const INFIXES: [&str; 7] = ["&", "|", "->", "<-", "U", "R", "W"];
+/// The (first) tokens of the operators that occur in temporal formulas but not in conditions.
+const OF_FORMULAS: [&str; 10] = ["X", "F", "G", "U", "R", "W", "&", "|", "->", "<-"];
+
+/// The operators of temporal formulas, except `!`, that a reader expects to bind tighter than `or`.
+const TIGHT: [&str; 7] = ["X", "F", "G", "U", "R", "W", "&"];
 
 /// The operators of conditions and numbers.
 const OF_CONDITIONS: [&str; 15] =
@@ -33,8 +38,60 @@ pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
 pub(crate) fn in_condition(input: Input<'_>) -> Diagnostic {
     let message = format!("{} can't stand inside of a condition", input.found());
     Diagnostic::new(&codes::MALFORMED_PROPERTY, message, input.peek().span, "").help(
-        "temporal formulas are joined by `&` and `|`, and their quantifiers stand first: `ltl forall Kind a, G F …`",
+        "temporal operators are allowed only after `ltl`, and formulas are joined by `&` and `|`, not `and` and `or`",
     )
+}
+
+fn is_quantifier(input: Input<'_>) -> bool {
+    matches!(input.word(), "forall" | "exists")
+}
+
+/// Whether the body of the quantifiers at `input` is more than a condition.
+///
+/// A quantified condition stays one atom: that keeps the formula small and symmetric.
+fn has_temporal_body(mut input: Input<'_>) -> bool {
+    while is_quantifier(input) {
+        // `forall Kind a,`
+        input = input.advance().advance().advance().advance();
+    }
+    let mut depth = 0_usize;
+    while !input.is_at_end() && !input.begins_part() {
+        match input.word() {
+            "}" | ";" => break,
+            ")" if depth == 0 => break,
+            ")" => depth -= 1,
+            "(" => depth += 1,
+            word if OF_FORMULAS.contains(&word) || is_quantifier(input) => return true,
+            _ => {}
+        }
+        input = input.advance();
+    }
+    false
+}
+
+/// The quantifier at `start` applied to `body`. Consecutive quantifiers are collected in one list.
+fn bind(start: Span, quantifier: Quantifier, body: Formula<Expr>, span: Span) -> Expr {
+    let mut quantifiers = vec![quantifier];
+    let body = match body {
+        Formula::Atom(Expr { kind: ExprKind::Quantified(more, body), .. })
+            if matches!(body.kind, ExprKind::Temporal(_)) =>
+        {
+            quantifiers.extend(more);
+            body
+        }
+        body => Box::new(Expr { span, kind: ExprKind::Temporal(Box::new(body)) }),
+    };
+    Expr { span: start.to(span), kind: ExprKind::Quantified(quantifiers, body) }
+}
+
+/// The error for a condition with `and` or `or`, starting at `input`, that is an operand of `operator`.
+fn bare_condition(input: Input<'_>, span: Span, operator: &str) -> Diagnostic {
+    let condition = parser::one_line(input, span);
+    let formulas = condition.replace(" and ", " & ").replace(" or ", " | ");
+    let message = format!("this condition needs parentheses next to `{operator}`");
+    Diagnostic::new(&codes::BARE_CONDITION, message, span, "").help(format!(
+        "write `({condition})` if `{operator}` applies to all of it, or `{formulas}` if it applies to the nearest part"
+    ))
 }
 
 /// Conditions as atoms.
@@ -46,20 +103,30 @@ impl Notation for Conditions {
 
     const TOO_DEEP: Code = &codes::NESTED_TOO_DEEP;
     const WRONG_OPERATOR: Code = &codes::WRONG_OPERATOR;
+    const AMBIGUOUS_ARROWS: Code = &codes::AMBIGUOUS_ARROWS;
 
     fn atom(input: Input<'_>) -> ParseResult<'_, Expr> {
-        let is_quantified = matches!(input.word(), "forall" | "exists");
-        if !is_quantified && input.behind(1, Symbol::Not).is_some() {
+        if !is_quantifier(input) && input.behind(1, Symbol::Not).is_some() {
             return comparison(input, Scope::of_atom());
         }
         let (rest, atom) = formula(input, Scope::of_atom())?;
-        if is_quantified && INFIXES.contains(&rest.word()) && !Self::ends(rest) {
-            let message = format!("this quantifier does not reach beyond {}", rest.found());
-            return rest.fail(Diagnostic::new(&codes::MALFORMED_QUANTIFIER, message, atom.span, "").help(
-                "put this in parentheses; or, for the whole formula, write the quantifier right behind `ltl`",
-            ));
+        let neighbors = [input.slice(input.previous()), if Self::ends(rest) { "" } else { rest.word() }];
+        if matches!(atom.kind, ExprKind::Binary(Operator::And | Operator::Or, ..))
+            && let Some(operator) = neighbors.into_iter().find(|word| TIGHT.contains(word))
+        {
+            return rest.fail(bare_condition(input, atom.span, operator));
         }
         Ok((rest, atom))
+    }
+
+    fn quantifier(input: Input<'_>) -> ParseResult<'_, Option<Binder<Expr>>> {
+        if !is_quantifier(input) || !has_temporal_body(input) {
+            return Ok((input, None));
+        }
+        let (rest, (kind, variable)) = bound(input)?;
+        let quantifier = Quantifier { is_universal: input.word() == "forall", kind, variable };
+        let start = input.peek().span;
+        Ok((rest, Some(Box::new(move |body, span| bind(start, quantifier, body, span)))))
     }
 
     fn observation(input: Input<'_>) -> ParseResult<'_, Expr> {

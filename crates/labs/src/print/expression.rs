@@ -162,10 +162,7 @@ impl Printer<'_> {
             ExprKind::Binary(..) | ExprKind::Quantified(..) => format!("({HOLE})"),
             _ => HOLE.to_string(),
         };
-        let Ok(frame) = formula
-            .try_map::<_, std::convert::Infallible>(&mut |atom| Ok(Formula::Atom(hole(atom))), &mut |atom| {
-                Ok(hole(atom))
-            });
+        let frame = formula.map(hole);
         let mut atoms = formula.atoms().into_iter();
         let (mut parts, mut at) = (Vec::new(), start);
         for between in frame.to_string().split(HOLE) {

@@ -14,15 +14,13 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::reading::Ident;
 
-/// Lowers a property of the runs of an instance of a system; `text` is where it stands. It comes with the warnings
-/// about it.
+/// Lowers a property of the runs of an instance of a system. It comes with the warnings about it.
 ///
 /// # Errors
 /// What is wrong with it: unknown names.
 pub fn lower_property(
     system: &System,
     definition: &ast::PropertyDefinition,
-    text: &str,
 ) -> Result<(Property, Vec<Diagnostic>), Vec<Diagnostic>> {
     let components = Components::of_system(system);
     let resolution = Resolution {
@@ -30,11 +28,7 @@ pub fn lower_property(
         errors: Lowerer::of_system(system, &components),
         report: RefCell::default(),
     };
-    let formula = definition.formula.try_map(
-        &mut |atom| Ok(paramcheck_temporal::formula::Formula::Atom(resolution.atom(atom))),
-        &mut |atom| Ok::<_, std::convert::Infallible>(resolution.atom(atom)),
-    );
-    let Ok(formula) = formula;
+    let formula = definition.formula.map(|atom| resolution.atom(atom));
     let mut report = resolution.report.into_inner();
     super::structure::check(system, &mut report);
     if report.has_errors() {
@@ -46,9 +40,10 @@ pub fn lower_property(
         &mut |atom| atom.clone().ok_or(()),
     );
     let name = definition.name.text.clone();
-    let written = text.get(definition.span.start..definition.span.end).unwrap_or_default().to_owned();
     match formula {
-        Ok(formula) => Ok((Property { name, text: written, formula }, report.into_diagnostics())),
+        Ok(formula) => {
+            Ok((Property { name, text: definition.text.clone(), formula }, report.into_diagnostics()))
+        }
         Err(()) => Err(report.into_diagnostics()),
     }
 }

@@ -191,6 +191,7 @@ impl Notation for Temporal {
 
     const TOO_DEEP: Code = &codes::NESTED_TOO_DEEP;
     const WRONG_OPERATOR: Code = &codes::WRONG_OPERATOR;
+    const AMBIGUOUS_ARROWS: Code = &codes::AMBIGUOUS_ARROWS;
 
     fn atom(input: Input<'_>) -> ParseResult<'_, Atom> {
         let expected = "`did`, `can`, `terminated`, `X`, `F`, `G`, `<<`, `[[`, `!` or `(`";

@@ -34,7 +34,7 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
         let mut maker =
             SpecMaker { names, system, bound: Vec::new(), observations: Vec::new(), fields: BTreeMap::new() };
         let formula = maker.formula(context, expr);
-        let text = context.text.get(expr.span.start..expr.span.end).unwrap_or("").to_owned();
+        let text = super::precedence::check(expr, context.text, &mut context.diagnostics);
         let (number, observations) = (specs.len() + 1, maker.observations);
         specs.extend(formula.map(|formula| Spec { number, text, span: expr.span, formula, observations }));
     }

@@ -1,5 +1,5 @@
 //! Expressions: parentheses where operators bind otherwise, or where an operator before its operand would
-//! take what follows.
+//! take what follows, or where standard LTL would read the text differently.
 
 use super::Printer;
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
@@ -119,12 +119,10 @@ impl Printer<'_> {
         }
     }
 
-    /// What an operator before its operand takes.
+    /// The operand of a temporal prefix operator. Today's syntax would read `G a -> b` as `G (a -> b)` too, but a
+    /// reader would not.
     fn body(self, body: &Expr, within: Within) -> Doc {
-        match self.syntax {
-            Syntax::Today => self.expr(body, Within { least: Level::Iff, ..within }),
-            Syntax::Article => self.expr(body, Within { least: Level::Comparison, ..within }),
-        }
+        self.expr(body, Within { least: Level::Comparison, ..within })
     }
 
     fn call(self, span: Span, guard: &Ident, arguments: &[Expr]) -> Doc {
@@ -136,7 +134,8 @@ impl Printer<'_> {
 
     fn chain(self, span: Span, first: &Expr, rest: &[(Operator, Expr)], within: Within) -> Doc {
         let level = rest.first().map_or(Level::Unary, |(operator, _)| operator.level());
-        let least = level.tighter();
+        // In standard LTL `<->` binds tighter than `->`.
+        let least = level.max(Level::Implies).tighter();
         let inner =
             |operand: &Expr, follows: Option<Level>| self.expr(operand, Within { least, follows, ..within });
         let mut end = first.span.end;

@@ -1,8 +1,8 @@
 //! Reading formulas from the tokens of any language.
 //!
-//! From tight to loose: `!`; `U R W`, from the left; `&`; `|`; `->`, from the right; `<->`. But `X F G <<o>>
-//! [[o]]` take everything to their right, up to the parenthesis that closes around them: `G a -> b` is `G (a
-//! -> b)`, and `F a & F b` is `F (a & F b)`.
+//! The precedence is NuSMV's. From tight to loose: atoms (with their comparisons); `! X F G <<o>> [[o]]`; `U R W`;
+//! `&`; `|`; `<->`; `->`. Binary operators associate to the left, and quantifiers extend as far to the right as
+//! possible. `a -> b -> c` and `a -> b <-> c` are rejected: Spin groups them to the left, NuSMV to the right.
 //!
 //! A language is a [`Vocabulary`] whose tokens include these signs; `X F G U R W true false` may be names or
 //! reserved words of it. It reads its own atoms by [`Notation::atom`]. Reading is total and needs no stack:
@@ -17,6 +17,9 @@ use super::{Binary, Formula, Modality, Unary};
 /// How deep a formula may be nested.
 pub const MAX_DEPTH: usize = 200;
 
+/// A quantifier that lacks only its body: builds an atom from the body and the body's span.
+pub type Binder<A> = Box<dyn FnOnce(Formula<A>, Span) -> A>;
+
 /// What a language has to say about formulas in it.
 pub trait Notation {
     /// The language of the tokens.
@@ -29,6 +32,8 @@ pub trait Notation {
     const TOO_DEEP: Code;
     /// The code of the diagnostic about operators in another spelling.
     const WRONG_OPERATOR: Code;
+    /// The code of the diagnostic about an arrow after `->` without parentheses.
+    const AMBIGUOUS_ARROWS: Code;
 
     /// Reads an atom. It ends before `& | -> <-> U R W`, a `)` that it did not open, and whatever ends the
     /// formula.
@@ -45,6 +50,16 @@ pub trait Notation {
         Self::atom(input)
     }
 
+    /// Reads the head of a quantifier whose body is a temporal formula; `None` if none starts here.
+    ///
+    /// # Errors
+    /// The head is malformed.
+    fn quantifier(
+        input: Input<'_, Self::Language>,
+    ) -> ParseResult<'_, Self::Language, Option<Binder<Self::Atom>>> {
+        Ok((input, None))
+    }
+
     /// Whether an atom begins with the parenthesis that comes next, and not a formula.
     fn begins_atom(_input: Input<'_, Self::Language>) -> bool {
         false
@@ -59,8 +74,8 @@ pub trait Notation {
 /// An operator between two formulas.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Infix {
-    Iff,
     Implies,
+    Iff,
     Or,
     And,
     Temporal(Binary),
@@ -70,8 +85,8 @@ impl Infix {
     /// How tightly it binds.
     fn level(self) -> usize {
         match self {
-            Infix::Iff => 0,
-            Infix::Implies => 1,
+            Infix::Implies => 0,
+            Infix::Iff => 1,
             Infix::Or => 2,
             Infix::And => 3,
             Infix::Temporal(_) => 4,
@@ -79,25 +94,35 @@ impl Infix {
     }
 }
 
-/// What waits for the operand to its right.
-enum Waiting<A> {
-    Open(Span),
+/// An operator before its operand.
+enum Prefix<A> {
     Not,
     Unary(Unary),
     Observation(Modality, A),
+    Quantifier(Binder<A>),
+}
+
+/// What waits for the operand to its right.
+enum Waiting<A> {
+    Open(Span),
+    Prefix(Span, Prefix<A>),
     Infix(Infix),
 }
 
-/// A formula that was read, how deep it is, and whether it is a list that may be continued.
+/// A formula that was read.
 struct Operand<A> {
     formula: Formula<A>,
+    span: Span,
     depth: usize,
-    is_open: bool,
+    /// Its outermost binary operator, unless it is in parentheses.
+    bare: Option<Infix>,
+    /// If that operator is an arrow: the operand before the first arrow.
+    before_arrows: Option<Span>,
 }
 
 impl<A> Operand<A> {
-    fn new(formula: Formula<A>, depth: usize) -> Self {
-        Operand { formula, depth, is_open: false }
+    fn new(formula: Formula<A>, span: Span, depth: usize) -> Self {
+        Operand { formula, span, depth, bare: None, before_arrows: None }
     }
 }
 
@@ -107,16 +132,19 @@ struct Stack<A> {
     operands: Vec<Operand<A>>,
     /// The depth of the deepest operand.
     deepest: usize,
+    /// The first `a -> b -> c` or `a -> b <-> c`: the spans of `a`, of `b`, and of everything after the first arrow.
+    ambiguous: Option<[Span; 3]>,
 }
 
 /// Reads a formula, up to where none goes on.
 ///
 /// # Errors
-/// What was expected, or that the formula is nested too deep.
+/// What was expected, that the formula is nested too deep, or that arrows need parentheses.
 pub fn formula<N: Notation>(
     mut input: Input<'_, N::Language>,
 ) -> ParseResult<'_, N::Language, Formula<N::Atom>> {
-    let mut stack = Stack { waiting: Vec::new(), operands: Vec::new(), deepest: 0 };
+    let start = input;
+    let mut stack = Stack { waiting: Vec::new(), operands: Vec::new(), deepest: 0, ambiguous: None };
     loop {
         if stack.waiting.len().max(stack.deepest) > MAX_DEPTH {
             return input.fail(
@@ -126,12 +154,18 @@ pub fn formula<N: Notation>(
         }
         // An operand, or what stands before it.
         let span = input.peek().span;
+        let prefix = |prefix| Waiting::Prefix(span, prefix);
+        if let (rest, Some(binder)) = N::quantifier(input)? {
+            stack.waiting.push(prefix(Prefix::Quantifier(binder)));
+            input = rest;
+            continue;
+        }
         match input.word() {
             "(" if !N::begins_atom(input) => stack.waiting.push(Waiting::Open(span)),
-            "!" => stack.waiting.push(Waiting::Not),
-            "X" => stack.waiting.push(Waiting::Unary(Unary::Next)),
-            "F" => stack.waiting.push(Waiting::Unary(Unary::Finally)),
-            "G" => stack.waiting.push(Waiting::Unary(Unary::Globally)),
+            "!" => stack.waiting.push(prefix(Prefix::Not)),
+            "X" => stack.waiting.push(prefix(Prefix::Unary(Unary::Next))),
+            "F" => stack.waiting.push(prefix(Prefix::Unary(Unary::Finally))),
+            "G" => stack.waiting.push(prefix(Prefix::Unary(Unary::Globally))),
             "<<" | "<" | "[[" | "[" if opening(input).is_some() => {
                 let Some((modality, inside)) = opening(input) else { return input.expected("a formula") };
                 let (rest, observation) = N::observation(inside)?;
@@ -147,7 +181,7 @@ pub fn formula<N: Notation>(
                         .label(span, "to close this"),
                     );
                 };
-                stack.waiting.push(Waiting::Observation(modality, observation));
+                stack.waiting.push(prefix(Prefix::Observation(modality, observation)));
                 input = last;
             }
             word => {
@@ -168,21 +202,19 @@ pub fn formula<N: Notation>(
                         (rest, Formula::Atom(atom))
                     }
                 };
-                stack.operands.push(Operand::new(formula, 0));
-                stack.negate();
+                stack.operands.push(Operand::new(formula, rest.span_from(span), 0));
+                stack.apply_unary();
                 input = rest;
-                while input.word() == ")" && stack.close() {
+                while input.word() == ")" && stack.close(input.peek().span) {
                     input = input.advance();
                 }
                 let Some((rest, infix)) = infix::<N>(input) else {
-                    let open = stack.waiting.iter().rev().find_map(|waiting| match waiting {
-                        Waiting::Open(span) => Some(*span),
-                        _ => None,
-                    });
-                    return match open {
-                        None => stack
-                            .finish()
-                            .map_or_else(|| input.expected("a formula"), |formula| Ok((input, formula))),
+                    return match stack.open() {
+                        None => match (stack.finish(), stack.ambiguous) {
+                            (_, Some(spans)) => input.fail(ambiguous_arrows::<N>(start, spans)),
+                            (Some(formula), None) => Ok((input, formula)),
+                            (None, None) => input.expected("a formula"),
+                        },
                         Some(open) => input.fail(
                             Diagnostic::new(
                                 <N::Language as Vocabulary>::CODES.unclosed_bracket,
@@ -201,6 +233,39 @@ pub fn formula<N: Notation>(
         }
         input = input.advance();
     }
+}
+
+/// The tokens within `span` on one line, without comments. `input` must not be past the start of `span`.
+pub fn one_line<V: Vocabulary>(mut input: Input<'_, V>, span: Span) -> String {
+    let mut line = String::new();
+    let mut end = span.start;
+    while !input.is_at_end() && input.peek().span.end <= span.end {
+        let token = input.peek().span;
+        if token.start >= span.start {
+            if token.start > end && !line.is_empty() {
+                line.push(' ');
+            }
+            line += input.word();
+            end = token.end;
+        }
+        input = input.advance();
+    }
+    line
+}
+
+/// The error for `a -> b -> c` and `a -> b <-> c`, with both readings.
+fn ambiguous_arrows<N: Notation>(
+    input: Input<'_, N::Language>,
+    [first, second, right]: [Span; 3],
+) -> Diagnostic {
+    let [a, b, rest] = [first, second, Span::new(second.end, right.end)].map(|span| one_line(input, span));
+    Diagnostic::new(
+        N::AMBIGUOUS_ARROWS,
+        "these arrows need parentheses",
+        first.to(right),
+        "Spin and NuSMV read this differently",
+    )
+    .help(format!("write `({a} -> {b}) {rest}` for Spin's reading, or `{a} -> ({b} {rest})` for NuSMV's"))
 }
 
 /// The brackets that open an observation, and the input behind them.
@@ -280,9 +345,11 @@ impl<A> Stack<A> {
         self.operands.push(operand);
     }
 
-    /// Applies the negations that stand right before the last operand.
-    fn negate(&mut self) {
-        while matches!(self.waiting.last(), Some(Waiting::Not)) {
+    /// Applies the unary operators directly before the last operand. A quantifier keeps waiting.
+    fn apply_unary(&mut self) {
+        while let Some(Waiting::Prefix(_, Prefix::Not | Prefix::Unary(_) | Prefix::Observation(..))) =
+            self.waiting.last()
+        {
             self.reduce();
         }
     }
@@ -290,7 +357,7 @@ impl<A> Stack<A> {
     /// An operator stands behind the last operand: those before it that bind tighter get it.
     fn infix(&mut self, infix: Infix) {
         while let Some(Waiting::Infix(before)) = self.waiting.last() {
-            if before.level() < infix.level() || *before == infix && infix == Infix::Implies {
+            if before.level() < infix.level() || *before == Infix::Implies {
                 break;
             }
             self.reduce();
@@ -298,23 +365,29 @@ impl<A> Stack<A> {
         self.waiting.push(Waiting::Infix(infix));
     }
 
-    /// A `)`: whether it has a partner.
-    fn close(&mut self) -> bool {
-        if !self.waiting.iter().any(|waiting| matches!(waiting, Waiting::Open(_))) {
-            return false;
-        }
+    /// Handles the `)` at `span`. Returns whether it has a partner.
+    fn close(&mut self, span: Span) -> bool {
+        let Some(open) = self.open() else { return false };
         while !matches!(self.waiting.last(), Some(Waiting::Open(_))) {
             self.reduce();
         }
         self.waiting.pop();
-        if let Some(operand) = self.operands.last_mut() {
-            operand.is_open = false;
+        if let Some(Operand { formula, depth, .. }) = self.operands.pop() {
+            self.push(Operand::new(formula, open.to(span), depth));
         }
-        self.negate();
+        self.apply_unary();
         true
     }
 
-    fn finish(mut self) -> Option<Formula<A>> {
+    /// The innermost `(` that is not closed yet.
+    fn open(&self) -> Option<Span> {
+        self.waiting.iter().rev().find_map(|waiting| match waiting {
+            Waiting::Open(span) => Some(*span),
+            _ => None,
+        })
+    }
+
+    fn finish(&mut self) -> Option<Formula<A>> {
         while !self.waiting.is_empty() {
             self.reduce();
         }
@@ -327,39 +400,38 @@ impl<A> Stack<A> {
         let depth = right.depth + 1;
         let infix = match operator {
             Waiting::Open(_) => return self.push(right),
-            Waiting::Not => return self.push(Operand::new(right.formula.negated(), depth)),
-            Waiting::Unary(unary) => {
-                let formula = Formula::Unary(unary, Box::new(right.formula));
-                return self.push(Operand::new(formula, depth));
-            }
-            Waiting::Observation(modality, observation) => {
-                let formula = Formula::Observation(modality, observation, Box::new(right.formula));
-                return self.push(Operand::new(formula, depth));
+            Waiting::Prefix(start, prefix) => {
+                let formula = match prefix {
+                    Prefix::Not => right.formula.negated(),
+                    Prefix::Unary(unary) => Formula::Unary(unary, Box::new(right.formula)),
+                    Prefix::Observation(modality, observation) => {
+                        Formula::Observation(modality, observation, Box::new(right.formula))
+                    }
+                    Prefix::Quantifier(binder) => Formula::Atom(binder(right.formula, right.span)),
+                };
+                return self.push(Operand::new(formula, start.to(right.span), depth));
             }
             Waiting::Infix(infix) => infix,
         };
         let Some(left) = self.operands.pop() else { return self.push(right) };
+        if let (Infix::Implies, Some(second)) = (infix, right.before_arrows) {
+            self.ambiguous.get_or_insert([left.span, second, right.span]);
+        }
+        let is_arrow = matches!(infix, Infix::Implies | Infix::Iff);
+        let before_arrows = is_arrow.then(|| left.before_arrows.unwrap_or(left.span));
+        let span = left.span.to(right.span);
         // A list that is continued does not become deeper.
-        let is_continued = left.is_open && left.formula.is_list_of(infix);
+        let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
         let depth = depth.max(left.depth + usize::from(!is_continued));
-        let left = left.formula;
-        let (formula, is_open) = match infix {
-            Infix::And => (Formula::And(listed(left, right.formula, is_continued)), true),
-            Infix::Or => (Formula::Or(listed(left, right.formula, is_continued)), true),
-            Infix::Implies => (Formula::Implies(Box::new(left), Box::new(right.formula)), false),
-            Infix::Iff => (Formula::Iff(Box::new(left), Box::new(right.formula)), false),
-            Infix::Temporal(binary) => {
-                (Formula::Binary(binary, Box::new(left), Box::new(right.formula)), false)
-            }
+        let (left, right) = (left.formula, right.formula);
+        let formula = match infix {
+            Infix::And => Formula::And(listed(left, right, is_continued)),
+            Infix::Or => Formula::Or(listed(left, right, is_continued)),
+            Infix::Implies => Formula::Implies(Box::new(left), Box::new(right)),
+            Infix::Iff => Formula::Iff(Box::new(left), Box::new(right)),
+            Infix::Temporal(binary) => Formula::Binary(binary, Box::new(left), Box::new(right)),
         };
-        self.push(Operand { formula, depth, is_open });
-    }
-}
-
-impl<A> Formula<A> {
-    /// Whether it is a list that this operator makes.
-    fn is_list_of(&self, infix: Infix) -> bool {
-        matches!((self, infix), (Formula::And(_), Infix::And) | (Formula::Or(_), Infix::Or))
+        self.push(Operand { formula, span, depth, bare: Some(infix), before_arrows });
     }
 }
 

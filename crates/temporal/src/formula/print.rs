@@ -1,8 +1,8 @@
 //! Formulas as text that reads as the same formula.
 //!
-//! `X F G <<o>> [[o]]` take everything to their right. So they stand in parentheses wherever something
-//! follows that is not theirs; and what they apply to stands in parentheses if it has an operator with two
-//! operands, which changes nothing but is read at once.
+//! Besides the parentheses that the parser needs, the text has those that a reader might miss: around a temporal
+//! prefix operator that is followed by a binary operator, as in `(G F a) -> G F b`, and around nested arrows and
+//! nested `U R W`, whose associativity varies between tools.
 
 use std::fmt;
 
@@ -11,8 +11,7 @@ use super::{Binary, Formula, Modality, Unary};
 /// How tightly an operator binds; greater is tighter.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
-    Iff,
-    Implies,
+    Arrow,
     Or,
     And,
     Until,
@@ -22,8 +21,7 @@ enum Level {
 impl Level {
     fn tighter(self) -> Level {
         match self {
-            Level::Iff => Level::Implies,
-            Level::Implies => Level::Or,
+            Level::Arrow => Level::Or,
             Level::Or => Level::And,
             Level::And => Level::Until,
             Level::Until | Level::Unary => Level::Unary,
@@ -65,7 +63,7 @@ impl Modality {
 
 impl<A: fmt::Display> fmt::Display for Formula<A> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write(f, Level::Iff, true)
+        self.write(f, Level::Arrow, true)
     }
 }
 
@@ -77,15 +75,14 @@ impl<A: fmt::Display> Formula<A> {
             Formula::And(parts) | Formula::Or(parts) if parts.len() == 1 => {
                 return parts.iter().try_for_each(|part| part.write(f, level, is_last));
             }
-            Formula::Iff(..) => Level::Iff,
-            Formula::Implies(..) => Level::Implies,
+            Formula::Iff(..) | Formula::Implies(..) => Level::Arrow,
             Formula::Or(parts) if !parts.is_empty() => Level::Or,
             Formula::And(parts) if !parts.is_empty() => Level::And,
             Formula::Binary(..) => Level::Until,
             _ => Level::Unary,
         };
-        let takes_the_rest = matches!(self, Formula::Unary(..) | Formula::Observation(..));
-        if own < level || takes_the_rest && !is_last {
+        let is_temporal_prefix = matches!(self, Formula::Unary(..) | Formula::Observation(..));
+        if own < level || is_temporal_prefix && !is_last {
             f.write_str("(")?;
             self.write_bare(f, own, true)?;
             return f.write_str(")");
@@ -104,11 +101,9 @@ impl<A: fmt::Display> Formula<A> {
             Ok(())
         };
         let two = |f: &mut fmt::Formatter<'_>, left: &Formula<A>, sign: &str, right: &Formula<A>| {
-            // `->` nests to the right, the others to the left.
-            let is_right = own == Level::Implies;
-            left.write(f, if is_right { own.tighter() } else { own }, false)?;
+            left.write(f, own.tighter(), false)?;
             write!(f, " {sign} ")?;
-            right.write(f, if is_right { own } else { own.tighter() }, is_last)
+            right.write(f, own.tighter(), is_last)
         };
         match self {
             Formula::True => f.write_str("true"),

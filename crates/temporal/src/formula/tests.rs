@@ -71,6 +71,7 @@ impl Notation for Plain {
 
     const TOO_DEEP: paramcheck_text::diagnostic::Code = &codes::NESTED_TOO_DEEP;
     const WRONG_OPERATOR: paramcheck_text::diagnostic::Code = &codes::WRONG_OPERATOR;
+    const AMBIGUOUS_ARROWS: paramcheck_text::diagnostic::Code = &codes::AMBIGUOUS_ARROWS;
 
     fn atom(input: Input<'_, Self>) -> ParseResult<'_, Self, String> {
         match input.kind() {
@@ -129,16 +130,16 @@ fn binary(operator: Binary, left: Formula<String>, right: Formula<String>) -> Fo
 #[test]
 fn operators_bind_as_documented() {
     let same = [
-        ("!a U b & c | d -> e <-> f", "((((((!a) U b) & c) | d) -> e) <-> f)"),
+        ("!a U b & c | d <-> e -> f", "((((((!a) U b) & c) | d) <-> e) -> f)"),
+        ("a -> b | c & d U e", "a -> (b | (c & (d U e)))"),
         ("a U b R c W d", "((a U b) R c) W d"),
-        ("a -> b -> c", "a -> (b -> c)"),
         ("a <-> b <-> c", "(a <-> b) <-> c"),
-        ("G a -> b", "G (a -> b)"),
-        ("F a & F b", "F (a & (F b))"),
-        ("a U X b U c & d", "a U (X ((b U c) & d))"),
-        ("!G a | b", "!(G (a | b))"),
-        ("(G a) | b", "(G a) | b"),
-        ("<<o>> a | [[p]] b -> c", "<<o>> (a | ([[p]] (b -> c)))"),
+        ("G F a -> G F b", "(G (F a)) -> (G (F b))"),
+        ("F a & F b", "(F a) & (F b)"),
+        ("a U X b U c & d", "((a U (X b)) U c) & d"),
+        ("!G a | b", "(!(G a)) | b"),
+        ("G (a) W b", "(G a) W b"),
+        ("<<o>> a | [[p]] b -> c", "((<<o>> a) | ([[p]] b)) -> c"),
         ("a & (b & c) & d", "((a & (b & c)) & d)"),
         ("!!a", "!(!a)"),
         ("(1 = 2) & a", "((1 = 2)) & a"),
@@ -154,7 +155,7 @@ fn operators_bind_as_documented() {
         parsed("a & (b & c)").unwrap(),
         Formula::And(vec![atom("a"), Formula::And(vec![atom("b"), atom("c")])])
     );
-    assert_eq!(parsed("G a U b").unwrap(), binary(Binary::Until, atom("a"), atom("b")).globally());
+    assert_eq!(parsed("G a U b").unwrap(), binary(Binary::Until, atom("a").globally(), atom("b")));
 }
 
 /// The formula with lists within lists of the same kind flattened.
@@ -190,12 +191,12 @@ fn formulas_are_written_with_the_parentheses_they_need() {
     let texts = [
         "G (a -> F b)",
         "(F a) & F b",
-        "a U (b U c) R !d",
-        "(a -> b) -> c -> d",
+        "(a U (b U c)) R !d",
+        "(a -> b) -> (c -> d)",
         "!(G a) U X b",
         "<<o>> (a & b)",
         "[[o]] <<p>> false",
-        "a <-> (b <-> c) <-> !X d",
+        "(a <-> (b <-> c)) <-> !X d",
     ];
     for text in texts {
         assert_eq!(parsed(text).unwrap().to_string(), text);
@@ -231,6 +232,13 @@ fn what_is_wrong_is_shown_where_it_is() {
         ("a b", "expected an operator", 3),
         ("", "expected an atom", 1),
         ("a U U b", "expected an operator", 7),
+        ("a -> b -> c", "`(a -> b) -> c` for Spin's reading, or `a -> (b -> c)`", 1),
+        (
+            "G (!a -> (b) | c <-> d)",
+            "`(!a -> (b) | c) <-> d` for Spin's reading, or `!a -> ((b) | c <-> d)`",
+            4,
+        ),
+        ("a <-> b -> c <-> d", "`(a <-> b -> c) <-> d`", 1),
     ];
     for (text, message, column) in wrong {
         let shown = parsed(text).unwrap_err();
@@ -247,7 +255,7 @@ fn nesting_is_bounded_and_length_is_not() {
             "X ".repeat(count) + "a",
             "(".repeat(count) + "a" + &")".repeat(count),
             "a U ".repeat(count) + "a",
-            "a -> ".repeat(count) + "a",
+            "a -> (".repeat(count) + "a" + &")".repeat(count),
             "a <-> ".repeat(count) + "a",
             "(a & b | ".repeat(count) + "a" + &")".repeat(count),
         ]

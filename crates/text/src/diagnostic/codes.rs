@@ -198,6 +198,7 @@ pub mod process {
             OTHER_LANGUAGE = Error "E0317" "construct of another language";
             MISPLACED_ACTION = Error "E0318" "co-action or `tau` where it can't stand";
             MALFORMED_CHECK = Error "E0319" "malformed check";
+            AMBIGUOUS_ARROWS = Error "E0320" "arrows of an LTL property that need parentheses";
         }
     }
 
@@ -277,6 +278,7 @@ pub mod labs {
             MALFORMED_PROPERTY = Error "E0626" "malformed property";
             UNKNOWN_PART = Error "E0627" "no such section or part";
             PART_TWICE = Error "E0628" "part of a section given twice";
+            AMBIGUOUS_ARROWS = Error "E0629" "arrows of an LTL property of agents that need parentheses";
         }
     }
 
@@ -375,6 +377,7 @@ pub mod rcheck {
             UNREACHABLE = Warning "W1002" "a command that is never reached";
             NO_INITIAL_STATE = Warning "W1003" "no initial state";
             TOOL_REFUSES = Warning "W1004" "the published tool would refuse this";
+            NONSTANDARD_PRECEDENCE = Warning "W1008" "standard LTL reads this property differently";
         }
     }
 }

@@ -13,8 +13,8 @@ pub struct PropertyDefinition {
     pub name: Ident,
     /// What every run must satisfy.
     pub formula: Formula<PropertyAtom>,
-    /// The formula's text.
-    pub span: Span,
+    /// The formula on one line, with the parentheses that show how it was read.
+    pub text: String,
 }
 
 /// What a property speaks of.

@@ -30,14 +30,14 @@ pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefin
     }
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
-    let start = input.peek().span;
-    let (input, formula) = parser::formula::<Temporal>(input)?;
-    let span = input.span_from(start);
+    let (input, written) = parser::formula::<Temporal>(input)?;
+    let text = written.map(|(_, text)| text.clone()).to_string();
+    let formula = written.map(|(atom, _)| atom.clone());
     let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
     if !input.is_at_end() {
         return input.expected("the end of the property");
     }
-    Ok((input, PropertyDefinition { name, formula, span }))
+    Ok((input, PropertyDefinition { name, formula, text }))
 }
 
 /// How temporal formulas are read.
@@ -45,48 +45,66 @@ struct Temporal;
 
 impl Notation for Temporal {
     type Language = Rewriting;
-    type Atom = PropertyAtom;
+    /// An atom and its text.
+    type Atom = (PropertyAtom, String);
 
     const TOO_DEEP: Code = &codes::syntax::NESTED_TOO_DEEP;
     const WRONG_OPERATOR: Code = &codes::syntax::WRONG_CONNECTIVE;
+    const AMBIGUOUS_ARROWS: Code = &codes::syntax::MIXED_ARROWS;
 
-    fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
-        if let Some(right) = other_spelling(input) {
-            return input.fail(error::wrong_connective(input, right));
-        }
-        let is_before_name = input.peek_at(1).kind == TokenKind::Name;
-        match input.word() {
-            "did" if is_before_name => {
-                let (input, port) = port(input.advance())?;
-                Ok((input, PropertyAtom::Did(port)))
-            }
-            "can" if is_before_name => {
-                let (input, port) = port(input.advance())?;
-                Ok((input, PropertyAtom::Can(port)))
-            }
-            _ => match component(input)? {
-                Some((input, component)) => {
-                    let (input, state) = behind_dot(input, "a state")?;
-                    Ok((input, PropertyAtom::State(component, state)))
-                }
-                None if matches!(input.kind(), TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
-                    || matches!(input.kind(), TokenKind::Keyword(_) | TokenKind::Number) =>
-                {
-                    let (input, operand) = error::operand(input)?;
-                    Ok((input, PropertyAtom::Error(operand)))
-                }
-                None => input.expected(ATOMS),
-            },
-        }
+    fn atom(input: Input<'_>) -> ParseResult<'_, Self::Atom> {
+        with_text(input, atom)
     }
 
-    fn observation(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
-        if input.word() == "true" {
-            return Ok((input.advance(), PropertyAtom::FiresAny));
-        }
-        let (input, port) = port(input)?;
-        Ok((input, PropertyAtom::Fires(port)))
+    fn observation(input: Input<'_>) -> ParseResult<'_, Self::Atom> {
+        with_text(input, observation)
     }
+}
+
+fn with_text<'a>(
+    input: Input<'a>,
+    read: fn(Input<'a>) -> ParseResult<'a, PropertyAtom>,
+) -> ParseResult<'a, (PropertyAtom, String)> {
+    let (rest, atom) = read(input)?;
+    Ok((rest, (atom, parser::one_line(input, rest.span_from(input.peek().span)))))
+}
+
+fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
+    if let Some(right) = other_spelling(input) {
+        return input.fail(error::wrong_connective(input, right));
+    }
+    let is_before_name = input.peek_at(1).kind == TokenKind::Name;
+    match input.word() {
+        "did" if is_before_name => {
+            let (input, port) = port(input.advance())?;
+            Ok((input, PropertyAtom::Did(port)))
+        }
+        "can" if is_before_name => {
+            let (input, port) = port(input.advance())?;
+            Ok((input, PropertyAtom::Can(port)))
+        }
+        _ => match component(input)? {
+            Some((input, component)) => {
+                let (input, state) = behind_dot(input, "a state")?;
+                Ok((input, PropertyAtom::State(component, state)))
+            }
+            None if matches!(input.kind(), TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
+                || matches!(input.kind(), TokenKind::Keyword(_) | TokenKind::Number) =>
+            {
+                let (input, operand) = error::operand(input)?;
+                Ok((input, PropertyAtom::Error(operand)))
+            }
+            None => input.expected(ATOMS),
+        },
+    }
+}
+
+fn observation(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
+    if input.word() == "true" {
+        return Ok((input.advance(), PropertyAtom::FiresAny));
+    }
+    let (input, port) = port(input)?;
+    Ok((input, PropertyAtom::Fires(port)))
 }
 
 /// The operator that a word or sign of other notations stands for, where one does.

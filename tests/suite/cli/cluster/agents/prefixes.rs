@@ -143,8 +143,8 @@ fn with_ltl(seed: u64) -> String {
     let atoms: Vec<&str> = own.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).collect();
     let [p, q, r, ..] = atoms[..] else { panic!("{own}") };
     let more = format!(
-        "L0 = ltl G {p}\nL1 = ltl G !({q})\nL2 = ltl G (({p}) -> ({r}) W ({q}))\nL3 = ltl G (({r}) -> X X ({r}))
-        L4 = ltl (G {q}) | (G !({q}))\nL5 = ltl G (({p}) | !({p}))\nL6 = ltl G (({r}) | X (({p}) & !({p})))"
+        "L0 = ltl G ({p})\nL1 = ltl G !({q})\nL2 = ltl G (({p}) -> ({r}) W ({q}))\nL3 = ltl G (({r}) -> X X ({r}))
+        L4 = ltl (G ({q})) | (G !({q}))\nL5 = ltl G (({p}) | !({p}))\nL6 = ltl G (({r}) | X (({p}) & !({p})))"
     );
     with_checks(&text, &format!("{own}{more}"))
 }
