@@ -24,8 +24,8 @@ fn formulas_are_answered_under_each_schedule() {
         ("G forall A a, x of a = 1 -> F x of a = 2", [1, 0, 0]),
         ("G F exists A a, x of a = 2 & X x of a = 0", [0, 0, 0]),
         ("! exists A a, x of a = 1 | id of a = 1", [1, 1, 1]),
-        ("(forall A a, G F x of a = 2) -> G F x of 1 = 1", [0, 0, 0]),
-        ("(exists A a, G F x of a = 2) -> G F x of 1 = 1", [1, 0, 0]),
+        ("(forall A a, G F x of a = 2) -> G F x of 1 = 2", [0, 0, 0]),
+        ("(exists A a, G F x of a = 2) -> G F x of 1 = 2", [1, 0, 0]),
         ("forall A a, G exists A b, id of a != id of b & F x of b = 1", [1, 0, 0]),
         // A quantified condition is one atom, which is not true where it is undefined.
         ("G forall A a, !(u of a = 1) and x of a < 3", [1, 1, 1]),

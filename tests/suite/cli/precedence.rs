@@ -35,9 +35,15 @@ impl Lasso {
         Lasso { states, cycle: random.below(5) as usize }
     }
 
-    /// `a` holds forever; `b` and `c` hold only at the start.
+    /// These states, and then forever a state without atoms. A choreography has no other kind of cycle that it
+    /// cannot leave.
+    fn terminating(states: &[[bool; 3]]) -> Lasso {
+        Lasso { states: [states, &[[false; 3]]].concat(), cycle: states.len() }
+    }
+
+    /// All atoms hold at the start, then only `a`, then none.
     fn fixed() -> Lasso {
-        Lasso { states: vec![[true; 3], [true, false, false]], cycle: 1 }
+        Lasso::terminating(&[[true; 3], [true, false, false]])
     }
 
     /// Joins what `line` returns for each state and its successor.
@@ -74,7 +80,7 @@ impl Lasso {
             }
             "chor" => {
                 let sum = |at| actions(at).map(|action| format!("{action}@x")).join(" + ");
-                self.each("", |at, next| format!("P{at} = ({}); P{next};\n", sum(at))) + "system P0;\n"
+                format!("system {};\n", (0..self.cycle).map(|at| format!("({})", sum(at))).join("; "))
             }
             "labs" => format!(
                 "system {{ spawn = A: 1 }}\nagent A {{ interface = {}\nBehavior = P0\n{} }}\n",
@@ -90,7 +96,7 @@ impl Lasso {
                 self.each(" ", |at, next| format!("s{at} -t-> s{next};"))
             ),
             "rcp" => format!(
-                "message-structure: M : bool\nagent A\nlocal: s : 0..4, a : 0..1, b : 0..1, c : 0..1\n\
+                "message-structure: M : bool\nagent A\nlocal: s : 0..5, a : 0..1, b : 0..1, c : 0..1\n\
                  init: s = 0 & {}\nrepeat: ( {} )\nsystem = A(one, true)\n",
                 assigned(0, " = ", " & "),
                 self.each(" + ", |at, next| format!(
@@ -99,7 +105,7 @@ impl Lasso {
                 ))
             ),
             _ => format!(
-                "MODULE main\nVAR s : 0..4;\nASSIGN init(s) := 0; next(s) := case {} esac;\n{}",
+                "MODULE main\nVAR s : 0..5;\nASSIGN init(s) := 0; next(s) := case {} esac;\n{}",
                 self.each(" ", |at, next| format!("s = {at} : {next};")),
                 (0..3).format_with("", |atom, write| write(&format_args!(
                     "DEFINE {0} := s in {{{1}}}; {0}_ := toint({0});\n",
@@ -233,9 +239,13 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
         let expected = lasso.nusmv(&folder, &formulas);
+        let finite = Lasso::terminating(&lasso.states);
+        let if_finite = finite.nusmv(&folder, &formulas);
         for language in STANDARD {
+            let (lasso, expected) =
+                if language == "chor" { (&finite, &if_finite) } else { (&lasso, &expected) };
             let found = verdicts(&lasso.verify(&folder, language, &formulas, &[]), formulas.len());
-            for (formula, found, expected) in itertools::izip!(&formulas, found, &expected) {
+            for (formula, found, expected) in itertools::izip!(&formulas, found, expected) {
                 assert_eq!(found, *expected, "seed {seed}, {language}: {formula}");
             }
         }
@@ -296,10 +306,10 @@ fn every_language_reads_and_shows_the_standard_precedence() {
     let (folder, lasso) = (folder("precedence-known"), Lasso::fixed());
     // Each verdict would be the opposite under the other grouping.
     let cases = [
-        ("G F a -> G F b", "(G F a) -> G F b", false),
-        ("G a & b", "(G a) & b", true),
+        ("F a -> G F b", "(F a) -> G F b", false),
+        ("X a & b", "(X a) & b", true),
         ("X b | c", "(X b) | c", true),
-        ("! G a U b", "!(G a) U b", true),
+        ("G a U b", "(G a) U b", true),
         ("X ! a W b", "(X !a) W b", true),
         ("! b <-> a -> c", "(!b <-> a) -> c", true),
         ("b U ! a U ! c", "(b U !a) U !c", false),
@@ -309,8 +319,8 @@ fn every_language_reads_and_shows_the_standard_precedence() {
     for language in STANDARD {
         let found = verdicts(&lasso.verify(&folder, language, &formulas, &[]), cases.len());
         assert_eq!(found, cases.map(|(.., holds)| holds), "{language}");
-        let mut outputs = ["--verbose", "--json"]
-            .map(|option| lasso.verify(&folder, language, &formulas, &[option]).output)
+        let mut outputs = [&[][..], &["--json"]]
+            .map(|options| lasso.verify(&folder, language, &formulas, options).output)
             .to_vec();
         if language != "rws" {
             outputs
