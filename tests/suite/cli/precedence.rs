@@ -35,15 +35,15 @@ impl Lasso {
         Lasso { states, cycle: random.below(5) as usize }
     }
 
-    /// These states, and then forever a state without atoms. A choreography has no other kind of cycle that it
-    /// cannot leave.
-    fn terminating(states: &[[bool; 3]]) -> Lasso {
-        Lasso { states: [states, &[[false; 3]]].concat(), cycle: states.len() }
+    /// One atom per state, and then forever none. A choreography can express this.
+    fn sequence(atoms: &[usize]) -> Lasso {
+        let states = atoms.iter().map(|atom| [0, 1, 2].map(|other| other == *atom));
+        Lasso { states: states.chain([[false; 3]]).collect(), cycle: atoms.len() }
     }
 
-    /// All atoms hold at the start, then only `a`, then none.
+    /// `a`, then `b`, then `c`.
     fn fixed() -> Lasso {
-        Lasso::terminating(&[[true; 3], [true, false, false]])
+        Lasso::sequence(&[0, 1, 2])
     }
 
     /// Joins what `line` returns for each state and its successor.
@@ -79,8 +79,7 @@ impl Lasso {
                 self.each("", |at, next| format!("P{at} = {};\n", sum(at, next))) + "system P0;\n"
             }
             "chor" => {
-                let sum = |at| actions(at).map(|action| format!("{action}@x")).join(" + ");
-                format!("system {};\n", (0..self.cycle).map(|at| format!("({})", sum(at))).join("; "))
+                format!("system {}@x;\n", (0..self.cycle).filter_map(|at| actions(at).next()).join("@x; "))
             }
             "labs" => format!(
                 "system {{ spawn = A: 1 }}\nagent A {{ interface = {}\nBehavior = P0\n{} }}\n",
@@ -105,7 +104,7 @@ impl Lasso {
                 ))
             ),
             _ => format!(
-                "MODULE main\nVAR s : 0..5;\nASSIGN init(s) := 0; next(s) := case {} esac;\n{}",
+                "MODULE main\nVAR s : 0..5;\nASSIGN init(s) := 0; next(s) := case {} TRUE : 0; esac;\n{}",
                 self.each(" ", |at, next| format!("s = {at} : {next};")),
                 (0..3).format_with("", |atom, write| write(&format_args!(
                     "DEFINE {0} := s in {{{1}}}; {0}_ := toint({0});\n",
@@ -239,7 +238,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
         let expected = lasso.nusmv(&folder, &formulas);
-        let finite = Lasso::terminating(&lasso.states);
+        let finite = Lasso::sequence(&[seed as usize % 3, 0, 1, lasso.cycle % 3, 2]);
         let if_finite = finite.nusmv(&folder, &formulas);
         for language in STANDARD {
             let (lasso, expected) =
@@ -307,12 +306,12 @@ fn every_language_reads_and_shows_the_standard_precedence() {
     // Each verdict would be the opposite under the other grouping.
     let cases = [
         ("F a -> G F b", "(F a) -> G F b", false),
-        ("X a & b", "(X a) & b", true),
-        ("X b | c", "(X b) | c", true),
-        ("G a U b", "(G a) U b", true),
-        ("X ! a W b", "(X !a) W b", true),
-        ("! b <-> a -> c", "(!b <-> a) -> c", true),
-        ("b U ! a U ! c", "(b U !a) U !c", false),
+        ("X b & a", "(X b) & a", true),
+        ("X c | a", "(X c) | a", true),
+        ("G b U a", "(G b) U a", true),
+        ("X c W a", "(X c) W a", true),
+        ("b <-> c -> a", "(b <-> c) -> a", true),
+        ("a U c U b", "(a U c) U b", false),
     ];
     let formulas = cases.map(|(formula, ..)| formula);
     let dense = |text: &str| text.replace(' ', "");
