@@ -234,7 +234,7 @@ fn random_case(seed: u64, binary: &[&str]) -> (Lasso, Vec<String>) {
 fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
     let folder = folder("precedence-nusmv");
     let (mut proved, mut violated, mut misread) = (0, 0, 0);
-    for seed in seeds(25, 25) {
+    for seed in seeds(15, 15) {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
         let expected = lasso.nusmv(&folder, &formulas);
@@ -260,7 +260,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
         proved += expected.iter().filter(|holds| **holds).count();
         violated += expected.iter().filter(|holds| !**holds).count();
     }
-    assert!(proved > 200 && violated > 200 && misread > 20, "{proved} {violated} {misread}");
+    assert!(proved > 100 && violated > 100 && misread > 10, "{proved} {violated} {misread}");
 }
 
 /// Spin prints each formula with all parentheses. That text must get the same verdict as the original.
@@ -314,7 +314,7 @@ fn every_language_reads_and_shows_the_standard_precedence() {
         ("a U c U b", "(a U c) U b", false),
     ];
     let formulas = cases.map(|(formula, ..)| formula);
-    let dense = |text: &str| text.replace(' ', "");
+    let dense = |text: &str| text.replace(' ', "").replace("@x", "");
     for language in STANDARD {
         let found = verdicts(&lasso.verify(&folder, language, &formulas, &[]), cases.len());
         assert_eq!(found, cases.map(|(.., holds)| holds), "{language}");

@@ -78,7 +78,7 @@ fn example(explanation: &str, heading: &str) -> String {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     let all = paramcheck_text::diagnostic::codes::labs::syntax::ALL;
-    assert_eq!(all.len(), 28);
+    assert_eq!(all.len(), 29);
     for (code, number) in all.iter().zip(1..) {
         assert_eq!(code.id, format!("E06{number:02}"));
         let found = codes(&example(code.explanation, "Wrong:"));

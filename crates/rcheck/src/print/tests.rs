@@ -92,7 +92,7 @@ fn check_format(text: &str) -> bool {
     let Ok(formatted) = format(text, OURS) else { return false };
     let [before, after] = [text, &formatted].map(|text| parse(text, OURS));
     assert_eq!(after.diagnostics, [], "{text}\n{formatted}");
-    assert_eq!(shape(&after.file), shape(&before.file), "{text}\n{formatted}");
+    assert_eq!(bare_shape(&after.file), bare_shape(&before.file), "{text}\n{formatted}");
     let comments = |text: &str, parsed: &Parsed| -> Vec<String> {
         parsed.comments.iter().map(|comment| text[comment.span.start..comment.span.end].to_owned()).collect()
     };

@@ -22,7 +22,7 @@ SPEC G a-x <= 20;";
 const UNDEFINED_RCHECK: &str =
     "agent A local: x : 0..20 init: x = 0 repeat: up: {x < 20} *! (false)()[x := x + 1]
 system = A(a, true)
-SPEC G (a-up -> X ((100 / (a-x - 7)) > 200)) | G a-x < 21;";
+SPEC G ((a-up -> X ((100 / (a-x - 7)) > 200)) | G a-x < 21);";
 
 const ALIKE_RCHECK: &str = "agent A local: x : 0..3 init: x = 0 repeat: up: {x < 3} *! (false)()[x := x + 1]
 system = A(a, true) || A(b, true) || A(c, true) || A(d, true) || A(e, true)
