@@ -38,6 +38,7 @@ mod merge;
 mod model;
 mod new;
 mod order;
+mod outputs;
 mod process;
 mod rcheck;
 mod replay;
@@ -99,7 +100,8 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
     if let Ok(arguments) = &parsed {
         console.deny(arguments.deny.clone());
     }
-    let result = match parsed {
+    let checked = parsed.map_err(Failure::Usage).and_then(|it| outputs::check_all(&it).map(|()| it));
+    let result = match checked {
         Ok(arguments) => match arguments.command {
             None => {
                 let check = &arguments.check;
@@ -138,7 +140,7 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
             Some(Command::Api(arguments)) => Ok(api::run(&arguments)),
             Some(Command::Man) => man::run(&mut console),
         },
-        Err(error) => Err(Failure::Usage(error)),
+        Err(failure) => Err(failure),
     };
     let result = result.and_then(|exit| console.flush().map(|()| exit).map_err(Failure::from));
     let result = result.map(|exit| denied(exit, &mut console));

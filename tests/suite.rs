@@ -1,5 +1,7 @@
 //! The one test binary: everything that looks at the program from outside of a module.
 
+#![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
+
 // `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
 #[cfg(test)]
 mod suite {

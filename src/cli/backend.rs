@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use paramcheck_emulation::backend::{About, Answer, Backend, Command, Next, Output, Tool, Unknown};
 use paramcheck_emulation::program::Program;
+use paramcheck_files::Mode;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::process::{Verifier, VerifierRun};
 
@@ -89,7 +90,10 @@ impl Ready {
                 Next::Run(job) => job,
             };
             for (name, text) in &job.files {
-                if let Err(error) = std::fs::write(folder.path().join(name), text) {
+                let path = folder.path().join(name);
+                if let Err(error) =
+                    paramcheck_files::write(&path, Mode::Scratch, |file| file.write_all(text.as_bytes()))
+                {
                     return failed(format!("can't write {name}: {error}"));
                 }
                 note(&mut run.transcript, &format!("file {name}"), text);

@@ -3,6 +3,7 @@
 use std::fmt::{Debug, Display};
 
 use paramcheck::report::reproducer;
+use paramcheck_files::Mode;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -51,7 +52,7 @@ fn call() -> Vec<String> {
 fn write(name: &str, bug: &impl Display, text: &str, number: usize) -> WrittenBug {
     let path = std::env::temp_dir().join(format!("paramcheck-bug-{}-{number}.txt", std::process::id()));
     let file = files::name(&path);
-    let (help, path) = match files::create(&path, text) {
+    let (help, path) = match files::write(&path, Mode::Create, text) {
         Ok(()) => (format!("please report it, with the file {file}"), Some(file)),
         Err(reason) => {
             let reason = files::reason(&reason);

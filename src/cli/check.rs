@@ -84,10 +84,6 @@ fn refuse_impossible(arguments: &CheckArguments) -> Result<(), Failure> {
                 format!("{option} writes a file: give its name, or `./-` for one that is called so");
             return usage(ErrorKind::ValueValidation, &message);
         }
-        if arguments.files.first().is_some_and(|model| files::is_same(output, model)) {
-            let message = format!("{option} names the model itself: what is written would replace it");
-            return usage(ErrorKind::ValueValidation, &message);
-        }
     }
     refuse_engine(arguments.engine, arguments.invariants.as_ref())?;
     if arguments.certificate.is_some() && arguments.engine == EngineArgument::Mona {

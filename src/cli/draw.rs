@@ -50,14 +50,9 @@ pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Ex
         false => subject(arguments)?,
     };
     limit::refuse_misuse(arguments, what)?;
-    let inputs = || std::iter::once(arguments.file.as_path()).chain(arguments.instance.document());
-    files::refuse_stdin_twice(inputs())?;
-    let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    if let Some(output) = output
-        && inputs().any(|input| files::is_same(output, input))
-    {
-        return usage("--output names an input: the picture would replace it");
-    }
+    files::refuse_stdin_twice(
+        std::iter::once(arguments.file.as_path()).chain(arguments.instance.document()),
+    )?;
     let style = Style { command: "draw", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Drawn> = Session::about(&arguments.file, style, console);
     let picture = if is_of_agents {
@@ -75,7 +70,10 @@ pub(super) fn run(arguments: &DrawArguments, console: &mut Console) -> Result<Ex
     match picture {
         Some(text) => {
             let format = arguments.format.name();
-            session.deliver(output, format, text, |written| Drawn { what: what.name(), written })?;
+            session.deliver(arguments.output.as_deref(), format, text, |written| Drawn {
+                what: what.name(),
+                written,
+            })?;
         }
         None => session.raise(Exit::InputError),
     }

@@ -15,7 +15,7 @@ use super::exit::Exit;
 use super::rcheck::is_rcheck;
 use super::session::{Session, Style};
 use super::watch::Interrupt;
-use super::{Failure, files, process};
+use super::{Failure, process};
 
 mod instance;
 mod question;
@@ -33,7 +33,6 @@ pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Ex
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
     Interrupt::install();
     let is_rcheck = is_rcheck(&arguments.file);
-    refuse_own_file(arguments)?;
     if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
     }
@@ -64,16 +63,6 @@ pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Ex
         None => session.raise(Exit::InputError),
     }
     session.finish()
-}
-
-/// Refuses to write over the model.
-fn refuse_own_file(arguments: &EmitArguments) -> Result<(), Failure> {
-    let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    if output.is_some_and(|output| files::is_same(output, &arguments.file)) {
-        let message = "--output names the model itself: what is written would replace it";
-        return Err(Failure::misuse(ErrorKind::ValueValidation, message));
-    }
-    Ok(())
 }
 
 /// Refuses options that the format has no use for, and calls that lack some.

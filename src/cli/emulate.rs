@@ -165,11 +165,6 @@ fn refuse(arguments: &EmulateArguments) -> Result<(), Failure> {
             format!("`--as {}` is about agents, in files that end in .labs", arguments.format.name());
         return usage(ErrorKind::ArgumentConflict, &message);
     }
-    let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    if output.is_some_and(|output| files::is_same(output, &arguments.file)) {
-        let message = "--output names the file itself: what is written would replace it";
-        return usage(ErrorKind::ValueValidation, message);
-    }
     if arguments.reduce && !arguments.format.has_states() {
         let message = format!("--reduce merges states: `--as {}` has none", arguments.format.name());
         return usage(ErrorKind::ValueValidation, &message);

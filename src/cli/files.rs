@@ -1,8 +1,8 @@
-//! Files: reading models, replacing files without ever losing them.
+//! Reading and writing texts through the crate *files*, with diagnostics and signal handling.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Write};
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::io::{self, Read};
+use std::path::Path;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use clap::error::ErrorKind;
 
 pub(super) use paramcheck::report::reading::plain;
+use paramcheck_files::{IsInput, Mode};
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::diagnostic::{Diagnostic, Label};
 use paramcheck_text::nearest::nearest;
@@ -42,14 +43,6 @@ pub(super) type Refused = Box<(Diagnostic, Option<SourceFile>)>;
 /// Whether `path` means standard input.
 pub(super) fn is_stdin(path: &Path) -> bool {
     path.as_os_str() == "-"
-}
-
-/// Whether both are one existing file.
-pub(super) fn is_same(one: &Path, other: &Path) -> bool {
-    match (fs::canonicalize(one), fs::canonicalize(other)) {
-        (Ok(one), Ok(other)) => one == other,
-        _ => false,
-    }
 }
 
 /// What to call `path` in messages.
@@ -114,6 +107,23 @@ pub(super) fn read_marked(
             let help = "whoever writes it has not closed it: allow more by `--time-limit`, or read a file";
             Err(Box::new((plain(&codes::UNREADABLE, message).help(help), None)))
         }
+        result => text(path, limit, result),
+    }
+}
+
+/// Like [`read`], but follows no symbolic link out of `folder`, and reads only regular files.
+///
+/// # Errors
+/// The diagnostic that gives the reason.
+pub(super) fn read_within(folder: &Path, path: &Path, limit: u64) -> Result<SourceFile, Refused> {
+    let bytes = paramcheck_files::open_within(folder, path).and_then(|file| take(file, limit));
+    text(path, limit, bytes).map(|(source, _)| source)
+}
+
+/// Decodes the result of reading `path`.
+fn text(path: &Path, limit: u64, bytes: io::Result<Vec<u8>>) -> Result<(SourceFile, bool), Refused> {
+    let name = name(path);
+    match bytes {
         Err(error) => Err(Box::new((unreadable(path, &name, &error), None))),
         Ok(bytes) if bytes.len() as u64 > limit => {
             let message = format!("`{name}` is larger than {} MiB", limit >> 20);
@@ -126,12 +136,16 @@ pub(super) fn read_marked(
 
 /// What there is to read, but no more than one byte above `limit`.
 fn bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
     if is_stdin(path) {
-        io::stdin().lock().take(limit + 1).read_to_end(&mut bytes)?;
-    } else {
-        File::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
+        paramcheck_files::protect_stdin();
+        return take(io::stdin().lock(), limit);
     }
+    take(paramcheck_files::open(path)?, limit)
+}
+
+fn take(reader: impl Read, limit: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    reader.take(limit + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
@@ -227,6 +241,7 @@ fn neighbour(path: &Path, folder: &Path) -> Option<String> {
 /// The diagnostic that `what`, with its name, can't be written.
 pub(super) fn unwritable(what: &str, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
+        _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "the folder has to be there: make it first",
         io::ErrorKind::IsADirectory => "it is a folder: name a file in it",
         io::ErrorKind::StorageFull => "make room on the disk, or write to another one",
@@ -271,64 +286,18 @@ pub(super) fn reason(error: &io::Error) -> String {
     }
 }
 
-/// Makes `contents` the contents of `path`: all or nothing, keeping permissions and, where allowed, the
-/// owner. Written beside the file first and then renamed, so that a full disk or a crash loses nothing. No
-/// signal comes in between, so that nothing is left beside the file.
-/// Links are followed; what is no regular file (a pipe, a device) is written to directly.
+/// Writes a file atomically. Signals wait until it is complete, so that no temporary file remains.
+///
+/// # Errors
+/// See [`paramcheck_files::write`].
+pub(super) fn write(path: &Path, mode: Mode, contents: &str) -> io::Result<()> {
+    let write = || paramcheck_files::write(path, mode, |file| file.write_all(contents.as_bytes()));
+    // Writing to a pipe may block forever.
+    let may_block = fs::metadata(path).is_ok_and(|found| !found.is_file());
+    if may_block { write() } else { Interrupt::defer(write) }
+}
+
+/// Calls [`write()`] for a path that the user named as an output.
 pub(super) fn replace(path: &Path, contents: &str) -> io::Result<()> {
-    let path = followed(path)?;
-    let old = fs::metadata(&path).ok();
-    if old.as_ref().is_some_and(|old| !old.is_file()) {
-        return OpenOptions::new().write(true).open(&path)?.write_all(contents.as_bytes());
-    }
-    let temporary = beside(&path)?;
-    Interrupt::defer(|| {
-        let written = write_new(&temporary, contents, old.as_ref());
-        let result = written.and_then(|()| fs::rename(&temporary, &path));
-        if result.is_err() {
-            let _ = fs::remove_file(&temporary);
-        }
-        result
-    })
-}
-
-/// Where a path leads, links followed, also to what does not exist yet.
-fn followed(path: &Path) -> io::Result<PathBuf> {
-    let mut path = path.to_owned();
-    // As many as Linux follows.
-    for _ in 0..40 {
-        match fs::canonicalize(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            result => return result,
-        }
-        let Ok(target) = fs::read_link(&path) else { return Ok(path) };
-        path = path.parent().map_or(target.clone(), |folder| folder.join(&target));
-    }
-    Err(io::Error::other("too many levels of symbolic links"))
-}
-
-/// Writes a file that must not exist yet.
-pub(super) fn create(path: &Path, contents: &str) -> io::Result<()> {
-    OpenOptions::new().write(true).create_new(true).open(path)?.write_all(contents.as_bytes())
-}
-
-/// A name in the same folder, hence on the same disk, that no other process picks.
-fn beside(path: &Path) -> io::Result<PathBuf> {
-    let name = path.file_name().ok_or(io::ErrorKind::InvalidInput)?;
-    Ok(path.with_file_name(format!(".{}.{}.tmp", name.to_string_lossy(), std::process::id())))
-}
-
-fn write_new(path: &Path, contents: &str, old: Option<&fs::Metadata>) -> io::Result<()> {
-    let mut file = OpenOptions::new().write(true).create_new(true).open(path)?;
-    file.write_all(contents.as_bytes())?;
-    if let Some(old) = old {
-        #[cfg(unix)]
-        {
-            use std::os::unix::fs::MetadataExt;
-            // Before the permissions, for a change of owner clears some. Only root may.
-            let _ = std::os::unix::fs::fchown(&file, Some(old.uid()), Some(old.gid()));
-        }
-        file.set_permissions(old.permissions())?;
-    }
-    file.sync_all()
+    write(path, Mode::Replace, contents)
 }

@@ -6,6 +6,7 @@ use clap::error::ErrorKind;
 use similar::TextDiff;
 
 use paramcheck::report::written::Formatted;
+use paramcheck_files::Mode;
 use paramcheck_model::syntax::print;
 use paramcheck_process::format::format;
 use paramcheck_rcheck::format::format_to_today;
@@ -80,7 +81,7 @@ fn file(
     } else if !arguments.write || files::is_stdin(path) {
         session.lines(&text)?;
     } else if !is_canonical {
-        match files::replace(path, &text) {
+        match files::write(path, Mode::RewriteInput, &text) {
             Ok(()) => output = Some(source.name.clone()),
             Err(error) => {
                 let what = format!("`{}`", source.name);

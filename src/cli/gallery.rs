@@ -50,7 +50,7 @@ fn of_folder(top: &Path) -> Result<Gallery, Refused> {
     let (mut models, mut skipped, mut bytes) = (Vec::new(), Vec::new(), 0);
     for folder in folders::below(top).map_err(|diagnostic| Box::new((diagnostic, None)))? {
         for path in folders::models(&folder).iter().map(|name| folder.join(name)) {
-            match files::read(&path, files::MODEL_BYTES) {
+            match files::read_within(top, &path, files::MODEL_BYTES) {
                 Ok(source) => {
                     bytes += source.text.len();
                     models
@@ -66,8 +66,7 @@ fn of_folder(top: &Path) -> Result<Gallery, Refused> {
             }
         }
     }
-    let index = Some(top.join(INDEX)).filter(|index| index.is_file());
-    let index = index.and_then(|index| files::read(&index, files::MODEL_BYTES).ok());
+    let index = files::read_within(top, &top.join(INDEX), files::MODEL_BYTES).ok();
     // A report is sent to others: it names the folder, not the way there.
     let whole = top.canonicalize().unwrap_or_default();
     let title = files::name(whole.file_name().map_or(top, Path::new));

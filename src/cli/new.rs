@@ -9,6 +9,7 @@ use clap::error::ErrorKind;
 
 use paramcheck::page::Model;
 use paramcheck::report::reproducer::quoted;
+use paramcheck_files::Mode;
 use paramcheck_model::ENDINGS;
 use paramcheck_process::Language;
 
@@ -44,7 +45,7 @@ pub(super) fn run(arguments: &NewArguments, console: &mut Console) -> Result<Exi
     let path = if agents.is_some() { path.clone() } else { with_ending(path, language)? };
     let file = files::name(&path);
     let stem = path.file_stem().map(|stem| files::name(Path::new(stem))).unwrap_or_default();
-    if let Err(error) = create(&path, &filled(template, &stem, &file)) {
+    if let Err(error) = files::write(&path, Mode::Create, &filled(template, &stem, &file)) {
         let what = format!("`{file}`");
         let diagnostic = files::unwritable(&what, &error);
         let diagnostic = match error.kind() {
@@ -137,16 +138,4 @@ fn with_ending(path: &Path, language: Option<Language>) -> Result<PathBuf, Failu
     let mut name = name.to_owned();
     name.push(format!(".{ending}"));
     Ok(path.with_file_name(name))
-}
-
-/// Writes a file that must not be there: all of it, or nothing.
-fn create(path: &Path, text: &str) -> io::Result<()> {
-    Interrupt::defer(|| {
-        let created = files::create(path, text);
-        let is_begun = created.as_ref().is_err_and(|error| error.kind() != io::ErrorKind::AlreadyExists);
-        if is_begun {
-            let _ = std::fs::remove_file(path);
-        }
-        created
-    })
 }

@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use clap::error::ErrorKind;
 use itertools::Itertools;
 
 use paramcheck::page::{self, Example, Language, Report, Reported, Subject};
 use paramcheck::report::text::plural;
+use paramcheck_files::Mode;
 use paramcheck_text::source::SourceFile;
 
 use super::args::page::{ReportArguments, ReportFormat};
@@ -18,7 +18,7 @@ use super::console::Console;
 use super::exit::Exit;
 use super::watch::Interrupt;
 use super::watch::budgets::Budgets;
-use super::{Failure, files, folders, gallery};
+use super::{Failure, files, gallery, outputs};
 
 /// The first page of a site.
 const HOME: &str = "index.html";
@@ -36,21 +36,7 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
     Interrupt::install();
     files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    let is_input =
-        |path: &&Path| path.is_file() && arguments.files.iter().any(|file| files::is_same(file, path));
-    if let Some(path) = output.filter(|path| folders::is_model(path) || is_input(path)) {
-        let message =
-            format!("--output: `{}` is the name of a model; let it end in .html", files::name(path));
-        return Err(Failure::misuse(ErrorKind::ValueValidation, message));
-    }
-    if output.and_then(Path::extension).is_some_and(|ending| ending == "pdf") {
-        let message =
-            "--output: no PDF is written; write a file that ends in .html, and print it from a browser";
-        return Err(Failure::misuse(ErrorKind::ValueValidation, message));
-    }
-    let is_markdown = output.and_then(Path::extension).is_some_and(|ending| ending == "md");
-    let format =
-        arguments.format.unwrap_or(if is_markdown { ReportFormat::Markdown } else { ReportFormat::Html });
+    let format = arguments.format();
     let mut writer = Writer { arguments, console, format, exit: Exit::AllProved };
     let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
     let count = plural(examples.len(), "model");
@@ -60,12 +46,20 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
         return Ok(writer.exit);
     };
     let is_folder = path.is_dir() || !path.exists() && path.extension().is_none();
-    let written = match format {
-        ReportFormat::Html if is_folder => writer.site(title, examples, path).map(|()| path.join(HOME)),
-        _ => writer
+    // Only now are the inputs inside folders known.
+    let written = if format == ReportFormat::Html && is_folder {
+        let mut taken = BTreeSet::from([HOME.to_owned()]);
+        let pages = examples.into_iter().map(|it| (page_name(&it.path, &mut taken), it)).collect();
+        for name in &taken {
+            outputs::check_option("--output", &path.join(name), format.name())?;
+        }
+        writer.site(title, pages, path).map(|()| path.join(HOME))
+    } else {
+        outputs::check_option("--output", path, format.name())?;
+        writer
             .document(title, examples)
             .and_then(|text| files::replace(path, &text))
-            .map(|()| path.to_owned()),
+            .map(|()| path.to_owned())
     };
     match written {
         Ok(page) => writer.console.print(&format!("{}: written, {count}\n", files::name(&page)))?,
@@ -153,20 +147,17 @@ impl Writer<'_> {
     }
 
     /// Writes the first page last, so that all its links lead somewhere.
-    fn site(&mut self, title: String, examples: Vec<Example>, folder: &Path) -> io::Result<()> {
+    fn site(&mut self, title: String, pages: Vec<(String, Example)>, folder: &Path) -> io::Result<()> {
         fs::create_dir_all(folder)?;
         let mut home = Report::new(title, Vec::new());
-        let mut taken = BTreeSet::from([HOME.to_owned()]);
-        for reported in examples.into_iter().filter_map(|example| self.answer(example)) {
-            let name = page_name(&reported.example.path, &mut taken);
+        for (name, example) in pages {
+            let Some(reported) = self.answer(example) else { continue };
             home.cards.push(reported.card(name.clone()));
             let report = Report::new(reported.example.path.clone(), vec![reported]);
-            files::replace(
-                &folder.join(name),
-                &html::of(&Report { home: Some(HOME.to_owned()), ..report })?,
-            )?;
+            let page = html::of(&Report { home: Some(HOME.to_owned()), ..report })?;
+            files::write(&folder.join(name), Mode::Generated, &page)?;
         }
-        files::replace(&folder.join(HOME), &html::of(&home)?)
+        files::write(&folder.join(HOME), Mode::Generated, &html::of(&home)?)
     }
 }
 

@@ -56,6 +56,7 @@ pub(super) fn run(
             return Ok(if interrupt.has_been_ended() { Exit::Interrupted } else { Exit::AllProved });
         };
         console.note(&format!("{}: {changed} has changed", time()));
+        paramcheck_files::forget_inputs();
     }
 }
 

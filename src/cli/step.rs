@@ -28,7 +28,7 @@ use super::rcheck::is_rcheck;
 use super::session::{Session, Style};
 use super::verify::usage;
 use super::watch::Interrupt;
-use super::{Failure, files, marking, selected};
+use super::{Failure, files, marking, outputs, selected};
 
 /// Longer lines are refused: no command is, and a device may never end.
 const MAX_LINE_LENGTH: u64 = 1 << 16;
@@ -127,6 +127,7 @@ fn obey<D: Driven>(
     session: &mut Session<'_, impl Serialize, D::Report>,
 ) -> Result<(), Failure> {
     let is_terminal = io::stdin().is_terminal();
+    paramcheck_files::protect_stdin();
     let mut input = io::stdin().lock();
     loop {
         if simulator.is_over() {
@@ -152,7 +153,10 @@ fn obey<D: Driven>(
         }
         let Reaction { mut text, effect } = simulator.react(&line);
         if let Effect::Save { path, document } = &effect {
-            text += &save(path, &**document, &arguments.file);
+            text += &save(path, &**document).unwrap_or_else(|reason| {
+                session.raise(Exit::InputError);
+                format!("not saved: {reason}\n")
+            });
         }
         session.lines(&text)?;
         // Only there it is of use: on a terminal the calls may go on for ever.
@@ -186,22 +190,23 @@ fn read_line(input: &mut impl BufRead) -> io::Result<Option<String>> {
     Ok(Some(String::from_utf8_lossy(&bytes).into_owned()))
 }
 
-/// Writes a trace, and returns a message about the outcome. The model is not replaced.
-fn save(path: &str, document: &impl Serialize, model: &Path) -> String {
+/// Writes a trace, and returns a message about the outcome.
+///
+/// # Errors
+/// The reason why [`outputs::check`] rejects the path.
+fn save(path: &str, document: &impl Serialize) -> Result<String, String> {
     let path = Path::new(path);
     let name = files::name(path);
     if files::is_stdin(path) {
-        return "give the name of a file\n".to_owned();
+        return Ok("give the name of a file\n".to_owned());
     }
-    if files::is_same(model, path) {
-        return format!("not saved: `{name}` is the model itself\n");
-    }
+    outputs::check(path, "json")?;
     let is_there = path.is_file();
     let text = serde_json::to_string_pretty(document).map_err(io::Error::from);
     let written = text.and_then(|text| files::replace(path, &(text + "\n")));
-    match written {
+    Ok(match written {
         Ok(()) if is_there => format!("saved to `{name}`, in place of the file that was there\n"),
         Ok(()) => format!("saved to `{name}`\n"),
         Err(error) => format!("not saved: cannot write `{name}`: {}\n", files::reason(&error)),
-    }
+    })
 }

@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use paramcheck::report::tested::TestResult;
 use paramcheck::report::text::plural;
+use paramcheck_files::Mode;
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::source::SourceFile;
 
@@ -170,7 +171,7 @@ impl Call<'_> {
         if updated == text.text {
             return Ok(true);
         }
-        match files::replace(path, &updated) {
+        match files::write(path, Mode::RewriteInput, &updated) {
             Ok(()) => {
                 self.session.lines(&format!("{}: written\n", text.name))?;
                 Ok(true)

@@ -38,6 +38,8 @@ mod live;
 mod long_names;
 mod mistakes;
 mod new;
+#[cfg(target_os = "linux")]
+mod outputs;
 mod processes;
 mod rcheck;
 mod rcheck_backends;

@@ -1,6 +1,6 @@
 //! The program, called as users call it.
 
-#![allow(clippy::expect_used, missing_docs, reason = "a test")]
+#![allow(clippy::disallowed_methods, clippy::expect_used, missing_docs, reason = "a test")]
 
 use std::path::PathBuf;
 use std::process::Command;

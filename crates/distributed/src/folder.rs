@@ -3,13 +3,15 @@
 //! Process `K` uses `FOLDER/process-K` alone, so machines may share the folder or have one each. There
 //! `manifest.json` holds the [`Identity`] of the run, and `JOB-LEVEL-WORKER.level` words and then their checksum.
 //! That covers the manifest and the file's name too: a sound file in the wrong place counts as damaged. A file gets
-//! its name only when it is whole and on the disk.
+//! its name only when it is whole and on the disk. The files are not opened as inputs, since a resumed run
+//! may replace them.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use paramcheck_files::Mode;
 use paramcheck_nets::explore::cluster::{Checkpoints, Shape};
 use paramcheck_text::limits::Stop;
 use xxhash_rust::xxh3::Xxh3;
@@ -48,13 +50,15 @@ impl Folder {
         identity.add("the number of processes", &shape.processes.to_string());
         let path = folder.join(format!("process-{}", shape.process));
         let failed = |error| unwritable(&path, &error);
-        let lock =
-            fs::create_dir_all(&path).and_then(|()| File::create(path.join("lock"))).map_err(failed)?;
+        let lock = fs::create_dir_all(&path)
+            .and_then(|()| paramcheck_files::open_lock(&path.join("lock")))
+            .map_err(failed)?;
         // Some shared file systems have no locks: that is no reason to refuse them.
         if let Err(TryLockError::WouldBlock) = lock.try_lock() {
             let message = format!("another process keeps its checkpoints in `{}`", path.display());
             return Err(Problem::new(message, "let it end, or name another folder"));
         }
+        paramcheck_files::remove_leftovers(&path);
         let manifest = serde_json::to_vec_pretty(&identity).map_err(io::Error::from).map_err(failed)?;
         let mut files = fs::read_dir(&path).map_err(failed)?.flatten();
         if !files.any(|file| file.path().extension().is_some_and(|ending| ending == LEVEL)) {
@@ -157,14 +161,8 @@ fn read_checked(path: &Path, mut sum: Xxh3) -> io::Result<Vec<u64>> {
     if is_sound { Ok(words) } else { Err(io::Error::other("its checksum is wrong")) }
 }
 
-fn write_whole(path: &Path, fill: impl FnOnce(&mut File) -> io::Result<()>) -> Result<(), Problem> {
-    // Always the same name: what a killed run leaves is written over by the next.
-    let partial = path.with_extension("partial");
-    let written = File::create(&partial).and_then(|mut file| fill(&mut file).and_then(|()| file.sync_data()));
-    written.and_then(|()| fs::rename(&partial, path)).map_err(|error| {
-        let _ = fs::remove_file(&partial);
-        unwritable(path, &error)
-    })
+fn write_whole(path: &Path, fill: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Problem> {
+    paramcheck_files::write(path, Mode::Generated, fill).map_err(|error| unwritable(path, &error))
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> Problem {
@@ -175,4 +173,15 @@ fn unwritable(path: &Path, error: &io::Error) -> Problem {
         _ => (error.to_string(), "give --checkpoint a folder that you may write to"),
     };
     Problem::new(format!("cannot write `{}`: {reason}", path.display()), help)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_disk_suggests_resuming() {
+        let problem = unwritable(Path::new("file"), &ErrorKind::StorageFull.into());
+        assert!(problem.message.ends_with("the disk is full") && problem.help.contains("--resume"));
+    }
 }

@@ -2,6 +2,7 @@
 #![cfg(all(test, target_os = "linux"))]
 // Always true here; it lets clippy know that helpers may unwrap.
 #![cfg(test)]
+#![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 
 use std::fs;
 use std::net::Ipv4Addr;
@@ -121,13 +122,29 @@ fn every_change_to_a_checkpoint_is_noticed() {
 }
 
 #[test]
-fn a_full_disk_ends_the_run_and_leaves_no_file() {
+fn a_failed_write_ends_the_run_and_leaves_no_file() {
     let place = tempfile::tempdir().unwrap();
     let cluster = Dataflow::alone(2, open(place.path()).ok()).unwrap();
-    let partial = place.path().join("process-0/0000000000000007-0-0.partial");
-    std::os::unix::fs::symlink("/dev/full", &partial).unwrap();
+    let own = place.path().join("process-0");
+    fs::create_dir(own.join("0000000000000007-0-0.level")).unwrap();
+    let before = fs::read_dir(&own).unwrap().count();
     assert_eq!(cluster.checkpoints().unwrap().save(7, 0, 0, &mut [1].chunks(1)), Err(Stop::Lost));
-    assert!(cluster.problem().unwrap().message.ends_with("the disk is full"));
-    assert!(!partial.exists() && !partial.with_extension("level").exists());
+    assert!(cluster.problem().unwrap().message.starts_with("cannot write"));
+    assert_eq!(fs::read_dir(&own).unwrap().count(), before);
     assert_eq!(round(&cluster, 0, None, 1), Err(Stop::Lost));
+}
+
+#[test]
+fn a_checkpoint_damages_no_file_that_its_folder_links_to() {
+    let place = tempfile::tempdir().unwrap();
+    let (own, victim) = (place.path().join("process-0"), place.path().join("victim"));
+    fs::create_dir(&own).unwrap();
+    fs::write(&victim, "old").unwrap();
+    for name in ["lock", "manifest.json"] {
+        std::os::unix::fs::symlink(&victim, own.join(name)).unwrap();
+    }
+    let folder = open(place.path()).unwrap();
+    std::os::unix::fs::symlink(&victim, own.join("0000000000000007-0-0.level")).unwrap();
+    folder.save(7, 0, 0, &mut [1].chunks(1)).unwrap();
+    assert_eq!(fs::read_to_string(victim).unwrap(), "old");
 }

@@ -16,7 +16,9 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::Answerer;
+use crate::connections::{Connection, Stage};
 use crate::response::{self, JSON, refusal, refusal_line};
+use crate::upload::Upload;
 
 /// What is said where a child ends without an answer or a refusal.
 const DIED: &str = "the work on this model ended without an answer";
@@ -28,11 +30,24 @@ struct Running {
     /// Its end tells the child that the server is gone, however that came about.
     _input: ChildStdin,
     _permit: OwnedSemaphorePermit,
+    connection: Connection,
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        self.connection.enter(Stage::Admitted);
+    }
 }
 
 /// Answers a call, as soon as there is room for it among `calls`.
-pub(crate) async fn answer(answerer: Answerer, request: &[u8], calls: Arc<Semaphore>) -> Response {
-    match Running::start(answerer.command.into(), request, calls).await {
+pub(crate) async fn answer(
+    answerer: Answerer,
+    request: Upload,
+    connection: Connection,
+    calls: Arc<Semaphore>,
+) -> Response {
+    connection.enter(Stage::Calling);
+    match Running::start(answerer.command.into(), request, connection, calls).await {
         Ok(running) if answerer.streams => running.streamed(),
         Ok(running) => running.whole().await,
         Err(error) => {
@@ -43,15 +58,21 @@ pub(crate) async fn answer(answerer: Answerer, request: &[u8], calls: Arc<Semaph
 }
 
 impl Running {
-    async fn start(mut command: Command, request: &[u8], calls: Arc<Semaphore>) -> io::Result<Self> {
+    async fn start(
+        mut command: Command,
+        mut request: Upload,
+        connection: Connection,
+        calls: Arc<Semaphore>,
+    ) -> io::Result<Self> {
         let permit = calls.acquire_owned().await.map_err(io::Error::other)?;
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()?;
         let (mut input, output) =
             child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         // JSON allows a tab exactly where it allows a line break.
-        let line = request.iter().map(|&byte| if byte == b'\n' { b'\t' } else { byte });
-        input.write_all(&line.chain([b'\n']).collect::<Vec<u8>>()).await?;
-        Ok(Running { child, output: BufReader::new(output), _input: input, _permit: permit })
+        request.bytes.iter_mut().filter(|byte| **byte == b'\n').for_each(|byte| *byte = b'\t');
+        input.write_all(&request.bytes).await?;
+        input.write_all(b"\n").await?;
+        Ok(Running { child, output: BufReader::new(output), _input: input, _permit: permit, connection })
     }
 
     /// The next whole line.

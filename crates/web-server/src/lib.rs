@@ -3,30 +3,32 @@
 //! It knows nothing of models. Whoever starts it hands in a [`Site`]: the files, the names of the calls, and
 //! the command that answers one. Each call runs in a process of its own (`call`), so it has its own memory, and
 //! ends when its connection closes. Nothing is kept between calls. `guard` says who may ask.
+//! `connections` and `upload` bound the time and memory that unfinished requests can take.
 //!
 //! A child reads one line of JSON and prints lines of JSON. Its standard input stays open for as long as
 //! somebody waits for the answer.
 
 mod call;
+mod connections;
 mod guard;
 mod response;
+mod upload;
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::Command;
 use std::sync::Arc;
 
-use axum::Router;
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{DefaultBodyLimit, Path, Request, State};
+use axum::body::Body;
+use axum::extract::{Path, Request, State};
 use axum::http::StatusCode;
 use axum::middleware::{self, Next};
 use axum::response::Response;
 use axum::routing::{get, post};
-use axum::serve::ListenerExt;
+use axum::{Extension, Router};
 use tokio::sync::Semaphore;
 
+use connections::{Connection, Stage};
 use guard::Guard;
 use response::refusal;
 
@@ -75,6 +77,8 @@ struct Shared {
     site: Box<dyn Site>,
     guard: Guard,
     calls: Arc<Semaphore>,
+    /// The memory that is free for bodies, in bytes.
+    memory: Arc<Semaphore>,
 }
 
 impl Server {
@@ -99,14 +103,16 @@ impl Server {
     /// The system refuses what it takes to wait for connections.
     pub fn run(self, site: impl Site) -> io::Result<()> {
         let Server { listener, guard } = self;
-        let shared = Shared { site: Box::new(site), guard, calls: Arc::new(Semaphore::new(MAX_CALLS)) };
+        let shared = Shared {
+            site: Box::new(site),
+            guard,
+            calls: Arc::new(Semaphore::new(MAX_CALLS)),
+            memory: Arc::new(Semaphore::new(upload::MAX_BUFFERED)),
+        };
         listener.set_nonblocking(true)?;
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-            // An event is a small packet, and must not wait for the next.
-            let listener = tokio::net::TcpListener::from_std(listener)?.tap_io(|stream| {
-                let _ = stream.set_nodelay(true);
-            });
-            axum::serve(listener, router(Arc::new(shared))).await
+            let listener = tokio::net::TcpListener::from_std(listener)?;
+            connections::serve(listener, router(Arc::new(shared))).await
         })
     }
 }
@@ -124,14 +130,21 @@ fn router(shared: Arc<Shared>) -> Router {
         .method_not_allowed_fallback(async || {
             refusal(StatusCode::METHOD_NOT_ALLOWED, "this method is not served here", "a call is a POST")
         })
-        .layer(DefaultBodyLimit::max(MAX_BODY))
         .layer(middleware::from_fn_with_state(Arc::clone(&shared), guarded))
         .with_state(shared)
 }
 
-async fn guarded(State(shared): State<Arc<Shared>>, request: Request, next: Next) -> Response {
+async fn guarded(
+    State(shared): State<Arc<Shared>>,
+    Extension(connection): Extension<Connection>,
+    request: Request,
+    next: Next,
+) -> Response {
     response::secured(match shared.guard.admit(request.headers(), request.uri().path()) {
-        Ok(()) => next.run(request).await,
+        Ok(()) => {
+            connection.enter(Stage::Admitted);
+            next.run(request).await
+        }
         Err(reason) => {
             refusal(StatusCode::FORBIDDEN, reason, "open the address that `paramcheck serve` printed")
         }
@@ -141,15 +154,13 @@ async fn guarded(State(shared): State<Arc<Shared>>, request: Request, next: Next
 async fn answer(
     State(shared): State<Arc<Shared>>,
     Path(call): Path<String>,
-    body: Result<Bytes, BytesRejection>,
+    Extension(connection): Extension<Connection>,
+    body: Body,
 ) -> Response {
     let Some(answerer) = shared.site.answerer(&call) else { return not_found() };
-    match body {
-        Ok(body) => call::answer(answerer, &body, Arc::clone(&shared.calls)).await,
-        Err(rejection) => {
-            let help = format!("a request may have {} MiB", MAX_BODY >> 20);
-            refusal(rejection.status(), "the request is too large, or broke off", &help)
-        }
+    match upload::receive(body, Arc::clone(&shared.memory)).await {
+        Ok(request) => call::answer(answerer, request, connection, Arc::clone(&shared.calls)).await,
+        Err(response) => *response,
     }
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum, ValueHint};
 
 use super::{parse_mebibytes, parse_seconds};
+use crate::cli::outputs::has_extension_of;
 
 /// What one question may use.
 #[derive(Clone, Copy, Debug, Args)]
@@ -71,11 +72,29 @@ pub(crate) struct ReportArguments {
     pub limits: QuestionLimits,
 }
 
+impl ReportArguments {
+    /// Returns the format: that of `--format`, or else the one that the extension of `--output` implies.
+    pub(crate) fn format(&self) -> ReportFormat {
+        let is_markdown = self.output.as_deref().is_some_and(|path| has_extension_of(path, "markdown"));
+        self.format.unwrap_or(if is_markdown { ReportFormat::Markdown } else { ReportFormat::Html })
+    }
+}
+
 /// What a report is written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ReportFormat {
     Html,
     Markdown,
+}
+
+impl ReportFormat {
+    /// Returns its name in `--format`.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            ReportFormat::Html => "html",
+            ReportFormat::Markdown => "markdown",
+        }
+    }
 }
 
 /// `api`

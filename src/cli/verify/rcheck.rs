@@ -33,12 +33,8 @@ fn misfit(arguments: &VerifyArguments) -> Option<&'static str> {
     if arguments.language.is_some() || arguments.runs.schedule.is_some() {
         return Some("--language and --schedule are not about R-CHECK, and the file ends in .rcp");
     }
-    if arguments
-        .trace
-        .as_ref()
-        .is_some_and(|path| files::is_stdin(path) || files::is_same(path, &arguments.file))
-    {
-        return Some("--trace: name a file other than the model; --json prints runs to standard output");
+    if arguments.trace.as_deref().is_some_and(files::is_stdin) {
+        return Some("--trace: name a file; --json prints runs to standard output");
     }
     let is_deadlock = |error: &String| error == "deadlock";
     (!arguments.errors.iter().all(is_deadlock)).then_some("--error of a file that ends in .rcp is `deadlock`")

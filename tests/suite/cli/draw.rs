@@ -211,7 +211,7 @@ fn pictures_are_written_whole() {
     assert_eq!(fs::read_to_string(&path).unwrap(), printed);
     run(&["draw", &model, "--size", "3000", "--all", "--output", &path]).errors_of(2);
     assert_eq!(fs::read_to_string(&path).unwrap(), printed);
-    assert!(run(&["draw", &model, "--output", &model]).errors_of(2).contains("names an input"));
+    assert!(run(&["draw", &model, "--output", &model]).errors_of(2).contains("is an input"));
     assert_eq!(fs::read_to_string(&model).unwrap(), RING);
     let lost = run(&["draw", &model, "--output", "no-such-folder/x.svg"]).errors_of(2);
     assert!(lost.contains("E0005"), "{lost}");

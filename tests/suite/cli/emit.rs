@@ -116,7 +116,7 @@ fn files_that_cannot_be_written() {
     let folder = folder("emit-own-model");
     let model = file(&folder, "ring.rs", RING);
     let errors = run(&["emit", &model, "--as", "mona", "--output", &model]).errors_of(2);
-    assert!(errors.contains("--output names the model itself"), "{errors}");
+    assert!(errors.contains("is an input"), "{errors}");
     assert_eq!(fs::read_to_string(&model).unwrap(), RING);
     fs::remove_dir_all(folder).unwrap();
 }

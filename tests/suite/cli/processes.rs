@@ -384,7 +384,7 @@ fn emulate_replaces_files_whole() {
     fs::copy(STOCK, &model).unwrap();
     let model = model.to_str().unwrap();
     let errors = run(&["emulate", model, "--as", "peers", "--output", model]).errors_of(2);
-    assert!(errors.contains("--output names the file itself"), "{errors}");
+    assert!(errors.contains("is an input"), "{errors}");
     assert_eq!(fs::read_to_string(model).unwrap(), fs::read_to_string(STOCK).unwrap());
     fs::remove_dir_all(folder).unwrap();
 }

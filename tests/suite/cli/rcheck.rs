@@ -192,7 +192,7 @@ fn a_system_is_written_for_nusmv() {
                 system = A(one, true)\nSPEC G one-n >= 0;";
     refused += &run(&["emit", &file(&folder, "unbounded.rcp", text), "--as", "smv"]).errors_of(2);
     let own = file(&folder, "own.rcp", text);
-    refused += &run(&["emit", &own, "--as", "smv", "--output", &own]).errors_of(2);
+    refused += &run(&["emit", &own, "--as", "smv", "--output", &own]).errors_of(2).replace(&own, "FILE");
     assert_eq!(std::fs::read_to_string(&own).unwrap(), text, "the model is still there");
     insta::assert_snapshot!("rcheck-smv-refused", refused);
 }

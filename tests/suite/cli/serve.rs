@@ -45,6 +45,21 @@ impl Served {
         self.send(&format!("{}api/v1/{name}", self.home), &format!("Host: {}", self.host), body)
     }
 
+    /// Opens a connection and sends the start of a request.
+    fn begin(&self, start: &str) -> TcpStream {
+        let mut stream = TcpStream::connect(&self.host).unwrap();
+        // Only a failing test waits this long.
+        stream.set_read_timeout(Some(Duration::from_secs(300))).unwrap();
+        // The server may already have closed the connection.
+        let _ = stream.write_all(start.as_bytes());
+        stream
+    }
+
+    /// The headers of a call whose body has the given framing.
+    fn head(&self, framing: &str) -> String {
+        format!("POST {}api/v1/model HTTP/1.1\r\nHost: {}\r\n{framing}\r\n\r\n", self.home, self.host)
+    }
+
     /// The folder in `/proc` of the one process that works for it, once there is one.
     fn worker(&self) -> std::path::PathBuf {
         let parent = format!("PPid:\t{}\n", self.child.id());
@@ -184,4 +199,62 @@ fn what_cannot_be_served_is_said_at_once() {
     assert!(run(&["serve", "no-such.rs"]).errors_of(2).contains("no-such.rs"));
     assert!(run(&["serve", "-"]).errors_of(2).contains("name a file or a folder"));
     assert!(run(&["serve", &file(&folder("serve"), "m.rs", [0xff])]).errors_of(2).contains("UTF-8"));
+}
+
+#[test]
+fn slow_requests_time_out() {
+    let served = Served::start(&[]);
+    let headers = ["", "GET / HTTP/1.1\r\nHost"].map(|start| served.begin(start));
+    let bodies =
+        ["Content-Length: 9", "Transfer-Encoding: chunked"].map(|it| served.begin(&(served.head(it) + "1")));
+    // Sending a byte now and then does not extend the time.
+    for start in ["GET / HTTP/1.1\r\nX: ", &served.head("Content-Length: 60000")] {
+        let mut stream = served.begin(start);
+        let is_closed = (0..3000).any(|_| {
+            std::thread::sleep(Duration::from_millis(100));
+            stream.write_all(b"x").is_err()
+        });
+        assert!(is_closed, "{start}");
+    }
+    for mut stream in headers {
+        stream.read_to_end(&mut Vec::new()).unwrap();
+    }
+    for stream in bodies {
+        assert_eq!(response(stream).0, 408);
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn unfinished_requests_do_not_lock_out_the_page() {
+    let served = Served::start(&["tests/cases/found-3/attack-served.rs"]);
+    for start in ["GET / HTTP/1.1\r\nHost", &served.head("Content-Length: 9")] {
+        let _flood: Vec<_> = (0..450).map(|_| served.begin(start)).collect();
+        assert_eq!(response(served.call("gallery", "{}")).0, 200);
+        let open = fs::read_dir(format!("/proc/{}/fd", served.child.id())).unwrap().count();
+        assert!(open < 300, "{open} open files");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn unfinished_bodies_hold_bounded_memory() {
+    let served = Served::start(&["tests/cases/found-3/attack-served.rs"]);
+    let spaces = " ".repeat(15 << 20);
+    let starts = [
+        served.head("Content-Length: 16000000") + &spaces,
+        served.head("Transfer-Encoding: chunked") + "ffffff\r\n" + &spaces,
+    ];
+    std::thread::scope(|scope| {
+        for start in starts.iter().cycle().take(40) {
+            scope.spawn(|| served.begin(start).read_to_end(&mut Vec::new()).is_ok());
+        }
+        assert_eq!(response(served.call("gallery", "{}")).0, 200);
+    });
+    let status = fs::read_to_string(format!("/proc/{}/status", served.child.id())).unwrap();
+    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
+    let kibibytes: usize = peak.trim_end_matches("kB").trim().parse().unwrap();
+    assert!(kibibytes < 200 << 10, "{peak}");
+    // The memory is free again.
+    assert_eq!(response(served.call("model", &(about("ring.rs", RING) + &spaces))).0, 200);
 }

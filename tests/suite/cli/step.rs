@@ -29,11 +29,11 @@ fn what_cannot_be_saved() {
     let folder = folder("step-save");
     let model = file(&folder, "ring.rs", RING);
     let lines = format!("save {model}\nsave -\nsave no-such-folder/x.json\nsave {}", folder.display());
-    let session = run_with(&["step", &model, "--size", "2"], lines).output_of(0);
+    let session = run_with(&["step", &model, "--size", "2"], lines).output_of(2);
     let answers: Vec<&str> =
         session.lines().filter(|line| line.starts_with("not saved") || line.starts_with("give")).collect();
     assert_eq!(answers.len(), 4, "{session}");
-    assert!(answers[0].contains("is the model itself") && answers[2].contains("No such file"), "{session}");
+    assert!(answers[0].contains("is an input") && answers[2].contains("No such file"), "{session}");
     assert_eq!(fs::read_to_string(&model).unwrap(), RING);
     fs::remove_dir_all(folder).unwrap();
 }

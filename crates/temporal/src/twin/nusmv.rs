@@ -3,6 +3,8 @@
 //!
 //! Runs where `PARAMCHECK_LONG` is set; NuSMV must then be there (`tests/tools/install`).
 
+#![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
+
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

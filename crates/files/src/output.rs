@@ -1,0 +1,144 @@
+//! Writing files: the contents go to a temporary file in the same folder, which is then renamed.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File, Metadata, OpenOptions};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+
+use crate::{check_output, lock};
+
+/// The start and end of the name of every temporary file.
+const PREFIX: &str = ".paramcheck-";
+const SUFFIX: &str = ".tmp";
+/// The maximum length of a chain of symbolic links, as in Linux.
+const MAX_LINKS: usize = 40;
+
+/// The temporary files that exist now. The lock is held while one is created or renamed.
+static PENDING: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+/// The treatment of a file that already exists at the path of an output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// Fails if anything exists at the path.
+    Create,
+    /// For a path that the user named. Follows symbolic links. Pipes, devices and the standard streams are
+    /// written directly.
+    Replace,
+    /// Like `Replace`, but the file may be an input. Only for `fmt --write` and `test --update`.
+    RewriteInput,
+    /// For a name that the program chose. A symbolic link is replaced, not followed: it could lead anywhere.
+    Generated,
+    /// Like `Generated`, but does not wait for the disk. For files that do not outlive the process.
+    Scratch,
+}
+
+/// Writes a file atomically, with the contents that `fill` produces. A replaced file keeps its permissions and,
+/// where the system allows it, its owner.
+///
+/// # Errors
+/// The path leads to an input ([`IsInput`](crate::IsInput)), `fill` fails, or the file cannot be written. An
+/// existing file is then unchanged, and no temporary file remains.
+pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    if mode != Mode::RewriteInput {
+        check_output(path)?;
+    }
+    let mut path = path.to_owned();
+    if matches!(mode, Mode::Replace | Mode::RewriteInput) {
+        if let Some(mut stream) = open_stream(&path, mode)? {
+            return fill(&mut stream);
+        }
+        path = follow_links(path)?;
+    }
+    let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
+    let mut temporary = {
+        let mut pending = lock(&PENDING);
+        let temporary = tempfile::Builder::new()
+            .prefix(PREFIX)
+            .suffix(SUFFIX)
+            .make_in(folder, |path| File::create_new(path))?;
+        pending.insert(temporary.path().to_owned());
+        temporary
+    };
+    let file = temporary.as_file_mut();
+    let old = fs::symlink_metadata(&path).ok().filter(Metadata::is_file);
+    let filled = old
+        .map_or(Ok(()), |old| inherit(file, &old))
+        .and_then(|()| fill(file))
+        .and_then(|()| if mode == Mode::Scratch { Ok(()) } else { file.sync_all() });
+    let mut pending = lock(&PENDING);
+    pending.remove(temporary.path());
+    // After an error, dropping the temporary file deletes it. That must happen before the lock is released.
+    filled.and_then(move |()| {
+        let renamed =
+            if mode == Mode::Create { temporary.persist_noclobber(&path) } else { temporary.persist(&path) };
+        renamed.map(drop).map_err(|failure| failure.error)
+    })
+}
+
+/// Deletes the temporary files of all unfinished writes, and blocks every [`write()`] to a regular file until
+/// the returned guard is dropped. A thread that is about to end the process calls this first, so that each
+/// output is either complete or untouched. It does not wait for unfinished writes.
+#[must_use = "writes continue when the guard is dropped"]
+pub fn abandon_writes() -> impl Sized {
+    let pending = lock(&PENDING);
+    for path in pending.iter() {
+        let _ = fs::remove_file(path);
+    }
+    pending
+}
+
+/// Deletes the temporary files that a killed process left in `folder`. Nobody else may be writing there.
+pub fn remove_leftovers(folder: &Path) {
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let is_temporary =
+            entry.file_name().to_str().is_some_and(|name| name.starts_with(PREFIX) && name.ends_with(SUFFIX));
+        if is_temporary && check_output(&entry.path()).is_ok() {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Opens a file for [`File::try_lock`]. Creates it if necessary, but never truncates it.
+///
+/// # Errors
+/// The file cannot be opened for writing, which exclusive locks require on NFS.
+pub fn open_lock(path: &Path) -> io::Result<File> {
+    OpenOptions::new().append(true).create(true).open(path)
+}
+
+/// Opens `path` if it must not be replaced by renaming.
+fn open_stream(path: &Path, mode: Mode) -> io::Result<Option<File>> {
+    let Ok(target) = fs::metadata(path) else { return Ok(None) };
+    // With `--output /dev/stdout >>log`, renaming would discard the earlier contents of the log.
+    #[cfg(unix)]
+    if mode == Mode::Replace {
+        use crate::input::{duplicate, identity};
+        let is_target = |file: &File| file.metadata().is_ok_and(|it| identity(&it) == identity(&target));
+        let stream = [duplicate(io::stdout()), duplicate(io::stderr())].into_iter().flatten().find(is_target);
+        if stream.is_some() {
+            return Ok(stream);
+        }
+    }
+    (!target.is_file()).then(|| OpenOptions::new().write(true).open(path)).transpose()
+}
+
+/// Returns the end of a chain of symbolic links, which need not exist.
+fn follow_links(mut path: PathBuf) -> io::Result<PathBuf> {
+    for _ in 0..MAX_LINKS {
+        let Ok(target) = fs::read_link(&path) else { return Ok(path) };
+        path.pop();
+        path.push(target);
+    }
+    Err(io::Error::other("too many levels of symbolic links"))
+}
+
+fn inherit(file: &File, old: &Metadata) -> io::Result<()> {
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::MetadataExt;
+        // Only root may do this. It comes first because it clears some permission bits.
+        let _ = std::os::unix::fs::fchown(file, Some(old.uid()), Some(old.gid()));
+    }
+    file.set_permissions(old.permissions())
+}
