@@ -50,7 +50,8 @@ fn commands_are_obeyed() {
 fn a_counterexample_is_loaded_with_its_loop_and_saved_again() {
     let model = example("lock");
     let (path, original) = written("rcheck-loop", &model, "2");
-    let commands = format!("load {path}\nnext 99\nsave {path}\ngoto 0\ntake getter = bob\n");
+    let copy = format!("{path}.copy");
+    let commands = format!("load {path}\nnext 99\nsave {copy}\ngoto 0\ntake getter = bob\n");
     let output = run_with(&["step", &model, "--json"], commands).output_of(0);
     let results = &serde_json::from_str::<Value>(&output).unwrap()["results"];
     let seen = |at: usize| json!([results[at]["loop_start"], results[at]["specs"][1]["status"]]);
@@ -60,9 +61,9 @@ fn a_counterexample_is_loaded_with_its_loop_and_saved_again() {
         [json!([begin, "open"]), json!([begin, "violated"]), json!([null, "open"])]
     );
     assert_eq!(results[4]["state"]["bob"]["inside"], "true");
-    let saved: Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
+    let saved: Value = serde_json::from_str(&fs::read_to_string(&copy).unwrap()).unwrap();
     assert_eq!(saved["run"], original["run"]);
-    run(&["replay", &model, &path, "--check", "2", "--json"]).output_of(0);
+    run(&["replay", &model, &copy, "--check", "2", "--json"]).output_of(0);
     run_with(&["replay", &model, "-"], output).output_of(0);
 }
 
@@ -152,7 +153,7 @@ fn a_new_model_is_proved_and_never_overwritten() {
     let path = folder("rcheck-new").join("team.rcp").display().to_string();
     run(&["new", &path]).output_of(0);
     run(&["verify", &path, "--trace", &path]).errors_of(2);
-    assert!(run_with(&["step", &path], format!("save {path}")).output_of(0).contains("not saved"));
+    assert!(run_with(&["step", &path], format!("save {path}")).output_of(2).contains("not saved"));
     assert_eq!(run(&["fmt", &path]).output_of(0), fs::read_to_string(&path).unwrap());
     assert!(!run(&["verify", &path, "--error", "deadlock"]).output_of(0).contains("remark"));
     assert!(run(&["verify", &path, "--list"]).output_of(0).ends_with("  SPEC 3  G bob-link = nowhere\n"));

@@ -105,7 +105,9 @@ fn no_command_overwrites_an_input_under_any_name() {
             symlink(&hard, folder.join(&chain)).unwrap();
             let paths = [(*input).to_owned(), format!("d/../{input}"), format!("here/{input}")];
             for alias in paths.iter().chain([&soft, &hard, &chain]) {
-                assert_rejected(&folder, &line.replace("OUT", alias), Stdio::null(), "is an input");
+                // The extension is checked before a folder is searched for models.
+                let reason = if alias.ends_with("served.rs") { "has the extension" } else { "is an input" };
+                assert_rejected(&folder, &line.replace("OUT", alias), Stdio::null(), reason);
                 count += 1;
             }
             [soft, hard, chain].iter().for_each(|link| fs::remove_file(folder.join(link)).unwrap());
