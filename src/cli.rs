@@ -39,6 +39,7 @@ mod merge;
 mod model;
 mod new;
 mod order;
+mod outputs;
 mod process;
 mod rcheck;
 mod replay;
@@ -116,6 +117,7 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
 fn dispatch(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let limits = arguments.limits();
     supervisor::start(limits)?;
+    outputs::check_all(&arguments)?;
     match arguments.command {
         None => {
             let check = &arguments.check;

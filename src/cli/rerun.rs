@@ -58,6 +58,7 @@ pub(super) fn run(
             return Ok(if supervisor::is_terminated() { Exit::Interrupted } else { Exit::AllProved });
         };
         console.note(&format!("{}: {changed} has changed", time()));
+        paramcheck_files::forget_inputs();
     }
 }
 

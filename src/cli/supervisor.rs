@@ -360,7 +360,7 @@ fn supervise() {
 /// Ends the process while its other threads are still running.
 fn end(overrun: &Overrun) -> ! {
     let exit = |exit: Exit| -> ! { signal_hook::low_level::exit(exit.code().into()) };
-    let _nothing_new = leftovers::remove_all();
+    let _nothing_new = (leftovers::remove_all(), paramcheck_files::abandon_writes());
     // A reader that has stopped reading must not keep the process alive.
     let without_results = overrun.exit();
     let _ = thread::Builder::new().spawn(move || {

@@ -39,6 +39,8 @@ mod long_names;
 mod mistakes;
 mod new;
 mod precedence;
+#[cfg(target_os = "linux")]
+mod outputs;
 mod processes;
 mod rcheck;
 mod rcheck_backends;

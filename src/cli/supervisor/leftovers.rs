@@ -63,12 +63,6 @@ pub(in crate::cli) fn register<T>(
     Ok((resource, Registration(leftover)))
 }
 
-/// Runs `work`, which must be brief. The supervisor does not end the process meanwhile.
-pub(in crate::cli) fn atomically<T>(work: impl FnOnce() -> T) -> T {
-    let _all = lock(&ALL);
-    work()
-}
-
 /// Removes everything, the latest first: a child goes before the folder that it writes to. Nothing can be
 /// registered while the returned lock is held.
 pub(super) fn remove_all() -> MutexGuard<'static, Vec<Leftover>> {
