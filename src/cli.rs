@@ -132,6 +132,8 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
             Some(Command::Completions(arguments)) => completions::run(&arguments, &mut console),
             #[cfg(feature = "lsp")]
             Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, &mut console)),
+            #[cfg(feature = "lsp")]
+            Some(Command::LspJob(limits)) => Ok(lsp::run_job(&limits, &mut console)),
             #[cfg(feature = "serve")]
             Some(Command::Serve(arguments)) => serve::run(arguments, &mut console),
             Some(Command::Report(arguments)) => report::run(&arguments, &mut console),

@@ -11,6 +11,7 @@ use serde_json::json;
 
 use paramcheck::page::{self, AskRequest, Example, ModelRequest, Refusal, Report, Reported};
 use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::printable;
 
 use super::args::page::{ApiArguments, Call};
 use super::exit::Exit;
@@ -33,7 +34,7 @@ pub(super) fn run(arguments: &ApiArguments) -> Exit {
 }
 
 /// The line of the request.
-fn read(is_attached: bool) -> Result<String, Refusal> {
+pub(super) fn read(is_attached: bool) -> Result<String, Refusal> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
     read.map_err(|error| Refusal::new(format!("cannot read the request: {error}")))?;
@@ -93,10 +94,10 @@ fn parsed<R: DeserializeOwned>(request: &str) -> Result<R, Refusal> {
 }
 
 /// Prints a line. Where nobody reads, the work ends.
-fn print(value: &impl Serialize) {
+pub(super) fn print(value: &impl Serialize) {
     let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
     let mut output = io::stdout().lock();
-    if writeln!(output, "{line}").and_then(|()| output.flush()).is_err() {
+    if writeln!(output, "{}", printable::filter(&line, false)).and_then(|()| output.flush()).is_err() {
         end(Exit::Interrupted);
     }
 }

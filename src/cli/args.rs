@@ -177,6 +177,10 @@ pub(super) enum Command {
     /// Serve an editor: the language server protocol on standard input and output
     #[cfg(feature = "lsp")]
     Lsp(LspArguments),
+    /// Decide one property for the language server
+    #[cfg(feature = "lsp")]
+    #[command(hide = true)]
+    LspJob(LimitArguments),
     /// Print a completion script for a shell
     Completions(CompletionsArguments),
     /// Print the manual page, as in `paramcheck man | man -l -`

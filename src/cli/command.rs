@@ -26,7 +26,8 @@ pub(super) enum Meant {
 /// What `word` probably means; `None` where it is like no command.
 pub(super) fn meant(word: &str) -> Option<Meant> {
     let program = Arguments::command();
-    let commands = program.get_subcommands().map(clap::Command::get_name).chain(["help"]);
+    let commands = program.get_subcommands().filter(|command| !command.is_hide_set());
+    let commands = commands.map(clap::Command::get_name).chain(["help"]);
     let near = nearest(word, commands.chain(CHECKING))?;
     Some(if CHECKING.contains(&near) { Meant::Checking } else { Meant::Command(near.to_owned()) })
 }

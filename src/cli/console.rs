@@ -3,6 +3,9 @@
 //! Answers go to standard output, where a failed write is reported to the caller. Diagnostics and
 //! progress go to standard error; when that is closed nothing can be reported, so failures there
 //! are ignored. Where one document is wanted, diagnostics are kept for it instead.
+//!
+//! No control character reaches either stream, except line feeds, tabs and our own colors. Messages and notes
+//! are single lines, whatever they quote.
 
 use std::io::{self, IsTerminal, Write};
 
@@ -12,6 +15,7 @@ use paramcheck::report::document::ClusterReport;
 use paramcheck::report::json::{self, DiagnosticReport};
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity, codes, render};
 use paramcheck_text::source::SourceFile;
+use paramcheck_text::{line, printable};
 
 use super::args::{Color, Denied};
 use super::files::Refused;
@@ -115,13 +119,26 @@ impl Console {
         io::stderr().is_terminal() && !(prints_document && io::stdout().is_terminal())
     }
 
-    /// Prints `text` to standard output at once.
+    /// Prints `text` to standard output at once, with control characters escaped.
     pub(super) fn print(&mut self, text: &str) -> io::Result<()> {
+        let text = printable::filter(text, self.output_color);
         // Looking for codes that colour is slow, and documents, which have none, are long.
         if text.contains('\u{1b}') {
             self.output.write_all(text.as_bytes())?;
             return self.output.flush();
         }
+        self.print_bytes(&text)
+    }
+
+    /// Prints the contents of a file: unchanged to a pipe or a file, and like [`Console::print`] to a terminal.
+    pub(super) fn print_source(&mut self, text: &str) -> io::Result<()> {
+        match io::stdout().is_terminal() {
+            true => self.print_bytes(&printable::filter(&line::with_ending(text, "\n"), false)),
+            false => self.print_bytes(text),
+        }
+    }
+
+    fn print_bytes(&mut self, text: &str) -> io::Result<()> {
         self.output.flush()?;
         let mut plain = io::stdout().lock();
         plain.write_all(text.as_bytes())?;
@@ -156,7 +173,7 @@ impl Console {
         }
         self.denied_count += usize::from(severity != diagnostic.code.severity);
         match source {
-            Some(source) => self.note(&render::render_as(source, diagnostic, severity, self.error_color)),
+            Some(source) => self.line(&render::render_as(source, diagnostic, severity, self.error_color)),
             None => {
                 self.titled(&format!("error[{}]", diagnostic.code.id), &diagnostic.message);
                 if let Some(help) = &diagnostic.help {
@@ -181,7 +198,15 @@ impl Console {
         self.titled("error", message);
     }
 
+    /// Like [`Console::problem`], followed by a line of help.
+    #[cfg(feature = "distributed")]
+    pub(super) fn problem_with_help(&mut self, message: &str, help: &str) {
+        self.problem(message);
+        self.line(&format!("  = help: {}", printable::escape(help)));
+    }
+
     fn titled(&mut self, title: &str, message: &str) {
+        let message = printable::escape(message);
         match self.error_color {
             true => self.line(&format!("\x1b[1;91m{title}\x1b[0m\x1b[1m: {message}\x1b[0m")),
             false => self.line(&format!("{title}: {message}")),
@@ -191,12 +216,12 @@ impl Console {
     /// Prints a line to standard error, unless a document is wanted.
     pub(super) fn note(&mut self, line: &str) {
         if self.kept.is_none() {
-            self.line(line);
+            self.line(&printable::escape(line));
         }
     }
 
     fn line(&mut self, line: &str) {
-        let _ = writeln!(self.error, "{line}");
+        let _ = writeln!(self.error, "{}", printable::filter(line, self.error_color));
         let _ = self.error.flush();
     }
 }

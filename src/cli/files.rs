@@ -13,6 +13,7 @@ pub(super) use paramcheck::report::reading::plain;
 use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::diagnostic::{Diagnostic, Label};
 use paramcheck_text::nearest::nearest;
+use paramcheck_text::printable;
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::Failure;
@@ -54,19 +55,7 @@ pub(super) fn is_same(one: &Path, other: &Path) -> bool {
 
 /// What to call `path` in messages.
 pub(super) fn name(path: &Path) -> String {
-    if is_stdin(path) { "<stdin>".to_owned() } else { printable(&path.display().to_string()) }
-}
-
-/// Control characters in a file's name must not reach the terminal.
-fn printable(text: &str) -> String {
-    let mut result = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character.is_control() {
-            true => result.extend(character.escape_default()),
-            false => result.push(character),
-        }
-    }
-    result
+    if is_stdin(path) { "<stdin>".to_owned() } else { printable::escape(&path.display().to_string()) }
 }
 
 /// Reads a text of at most `limit` bytes; `-` is standard input.

@@ -14,6 +14,7 @@ use paramcheck_rcheck::published::refused;
 use paramcheck_rcheck::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::SourceFile;
+use paramcheck_text::{line, printable};
 
 use super::args::FmtArguments;
 use super::console::Console;
@@ -34,7 +35,7 @@ pub(super) fn run(arguments: &FmtArguments, console: &mut Console) -> Result<Exi
     let given =
         if arguments.to.is_some() { Some("--to") } else { arguments.as_rcheck.then_some("--as-rcheck") };
     if let (Some(option), Some(other)) = (given, arguments.files.iter().find(|path| !is_rcheck(path))) {
-        let message = format!("{option}: `{}` is not in R-CHECK (.rcp)", other.display());
+        let message = format!("{option}: `{}` is not in R-CHECK (.rcp)", files::name(other));
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
     }
     let mut session = Session::new(style, console);
@@ -66,6 +67,10 @@ fn file(
     session: &mut Session<'_, (), Formatted>,
 ) -> Result<(), Failure> {
     let is_canonical = text == source.text;
+    let print = |text: &str, session: &mut Session<'_, (), Formatted>| match arguments.json {
+        true => Ok(()),
+        false => session.console.print_source(text),
+    };
     let mut output = None;
     if arguments.check {
         if !is_canonical {
@@ -74,11 +79,11 @@ fn file(
         }
     } else if arguments.diff {
         if !is_canonical {
-            session.lines(&diff(source, &text))?;
+            print(&diff(source, &text), session)?;
             session.raise(Exit::Violated);
         }
     } else if !arguments.write || files::is_stdin(path) {
-        session.lines(&text)?;
+        print(&text, session)?;
     } else if !is_canonical {
         match files::replace(path, &text) {
             Ok(()) => output = Some(source.name.clone()),
@@ -93,13 +98,16 @@ fn file(
     Ok(())
 }
 
-/// What would change, as `diff -u` prints it.
+/// The changes, as `diff -u` prints them. Line endings are kept and other control characters are escaped.
 fn diff(source: &SourceFile, canonical: &str) -> String {
     let new = format!("{} (canonical)", source.name);
-    TextDiff::from_lines(source.text.as_str(), canonical)
-        .unified_diff()
-        .header(&source.name, &new)
-        .to_string()
+    let diff = TextDiff::from_lines(source.text.as_str(), canonical);
+    let diff = diff.unified_diff().header(&source.name, &new).to_string();
+    let escaped = |line: &str| {
+        let (content, ending) = line.split_at(line.trim_end_matches(line::BREAKS).len());
+        printable::filter(content, false).into_owned() + ending
+    };
+    line::split_inclusive(&diff).map(escaped).collect()
 }
 
 /// The canonical text, or `None` with diagnostics printed: a text that can't be read completely would

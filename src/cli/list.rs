@@ -81,7 +81,7 @@ fn of_file(
                     error: None,
                     live: None,
                     check: Some(spec.name()),
-                    formula: spec.line(),
+                    formula: spec.text.clone(),
                 })
                 .collect(),
         );

@@ -1,19 +1,21 @@
 //! `paramcheck lsp`: a server for editors, on standard input and output.
 //!
-//! The protocol is the crate `language-server`'s; here are the streams, and the answers. A question comes
-//! from the server with the budget of a moment; the answer goes back as the words that checking prints.
+//! The crate `language-server` implements the protocol. For each property the server starts this program again,
+//! as the hidden command `paramcheck lsp-job`, which decides it within the limits and prints the result.
 
 mod labs;
 mod rcheck;
 
 use std::io::{self, BufReader};
+use std::process::Command;
+use std::time::Instant;
 
 use paramcheck::report::alone::{self, NoVerdict, STYLE, Words};
 use paramcheck::report::live::LiveQuestion;
 use paramcheck::report::processes::StepReport;
 use paramcheck::report::text::{self, plural};
 use paramcheck::report::{Answer as Word, Question, Step as StepOfTrace, build};
-use paramcheck_language_server::{Answer, Decider, Place, Settings, Step, Subject, serve};
+use paramcheck_language_server::{Answer, Job, Place, Settings, Step, Subject, serve};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
@@ -24,17 +26,25 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Options;
 use paramcheck_verdict::live::FairnessChoice;
 
-use super::args::LspArguments;
+use super::args::{LimitArguments, LspArguments};
 use super::console::Console;
 use super::exit::Exit;
-use super::explain;
+use super::watch::{Interrupt, Watch};
+use super::{api, explain};
 
-/// Runs the command.
+/// Runs the server.
 pub(super) fn run(arguments: &LspArguments, console: &mut Console) -> Exit {
-    let default = Settings::default();
-    let settings =
-        Settings { time_limit: arguments.time_limit.unwrap_or(default.time_limit), explain: explain::word };
-    match serve(BufReader::new(io::stdin()), io::stdout(), Box::new(Direct), settings) {
+    let time_limit = arguments.time_limit.unwrap_or(Settings::default().time_limit);
+    let memory_limit = arguments.memory_limit;
+    let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
+    let job = move || {
+        let mut command = Command::new(&program);
+        command.arg("lsp-job").arg(format!("--time-limit={}", time_limit.as_secs_f64()));
+        command.args(memory_limit.map(|mebibytes| format!("--memory-limit={mebibytes}")));
+        command
+    };
+    let settings = Settings { time_limit, explain: explain::word };
+    match serve(BufReader::new(io::stdin()), io::stdout(), job, settings) {
         Ok(()) => Exit::AllProved,
         Err(reason) => {
             console.problem(&format!("the editor's messages can't be followed: {reason}"));
@@ -43,23 +53,32 @@ pub(super) fn run(arguments: &LspArguments, console: &mut Console) -> Exit {
     }
 }
 
-/// The direct engine and the explorer, with their defaults.
-struct Direct;
+/// Runs one job of the server. The process ends as soon as its standard input does, so it cannot outlive the
+/// server.
+pub(super) fn run_job(limits: &LimitArguments, console: &mut Console) -> Exit {
+    let watch = Watch::new(Interrupt::install(), Instant::now(), limits, false);
+    let Some(job) = api::read(true).ok().and_then(|line| serde_json::from_str::<Job>(&line).ok()) else {
+        console.problem("`lsp-job` expects a job from `paramcheck lsp` on standard input");
+        return Exit::InputError;
+    };
+    watch.interrupt.start();
+    api::print(&watch.run("", |budget| job.run(|subject, property| decide(subject, property, &budget))));
+    Exit::AllProved
+}
 
-impl Decider for Direct {
-    fn decide(&self, subject: &Subject<'_>, question: usize, budget: &Budget) -> Option<Answer> {
-        match *subject {
-            Subject::Rewriting { system, errors } => match errors.get(question) {
-                Some(error) => rewriting(system, error, budget),
-                None => live(system, system.lives.get(question - errors.len())?, budget),
-            },
-            Subject::Process { name, system } => process(name, system, question, budget),
-            Subject::Rcheck { name, text, system } => {
-                rcheck::answer(&SourceFile::new(name, text), system, question, budget)
-            }
-            Subject::Agents { name, text, system } => {
-                labs::answer(&SourceFile::new(name, text), system, question, budget)
-            }
+/// Decides a property with the direct engine or the explorer, and their default options.
+fn decide(subject: &Subject<'_>, property: usize, budget: &Budget) -> Option<Answer> {
+    match *subject {
+        Subject::Rewriting { system, errors } => match errors.get(property) {
+            Some(error) => rewriting(system, error, budget),
+            None => live(system, system.lives.get(property - errors.len())?, budget),
+        },
+        Subject::Process { name, system } => process(name, system, property, budget),
+        Subject::Rcheck { name, text, system } => {
+            rcheck::answer(&SourceFile::new(name, text), system, property, budget)
+        }
+        Subject::Agents { name, text, system } => {
+            labs::answer(&SourceFile::new(name, text), system, property, budget)
         }
     }
 }
@@ -72,7 +91,7 @@ fn rewriting(system: &System, error: &NamedError, budget: &Budget) -> Option<Ans
     let steps =
         question.trace.iter().flatten().map(|step| Step { text: text::step(step), place: place(step) });
     Some(Answer {
-        verdict: question.verdict.word(),
+        verdict: question.verdict.word().to_owned(),
         title: title(&question),
         steps: steps.collect(),
         text: text::question(&question, "", &STYLE),
@@ -91,7 +110,7 @@ fn live(system: &System, live: &NamedLive, budget: &Budget) -> Option<Answer> {
     let remark = if question.remarks.is_empty() { "" } else { ", with a remark" };
     let steps = question.lasso.iter().flat_map(|lasso| &lasso.trace);
     Some(Answer {
-        verdict: question.verdict.word(),
+        verdict: question.verdict.word().to_owned(),
         title: format!(
             "{start} {}{remark} ({})",
             text::live::summary(&question),
@@ -152,14 +171,13 @@ fn worded(words: Words, loop_start: Option<usize>, steps: Vec<Step>) -> Answer {
     let verdict = words.verdict.word();
     let colon = if words.verdict == Word::Unknown || loop_start.is_some() { ":" } else { "" };
     let title = format!("{verdict}{colon} {} ({})", words.summary, text::time(words.time_ms));
-    Answer { verdict, title, steps, text: words.text }
+    Answer { verdict: verdict.to_owned(), title, steps, text: words.text }
 }
 
 /// What is said where there is no verdict: of a bug, nothing.
 fn unanswered(reason: NoVerdict) -> Option<Answer> {
     let NoVerdict::NoStart(diagnostic) = reason else { return None };
-    let title = format!("unknown: {}", diagnostic.message);
-    Some(Answer { verdict: Word::Unknown.word(), text: format!("{title}\n"), title, steps: Vec::new() })
+    Some(Answer::unknown(&diagnostic.message))
 }
 
 /// A step of a run in a line: `tau (vote)  COORD, WORKER`.

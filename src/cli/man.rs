@@ -15,7 +15,8 @@ pub(super) fn run(console: &mut Console) -> Result<Exit, Failure> {
     let mut program = Arguments::command();
     // So that a command knows what it is called in full.
     program.build();
-    let commands = program.get_subcommands().filter(|command| !is_help(command)).cloned();
+    let commands =
+        program.get_subcommands().filter(|command| !is_help(command) && !command.is_hide_set()).cloned();
     let mut pages = Vec::new();
     for command in std::iter::once(program.clone()).chain(commands) {
         let title = command.get_display_name().unwrap_or("paramcheck").to_owned();

@@ -17,6 +17,7 @@ use paramcheck::report::simulated::CommandReport;
 use paramcheck::simulate::{Effect, Narrated, Reaction, Simulator, Walk};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::printable;
 use serde::Serialize;
 
 use super::args::StepArguments;
@@ -168,8 +169,8 @@ fn obey<D: Driven>(
 /// A line as it is printed again: its beginning, in case it is no command at all, and nothing that a terminal
 /// would obey.
 fn echo(line: &str) -> String {
-    let shown = line.trim().chars().take(MAX_ECHO_LENGTH);
-    shown.map(|one| if one.is_control() { char::REPLACEMENT_CHARACTER } else { one }).collect()
+    let shown: String = line.trim().chars().take(MAX_ECHO_LENGTH).collect();
+    printable::replace(&shown, char::REPLACEMENT_CHARACTER)
 }
 
 /// The next line without its end; `None` at the end of the input. Of a line that is too long only the

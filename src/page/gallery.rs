@@ -8,6 +8,7 @@ use itertools::Itertools;
 use serde::Serialize;
 
 use super::Model;
+use paramcheck_text::line;
 
 /// The most characters of a description that is taken from a comment.
 const MAX_DESCRIPTION: usize = 200;
@@ -56,7 +57,7 @@ impl Gallery {
         let mut others: Vec<Example> = models.into_iter().map(Example::of).collect();
         others.sort_by(|one, other| (&one.topic, &one.path).cmp(&(&other.topic, &other.path)));
         let (mut models, mut topic) = (Vec::new(), title);
-        for line in index.lines() {
+        for line in line::split(index) {
             topic = line.strip_prefix("## ").unwrap_or(topic);
             if let Some((path, shows)) = row(line)
                 && let Some(found) = others.iter().position(|example| example.path == path)
@@ -78,7 +79,8 @@ fn row(line: &str) -> Option<(&str, &str)> {
 
 /// Of the comment that `text` begins with.
 fn first_sentence(text: &str) -> String {
-    let comment = text.lines().map_while(|line| line.strip_prefix("//").or_else(|| line.strip_prefix('#')));
+    let comment =
+        line::split(text).map_while(|line| line.strip_prefix("//").or_else(|| line.strip_prefix('#')));
     let paragraph = comment.map(str::trim).take_while(|line| !line.is_empty()).join(" ");
     let sentence = paragraph.split(". ").next().unwrap_or_default();
     sentence.trim_end_matches('.').chars().take(MAX_DESCRIPTION).collect()

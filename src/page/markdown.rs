@@ -5,6 +5,7 @@
 use itertools::Itertools;
 
 use super::{Answered, Evidence, Reported};
+use paramcheck_text::printable::is_control;
 
 /// The report about these models.
 pub fn markdown(models: &[Reported]) -> String {
@@ -76,8 +77,10 @@ fn list(items: impl Iterator<Item = String>) -> String {
 fn prose(text: &str) -> String {
     let parts = text.split('`').collect_vec();
     let shown = parts.iter().enumerate().map(|(index, part)| {
-        let is_code =
-            index % 2 == 1 && index + 1 < parts.len() && !part.is_empty() && !part.contains(['|', '\n', '<']);
+        let is_code = index % 2 == 1
+            && index + 1 < parts.len()
+            && !part.is_empty()
+            && !part.contains(|sign| matches!(sign, '|' | '<') || is_control(sign));
         if is_code { format!("`{part}`") } else { plain(part) }
     });
     shown.collect()
@@ -90,7 +93,7 @@ fn plain(text: &str) -> String {
         if "\\`*_[]<|&~$".contains(sign) {
             escaped.push('\\');
         }
-        escaped.push(if sign.is_control() { ' ' } else { sign });
+        escaped.push(if is_control(sign) { ' ' } else { sign });
     }
     escaped
 }

@@ -13,6 +13,7 @@ use paramcheck_model::syntax::ast::Item;
 use paramcheck_model::syntax::parser::parse;
 use paramcheck_model::system::System;
 use paramcheck_process::show;
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 use super::{Refusal, Subject};
@@ -39,14 +40,14 @@ pub struct Question {
 /// All questions of a subject.
 pub(super) fn all(subject: &Subject) -> Vec<Question> {
     let text = &subject.source().text;
-    let breaks: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
+    let starts: Vec<usize> = line::starts(text).collect();
     let (mut questions, mut ids) = (Vec::new(), FxHashSet::default());
     let mut add = |kind, name: &str, formula: String, span: Option<Span>| {
         let mut id = name.to_owned();
         while !ids.insert(id.clone()) {
             id.push('\'');
         }
-        let line = span.map(|span| breaks.partition_point(|&at| at < span.start) + 1);
+        let line = span.map(|span| starts.partition_point(|&at| at <= span.start) + 1);
         questions.push(Question {
             id,
             name: name.to_owned(),

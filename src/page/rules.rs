@@ -7,6 +7,7 @@ use paramcheck_model::rule::{InteractionId, Rule};
 use paramcheck_model::syntax::ast::{Body, Item};
 use paramcheck_model::syntax::parse;
 use paramcheck_text::index::Idx;
+use paramcheck_text::line;
 use paramcheck_text::source::SourceFile;
 
 /// The rules of a text.
@@ -37,7 +38,7 @@ impl<'a> WrittenRules<'a> {
     pub(super) fn text(&self, rule: &Rule) -> Option<String> {
         let (head, body) = self.rules.get(&rule.label)?;
         let body = self.source.text.get(body.span.start..body.span.end)?;
-        Some(format!("{head} <- {}", body.lines().map(str::trim).join("\n  ")))
+        Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
     }
 
     /// The line of an interaction; that of its rule, where links stand for several.

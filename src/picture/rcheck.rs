@@ -13,7 +13,9 @@ use crate::report::rcheck::{LOCATION, RcheckStep, assignments, value_lines};
 use crate::report::text::plural;
 use paramcheck_rcheck::model::{Agent, BROADCAST, System};
 use paramcheck_rcheck::semantics::step::{Executed, Message};
+use paramcheck_rcheck::vocabulary::Rcheck;
 use paramcheck_text::index::Idx;
+use paramcheck_text::reading::excerpt;
 use paramcheck_verdict::rcheck::{End, Run};
 
 /// The longest line above or below a chart, in letters.
@@ -46,10 +48,9 @@ fn automaton(agent: &Agent, text: &str) -> Automaton {
     let commands = || agent.commands.iter().enumerate();
     let written = |at: usize| {
         let command = &agent.commands[at];
-        let whole = text.get(command.span.start..command.span.end).unwrap_or_default();
+        let whole = excerpt(Rcheck::default(), text, command.span);
         let label = command.label.as_deref().unwrap_or_default();
-        let rest = whole.strip_prefix(label).unwrap_or(whole).trim_start().trim_start_matches(':');
-        itertools::join(rest.split_whitespace(), " ")
+        whole.strip_prefix(label).unwrap_or(&whole).trim_start_matches([' ', ':']).to_owned()
     };
     let state = |location: usize| {
         let leaving = commands().filter(|(_, one)| one.source == location).map(|(at, _)| written(at));

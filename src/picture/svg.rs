@@ -7,6 +7,7 @@ use std::fmt::Write;
 
 use super::font;
 use super::geometry::{Area, Curve, Point, point};
+use paramcheck_text::printable::is_control;
 
 /// The font of all texts.
 const FAMILY: &str = "Helvetica, Arial, 'Liberation Sans', sans-serif";
@@ -59,7 +60,7 @@ fn number(value: f64) -> String {
 
 /// `text` as character data or in quotes. Characters that XML does not have become U+FFFD.
 pub(super) fn escaped(text: &str) -> String {
-    let is_allowed = |letter: char| !letter.is_control() && !matches!(letter, '\u{fffe}' | '\u{ffff}');
+    let is_allowed = |letter: char| !is_control(letter) && !matches!(letter, '\u{fffe}' | '\u{ffff}');
     let allowed = text.chars().map(|letter| match letter {
         '\t' | '\n' => letter,
         letter if is_allowed(letter) => letter,

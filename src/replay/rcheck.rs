@@ -14,6 +14,9 @@ use paramcheck_rcheck::model::{InstanceId, System};
 use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, initial_values};
 use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_rcheck::semantics::step::{Halt, State, Step, steps};
+use paramcheck_rcheck::vocabulary::Rcheck;
+use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
 use paramcheck_verdict::rcheck::{End, Fairness, Run, RunStep};
 
 /// Where a run leaves the rules, and why.
@@ -148,12 +151,13 @@ fn violation(system: &System, document: &RcheckTrace, run: &Run) -> Result<Strin
 fn violated(system: &System, check: &str, text: Option<&str>, run: &Run) -> Result<String, String> {
     let spec = system.specs.iter().find(|spec| spec.name() == check);
     let spec = spec.ok_or_else(|| format!("the model has no `{check}`"))?;
-    let dense = |text: &str| text.split_whitespace().collect::<String>();
+    // Older traces have the text with its comments.
+    let dense = |text: &str| excerpt(Rcheck::default(), text, Span::new(0, text.len())).replace(' ', "");
     if text.is_some_and(|text| dense(text) != dense(&spec.text)) {
-        return Err(format!("{check} is another property in the model: {}", spec.line()));
+        return Err(format!("{check} is another property in the model: {}", spec.text));
     }
     match run.truth(system, spec)? {
-        Truth::False => Ok(format!("violates {check} ({})", spec.line())),
+        Truth::False => Ok(format!("violates {check} ({})", spec.text)),
         Truth::Open => Err(format!("it has not violated {check} yet")),
         Truth::True => Err(format!("it satisfies {check}")),
     }

@@ -5,6 +5,7 @@
 //! for readers is `docs/json.md`). [`read`] takes such a document. Whether it fits a model is found out by
 //! [`replay::candidate`](crate::replay::candidate()). Keys that are not known are ignored.
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::report::kind::Kind;
@@ -92,6 +93,6 @@ pub fn read(text: &SourceFile) -> Result<CandidateDocument, Diagnostic> {
 }
 
 /// `text` as a `T`, or the message that gives the place where it is none.
-fn parse<'a, T: Deserialize<'a>>(text: &'a SourceFile) -> Result<T, Diagnostic> {
+fn parse<T: DeserializeOwned>(text: &SourceFile) -> Result<T, Diagnostic> {
     reading::read(text, &BAD_CANDIDATE, "candidate", "docs/json.md")
 }

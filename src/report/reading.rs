@@ -2,23 +2,36 @@
 //!
 //! Their contents are up to the caller: [`trace`](super::trace), and the certificates of `certify`.
 
-use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
+use paramcheck_text::printable;
 use paramcheck_text::source::{SourceFile, Span};
 
-/// `text` as a `T`, called `noun` in messages; `page` is where its form is described.
+/// `text` as a `T`, called `noun` in messages; `page` is where its form is described. Control
+/// characters in its strings become spaces, so that any string may be quoted in a message.
 ///
 /// # Errors
 /// The message, of kind `code`, that gives the place where it is none.
-pub fn read<'a, T: Deserialize<'a>>(
-    text: &'a SourceFile,
+pub fn read<T: DeserializeOwned>(
+    text: &SourceFile,
     code: Code,
     noun: &str,
     page: &str,
 ) -> Result<T, Diagnostic> {
-    serde_json::from_str(&text.text).map_err(|error| {
+    read_json(&printable::blank_json(&text.text), text, code, noun, page)
+}
+
+/// Like [`read`], but parses `json`, which has the same offsets as `text`, and leaves its strings as they are.
+pub(crate) fn read_json<T: DeserializeOwned>(
+    json: &str,
+    text: &SourceFile,
+    code: Code,
+    noun: &str,
+    page: &str,
+) -> Result<T, Diagnostic> {
+    serde_json::from_str(json).map_err(|error| {
         let reason = error.to_string();
         // The place is shown below the message.
         let reason = reason.rsplit_once(" at line ").map_or(reason.as_str(), |(reason, _)| reason);

@@ -208,7 +208,8 @@ impl ShardDocument {
             let what = format!("was written by version {}, and this is {ours}", theirs.escape_debug());
             return refuse(&what, "run all shards and `merge` with one version of paramcheck");
         }
-        let document: ShardDocument = reading::read(text, &UNREADABLE, noun, page)?;
+        // `merge` must reproduce the strings exactly; its summary escapes them.
+        let document: ShardDocument = reading::read_json(&text.text, text, &UNREADABLE, noun, page)?;
         if !document.sum().is_ok_and(|sum| sum == document.checksum) {
             return refuse("was changed after it was written: its checksum is wrong", "run this shard again");
         }

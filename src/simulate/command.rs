@@ -1,6 +1,7 @@
 //! The simulator's commands: from a line to a command.
 
 use paramcheck_text::nearest::nearest;
+use paramcheck_text::printable;
 
 /// No command takes more steps at once.
 pub const MAX_STEPS: usize = 1_000_000;
@@ -169,6 +170,6 @@ fn alone(command: Command, word: &str, rest: &str) -> Result<Command, String> {
 
 /// What was typed, fit for a message.
 fn shortened(word: &str) -> String {
-    let shown: String = word.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).take(40).collect();
+    let shown = printable::replace(&word.chars().take(40).collect::<String>(), char::REPLACEMENT_CHARACTER);
     if word.chars().count() > 40 { shown + "…" } else { shown }
 }

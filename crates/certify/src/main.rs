@@ -22,6 +22,7 @@ use paramcheck_model::syntax::parser::{parse_error_definition, parse_live_defini
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::{Diagnostic, render::render};
 use paramcheck_text::limits::Budget;
+use paramcheck_text::printable::{blank_json, escape};
 use paramcheck_text::source::SourceFile;
 
 const HELP: &str = "\
@@ -78,7 +79,9 @@ fn certify(
     fairness: Option<&OsStr>,
 ) -> Result<(u8, String), String> {
     let system = read_model(model)?;
-    let text = read(certificate)?;
+    let mut text = read(certificate)?;
+    // Messages quote its strings.
+    text.text = blank_json(&text.text).into_owned();
     let unreadable = |error| format!("error: `{}` is no certificate: {error}", text.name);
     if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_) })) {
         let certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
@@ -176,7 +179,7 @@ fn define(system: &System, text: &str) -> Result<NamedError, String> {
 }
 
 fn read(path: &Path) -> Result<SourceFile, String> {
-    let name = path.display().to_string();
+    let name = escape(&path.display().to_string());
     match std::fs::read_to_string(path) {
         Ok(text) => Ok(SourceFile::new(name, text.strip_prefix('\u{feff}').unwrap_or(&text))),
         Err(error) => Err(format!("error: cannot read `{name}`: {error}")),

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 /// Where each process listens. There is at least one.
@@ -21,7 +22,7 @@ impl Hosts {
                 .help("write one line for each process, as in `10.0.0.1:2101` or `left.example.org:2101`")
         };
         let (mut addresses, mut offset) = (Vec::new(), 0);
-        for line in text.split_inclusive('\n') {
+        for line in line::split_inclusive(text) {
             let start = offset + line.len() - line.trim_start().len();
             offset += line.len();
             let address = line.split('#').next().unwrap_or_default().trim().to_owned();

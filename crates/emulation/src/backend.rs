@@ -134,7 +134,11 @@ impl Output {
         let of = |text: &str| {
             let lines: Vec<&str> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
             let last = lines.get(lines.len().saturating_sub(LINES)..).unwrap_or_default().join("; ");
-            let shown: String = last.chars().filter(|letter| !letter.is_control()).take(MAX_SHOWN).collect();
+            let shown: String = last
+                .chars()
+                .filter(|letter| !paramcheck_text::printable::is_control(*letter))
+                .take(MAX_SHOWN)
+                .collect();
             shown
         };
         match of(&self.stderr) {

@@ -6,6 +6,7 @@
 use super::parser::parse;
 use super::print::{Source, written};
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::line::keep_endings;
 
 /// The canonical form of a text.
 ///
@@ -16,5 +17,5 @@ pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }
-    Ok(written(&parsed.file, Source { text, comments: &parsed.comments }))
+    Ok(keep_endings(text, &written(&parsed.file, Source { text, comments: &parsed.comments })))
 }

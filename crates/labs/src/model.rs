@@ -18,9 +18,11 @@ use std::collections::BTreeSet;
 
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use crate::number::Width;
+use crate::vocabulary::Labs;
 
 define_index! {
     /// A kind of agents; kinds are in alphabetical order.
@@ -542,10 +544,7 @@ pub struct Property {
 impl Property {
     /// What it demands as written in `text`, in one line and without comments.
     pub fn text(&self, text: &str) -> String {
-        let demand = text.get(self.demand.start..self.demand.end).unwrap_or_default();
-        let lines = demand.lines().map(|line| line.split('#').next().unwrap_or_default());
-        let words: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
-        words.join(" ").trim_start_matches(['=', ':', ' ']).to_owned()
+        excerpt(Labs, text, self.demand).trim_start_matches(['=', ':', ' ']).to_owned()
     }
 }
 

@@ -11,18 +11,20 @@ use paramcheck_model::system::System;
 use paramcheck_process::{ast as process_ast, model as process_model, parser as process_parser};
 use paramcheck_rcheck::{ast as rcheck_ast, model as rcheck_model, parser as rcheck_parser};
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::TOO_LARGE;
 use paramcheck_text::reading::Comment;
 use paramcheck_text::source::Span;
 
+use crate::answer::Subject;
 use crate::document::Language;
 use crate::index::{Index, index_process, index_rcheck, index_rewriting};
 use crate::words::{Word, words};
 
 mod labs;
 
-/// Rewriting systems with more rules are not decided as one types: what is to be interrupted by the next key
-/// must look up from its work now and then, and the preparations of a question do not.
-const MAX_DECIDED_RULES: usize = 2_000;
+/// The maximum size of a document that is analyzed. Analysis runs in the server itself, and its time and memory
+/// grow with the text.
+const MAX_DOCUMENT_BYTES: usize = 1 << 20;
 
 /// What a text means.
 pub(crate) struct Analysis {
@@ -53,6 +55,12 @@ pub(crate) struct Question {
 impl Analysis {
     /// Reads a text.
     pub(crate) fn new(text: &str, language: Language) -> Self {
+        if text.len() > MAX_DOCUMENT_BYTES {
+            let message = format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20);
+            let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
+                .help("it is not analyzed in the editor: run `paramcheck` on the file");
+            return Analysis { diagnostics: vec![too_large], ..Analysis::new("", language) };
+        }
         let (words, comments) = words(text, language);
         if language == Language::Labs {
             return labs::analysis(text, words, comments);
@@ -114,13 +122,30 @@ impl Analysis {
         }
     }
 
+    /// Calls `decide` with the system, unless the text has errors. `name` is the name of the document.
+    pub(crate) fn with_subject<T>(
+        &self,
+        name: &str,
+        decide: impl FnOnce(&Subject<'_>) -> Option<T>,
+    ) -> Option<T> {
+        match &self.meaning {
+            Meaning::Rewriting { system, .. } => {
+                let system = system.as_deref()?;
+                decide(&Subject::Rewriting { system, errors: &errors(system) })
+            }
+            Meaning::Process { system, .. } => decide(&Subject::Process { name, system: system.as_deref()? }),
+            Meaning::Agents { system, text, .. } => {
+                decide(&Subject::Agents { name, text, system: system.as_deref()? })
+            }
+            Meaning::Rcheck { system, text, .. } => {
+                decide(&Subject::Rcheck { name, text, system: system.as_deref()? })
+            }
+        }
+    }
+
     /// Why nothing is decided, in words, where that is so; `FILE` stands for the document's name.
     pub(crate) fn undecided(&self) -> Option<String> {
-        let is_too_large = self.rewriting().is_some_and(|(_, system)| system.rules.len() > MAX_DECIDED_RULES);
         match &self.meaning {
-            _ if is_too_large => {
-                Some("too many rules to be decided as you type: call `paramcheck` on this file".to_owned())
-            }
             Meaning::Agents { tree, .. } => labs::undecided(tree),
             _ => None,
         }
@@ -128,7 +153,7 @@ impl Analysis {
 }
 
 /// The errors asked about: `deadlock`, and those of the system.
-pub(crate) fn errors(system: &System) -> Vec<NamedError> {
+fn errors(system: &System) -> Vec<NamedError> {
     std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()
 }
 

@@ -1,22 +1,15 @@
-//! Answers to the questions of a document, and who gives them.
+//! Results for the properties of a document.
 //!
-//! A [`Subject`] and the number of a question go to a [`Decider`], an [`Answer`] comes back: words for the
-//! line over the question, for a window, and the steps of a trace with their places in the model.
+//! A [`Subject`] and the index of a property go to an engine, and an [`Answer`] comes back: a title for the line
+//! above the property, the full text, and the steps of a counterexample with their places in the model.
 
 use paramcheck_labs::model::System as LabsSystem;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_process::model::System as ProcessSystem;
 use paramcheck_rcheck::model::System as RcheckSystem;
-use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
-
-/// Who answers questions.
-pub trait Decider: Send + Sync {
-    /// The answer to the question of this number; `None` where there is none because of a bug, or because the
-    /// budget was interrupted.
-    fn decide(&self, subject: &Subject<'_>, question: usize, budget: &Budget) -> Option<Answer>;
-}
+use serde::{Deserialize, Serialize};
 
 /// What questions are about.
 #[derive(Clone, Copy, Debug)]
@@ -56,10 +49,10 @@ pub enum Subject<'a> {
 }
 
 /// The answer to a question.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
     /// `proved`, `violated` or `unknown`.
-    pub verdict: &'static str,
+    pub verdict: String,
     /// The answer in a few words, which begin with the verdict.
     pub title: String,
     /// The whole answer, as the command line prints it.
@@ -68,8 +61,16 @@ pub struct Answer {
     pub steps: Vec<Step>,
 }
 
+impl Answer {
+    /// Creates the verdict `unknown` with this reason.
+    pub fn unknown(reason: &str) -> Self {
+        let title = format!("unknown: {reason}");
+        Answer { verdict: "unknown".to_owned(), text: format!("{title}\n"), title, steps: Vec::new() }
+    }
+}
+
 /// A step of a trace.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     /// What happens.
     pub text: String,
@@ -78,7 +79,7 @@ pub struct Step {
 }
 
 /// A place in a model, by names.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Place {
     /// An interaction of a rule.
     Interaction {
@@ -104,7 +105,15 @@ pub enum Place {
         agents: Vec<String>,
     },
     /// This part of the text.
-    Text(Span),
+    Text(#[serde(with = "SpanFields")] Span),
     /// It is written nowhere.
     Nowhere,
+}
+
+/// The serialized form of a [`Span`].
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Span")]
+struct SpanFields {
+    start: usize,
+    end: usize,
 }

@@ -5,6 +5,7 @@
 //! them by what is typed.
 
 use lsp_types::{CompletionItem, CompletionItemKind, Position};
+use paramcheck_text::line::BREAKS;
 use paramcheck_text::reading::Comment;
 
 use crate::analysis::Analysis;
@@ -23,7 +24,8 @@ pub(crate) fn complete(document: &mut Document, position: Position) -> Vec<Compl
     let offset = document.offset(position);
     let is_in_comment = |one: &Comment| one.span.start < offset && offset <= one.span.end;
     // Blanks at the end of a line do not belong to the comment before them.
-    let line = document.text.get(..offset).and_then(|before| before.rsplit('\n').next()).unwrap_or_default();
+    let line =
+        document.text.get(..offset).and_then(|before| before.rsplit(BREAKS).next()).unwrap_or_default();
     let is_behind_hash = document.language == Language::Labs && line.contains('#');
     if is_behind_hash || analysis.comments.iter().any(is_in_comment) {
         return Vec::new();

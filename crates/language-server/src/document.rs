@@ -9,12 +9,13 @@ use lsp_types::{Position, Range, TextDocumentContentChangeEvent};
 use paramcheck_model::ENDINGS;
 use paramcheck_process::Language as ProcessLanguage;
 use paramcheck_text::source::Span;
+use serde::{Deserialize, Serialize};
 
 use crate::analysis::Analysis;
 use crate::positions::{Encoding, Lines};
 
 /// The language of a document.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Language {
     /// Rewriting systems, `.rws`, and `.rs` for ever.
     Rewriting,

@@ -4,6 +4,7 @@
 //! thing that is only defined, and not lowered, is what is written.
 
 use lsp_types::{Hover, HoverContents, MarkupContent, MarkupKind, Position};
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 use crate::analysis::Meaning;
@@ -145,7 +146,7 @@ fn around(text: &str, offset: usize) -> Span {
 
 /// A block of code.
 fn code(language: &str, text: &str) -> String {
-    let mut lines: Vec<&str> = text.lines().take(MAX_CODE_LINES + 1).collect();
+    let mut lines: Vec<&str> = line::split(text).take(MAX_CODE_LINES + 1).collect();
     if lines.len() > MAX_CODE_LINES {
         lines.truncate(MAX_CODE_LINES);
         lines.push("…");

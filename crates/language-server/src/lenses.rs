@@ -71,13 +71,12 @@ pub(crate) fn shown(document: &mut Document, worker: &Worker) -> Vec<(Question, 
 pub(crate) fn lenses(document: &mut Document, uri: &Uri, worker: &Worker) -> Vec<CodeLens> {
     let analysis = document.analysis();
     if let Some(reason) = analysis.undecided() {
-        let most = if analysis.rewriting().is_some() { 1 } else { MAX_UNDECIDED };
         let lens = |question: Question| {
             let title = reason.replace("FILE", document.name());
             let command = Command { title, command: String::new(), arguments: None };
             CodeLens { range: document.range(question.span), command: Some(command), data: None }
         };
-        return analysis.questions().into_iter().take(most).map(lens).collect();
+        return analysis.questions().into_iter().take(MAX_UNDECIDED).map(lens).collect();
     }
     let shown = shown(document, worker);
     shown.into_iter().map(|(question, shown)| lens(document, uri, &analysis, &question, &shown)).collect()
@@ -115,7 +114,7 @@ fn trace<'a>(
     Trace {
         uri: &document.uri,
         name: &question.name,
-        verdict: answer.verdict,
+        verdict: &answer.verdict,
         title: &answer.title,
         text: &answer.text,
         range,

@@ -6,27 +6,20 @@
 //! these. All languages are served: rewriting systems, CCS, choreographies,
 //! agents of LAbS and R-CHECK.
 //!
-//! Nothing is decided here: whoever starts the server hands in a [`Decider`], and its [`Answer`]s are shown
-//! over the questions of a document. It works in a thread of its own, and is interrupted by the next key. No
-//! file is opened: the editor has them.
+//! Nothing is decided here. Each property is a [`Job`] for a child process, whose command the caller provides, and
+//! its [`Answer`] is shown above the property. A process can be killed at the next edit or at a limit, and its
+//! crash does not affect the server. No file is opened: the editor has them.
 //!
 //! # Example
 //!
 //! ```
-//! use paramcheck_language_server::{Answer, Decider, Settings, Subject, serve};
-//! use paramcheck_text::limits::Budget;
+//! use paramcheck_language_server::{Settings, serve};
 //!
-//! struct NoAnswers;
-//! impl Decider for NoAnswers {
-//!     fn decide(&self, _: &Subject<'_>, _: usize, _: &Budget) -> Option<Answer> {
-//!         None
-//!     }
-//! }
-//!
+//! let job = || std::process::Command::new("my-checker");
 //! let message = |text: &str| format!("Content-Length: {}\r\n\r\n{text}", text.len());
 //! let input = message(r#"{"jsonrpc":"2.0","id":1,"method":"shutdown"}"#)
 //!     + &message(r#"{"jsonrpc":"2.0","method":"exit"}"#);
-//! let ended = serve(std::io::Cursor::new(input), std::io::sink(), Box::new(NoAnswers), Settings::default());
+//! let ended = serve(std::io::Cursor::new(input), std::io::sink(), job, Settings::default());
 //! assert_eq!(ended, Ok(()));
 //! ```
 
@@ -38,6 +31,7 @@ mod document;
 mod format;
 mod hover;
 mod index;
+mod job;
 mod lenses;
 mod navigation;
 mod places;
@@ -49,5 +43,6 @@ mod transport;
 mod words;
 mod worker;
 
-pub use answer::{Answer, Decider, Place, Step, Subject};
+pub use answer::{Answer, Place, Step, Subject};
+pub use job::Job;
 pub use server::{Settings, serve};

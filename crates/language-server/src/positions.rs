@@ -5,6 +5,7 @@
 //! before it.
 
 use lsp_types::{Position, PositionEncodingKind, Range};
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 /// In what columns are counted.
@@ -46,28 +47,30 @@ impl Encoding {
 #[derive(Clone, Debug)]
 pub(crate) struct Lines {
     starts: Vec<usize>,
+    /// For each character outside ASCII, its offset and the number of bytes minus the number of columns up to
+    /// its end. This keeps [`Lines::position`] fast in a very long line.
+    wide: Vec<(usize, usize)>,
     encoding: Encoding,
 }
 
 impl Lines {
     /// The lines of `text`.
     pub(crate) fn new(text: &str, encoding: Encoding) -> Self {
-        let mut starts = vec![0];
-        let bytes = text.as_bytes();
-        for (position, &byte) in bytes.iter().enumerate() {
-            let ends_line = byte == b'\n' || byte == b'\r' && bytes.get(position + 1) != Some(&b'\n');
-            if ends_line {
-                starts.push(position + 1);
-            }
-        }
-        Lines { starts, encoding }
+        let starts = std::iter::once(0).chain(line::starts(text)).collect();
+        let mut excess = 0;
+        let wide =
+            text.char_indices().filter(|(_, character)| !character.is_ascii()).map(|(at, character)| {
+                excess += character.len_utf8() - encoding.width(character);
+                (at, excess)
+            });
+        Lines { starts, wide: wide.collect(), encoding }
     }
 
     /// What a line consists of, without its end.
     fn line<'a>(&self, text: &'a str, line: usize) -> &'a str {
         let start = self.starts.get(line).copied().unwrap_or(text.len());
         let end = self.starts.get(line + 1).copied().unwrap_or(text.len());
-        text.get(start..end).unwrap_or("").trim_end_matches(['\n', '\r'])
+        text.get(start..end).unwrap_or("").trim_end_matches(line::BREAKS)
     }
 
     /// The position of a byte.
@@ -75,10 +78,15 @@ impl Lines {
         let offset = offset.min(text.len());
         let line = self.starts.partition_point(|&start| start <= offset).saturating_sub(1);
         let start = self.starts.get(line).copied().unwrap_or(0);
-        let before =
-            self.line(text, line).char_indices().take_while(|(at, c)| start + at + c.len_utf8() <= offset);
-        let column: usize = before.map(|(_, character)| self.encoding.width(character)).sum();
+        let end = text.floor_char_boundary(offset.min(start + self.line(text, line).len()));
+        let column = self.columns_before(end) - self.columns_before(start);
         Position { line: number(line), character: number(column) }
+    }
+
+    /// Returns the number of columns before `offset`, in all lines together.
+    fn columns_before(&self, offset: usize) -> usize {
+        let earlier = &self.wide[..self.wide.partition_point(|&(at, _)| at < offset)];
+        offset - earlier.last().map_or(0, |&(_, excess)| excess)
     }
 
     /// The range of a span.

@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::mpsc::{self, TryRecvError};
 use std::thread;
@@ -21,7 +22,6 @@ use lsp_types::{
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::answer::Decider;
 use crate::diagnostics::diagnostics;
 use crate::document::{Document, Language};
 use crate::positions::Encoding;
@@ -37,7 +37,7 @@ const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);
 /// What whoever starts the server chooses.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// How long a question may take.
+    /// The time limit for one property. A child process that overruns it by a second is killed.
     pub time_limit: Duration,
     /// What a word of the field means, such as a kind of invariant; `None` for other words.
     pub explain: fn(&str) -> Option<String>,
@@ -64,16 +64,19 @@ type Answered = Result<Value, (ErrorCode, String)>;
 
 /// Serves one editor, until it says `exit` or its stream ends.
 ///
+/// `job_command` builds the command that decides one property; see [`Job`](crate::Job). No such process is left
+/// when this function returns.
+///
 /// # Errors
 /// Why the session ended in another way than by `shutdown`.
 pub fn serve(
     input: impl BufRead + Send + 'static,
     output: impl Write + Send + 'static,
-    decider: Box<dyn Decider>,
+    job_command: impl Fn() -> Command + Send + 'static,
     settings: Settings,
 ) -> Result<(), String> {
     let outgoing = Arc::new(Outgoing::new(output));
-    let worker = Worker::start(decider, Arc::clone(&outgoing), settings.time_limit);
+    let worker = Worker::start(job_command, Arc::clone(&outgoing), settings.time_limit);
     let (sender, receiver) = mpsc::channel();
     // The end of the program ends its wait for the next message.
     let spawned = thread::Builder::new().spawn(move || {
@@ -229,7 +232,7 @@ impl Server {
                 let found = diagnostics(document, &uri);
                 let analysis = document.analysis();
                 if analysis.undecided().is_none() {
-                    self.worker.ask(&document.uri, document.version, document.name(), &analysis);
+                    self.worker.ask(document, analysis.questions().len());
                 }
                 Some(PublishDiagnosticsParams::new(uri.clone(), found, Some(document.version)))
             }));

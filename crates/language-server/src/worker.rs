@@ -1,24 +1,21 @@
-//! Verdicts in the background: one thread that answers the questions of documents, one after the other.
+//! Verdicts in the background: a thread that has one property after another decided by a child process.
 //!
-//! In: analyses to be decided. Out: what is answered so far, and a request to the editor to ask again. A
-//! change of a document ends at once what is being decided about it; answers about an older version are
-//! dropped.
+//! Documents come in; the results so far go out, with a request to the editor to refresh its lenses. Documents
+//! take turns, so a hard one does not starve the others. An edit kills the process that works on that document and
+//! discards its results.
 
 use std::collections::VecDeque;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::process::Command;
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use paramcheck_text::limits::{Budget, Stop, StopSwitch};
 use rustc_hash::FxHashMap;
 
-use crate::analysis::{Analysis, Meaning, errors};
-use crate::answer::{Answer, Decider, Subject};
+use crate::answer::Answer;
+use crate::document::Document;
+use crate::job::{Job, Process};
 use crate::transport::Outgoing;
-
-/// The stack of the thread; as large as that of a program usually is.
-const STACK_BYTES: usize = 8 << 20;
 
 /// What there is to say about a question.
 #[derive(Clone, Debug, Default)]
@@ -38,20 +35,12 @@ struct Answers {
     given: Vec<Given>,
 }
 
-/// A document to be decided.
-struct Job {
-    uri: String,
-    version: i32,
-    name: String,
-    analysis: Arc<Analysis>,
-    switch: StopSwitch,
-}
-
 #[derive(Default)]
 struct State {
-    jobs: VecDeque<Job>,
-    /// The document that is being decided, and how to end that.
-    current: Option<(String, StopSwitch)>,
+    /// The next job of each waiting document, with the document's URI.
+    jobs: VecDeque<(String, Job)>,
+    /// The running process, with the URI of its document. Removing it cancels the job.
+    current: Option<(String, Process)>,
     answers: FxHashMap<String, Answers>,
     /// Whether the editor wants to be asked to ask again.
     is_refreshing: bool,
@@ -66,22 +55,30 @@ struct Shared {
 }
 
 impl Shared {
-    fn lock(&self) -> std::sync::MutexGuard<'_, State> {
+    fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The thread and what it has found.
+/// The thread and what it has found. Dropping it kills the running process.
 pub(crate) struct Worker(Arc<Shared>);
 
 impl Worker {
-    /// Starts the thread. Each question may take `time_limit`.
-    pub(crate) fn start(decider: Box<dyn Decider>, outgoing: Arc<Outgoing>, time_limit: Duration) -> Self {
+    /// Starts the thread. `command` builds the command of a child, and each child may take `time_limit`.
+    pub(crate) fn start(
+        command: impl Fn() -> Command + Send + 'static,
+        outgoing: Arc<Outgoing>,
+        time_limit: Duration,
+    ) -> Self {
         let shared = Shared { state: Mutex::default(), wake: Condvar::new(), outgoing, time_limit };
         let shared = Arc::new(shared);
         let worker = Arc::clone(&shared);
         // Without a thread there are no verdicts, and everything else.
-        let _ = thread::Builder::new().stack_size(STACK_BYTES).spawn(move || work(&worker, &*decider));
+        let _ = thread::Builder::new().spawn(move || {
+            loop {
+                run_next_job(&worker, command());
+            }
+        });
         Worker(shared)
     }
 
@@ -93,28 +90,27 @@ impl Worker {
     /// Ends what is being decided about a document, and forgets what was.
     pub(crate) fn cancel(&self, uri: &str) {
         let mut state = self.0.lock();
-        state.jobs.retain(|job| job.uri != uri);
+        state.jobs.retain(|(waiting, _)| waiting != uri);
         state.answers.remove(uri);
-        if let Some((current, switch)) = &state.current
-            && current == uri
-        {
-            switch.stop(Stop::Interrupted);
-        }
+        state.current.take_if(|(current, _)| current == uri);
     }
 
-    /// Has a version of a document decided, unless that is done.
-    pub(crate) fn ask(&self, uri: &str, version: i32, name: &str, analysis: &Arc<Analysis>) {
-        let count = analysis.questions().len();
+    /// Has the `count` properties of a document decided, unless that was asked for this version already.
+    pub(crate) fn ask(&self, document: &Document, count: usize) {
+        let Document { uri, version, language, text, .. } = document;
         let mut state = self.0.lock();
-        if state.answers.get(uri).is_some_and(|answers| answers.version == version) {
+        if state.answers.get(uri).is_some_and(|answers| answers.version == *version) {
             return;
         }
-        let answers = Answers { version, given: vec![Given::Waiting; count] };
-        state.answers.insert(uri.to_owned(), answers);
+        state.answers.insert(uri.clone(), Answers { version: *version, given: vec![Given::Waiting; count] });
         if count > 0 {
-            let (uri, name) = (uri.to_owned(), name.to_owned());
-            let switch = StopSwitch::default();
-            state.jobs.push_back(Job { uri, version, name, analysis: Arc::clone(analysis), switch });
+            let job = Job {
+                name: document.name().to_owned(),
+                language: *language,
+                text: text.to_string(),
+                property: 0,
+            };
+            state.jobs.push_back((uri.clone(), job));
             self.0.wake.notify_one();
         }
     }
@@ -127,68 +123,41 @@ impl Worker {
     }
 }
 
-/// Decides what comes, for ever: the thread ends with the program.
-fn work(shared: &Shared, decider: &dyn Decider) {
-    loop {
-        let mut state = shared.lock();
-        let job = loop {
-            match state.jobs.pop_front() {
-                Some(job) => break job,
-                None => state = shared.wake.wait(state).unwrap_or_else(PoisonError::into_inner),
+impl Drop for Worker {
+    fn drop(&mut self) {
+        *self.0.lock() = State::default();
+    }
+}
+
+/// Waits for a job, runs it as `command`, and publishes its result unless it was canceled.
+fn run_next_job(shared: &Shared, command: Command) {
+    let waited = shared.wake.wait_while(shared.lock(), |state| state.jobs.is_empty());
+    let mut state = waited.unwrap_or_else(PoisonError::into_inner);
+    let Some((uri, job)) = state.jobs.pop_front() else { return };
+    // The lock is held until the process is registered, so that no cancellation can miss it.
+    let answer = match Process::start(command) {
+        Ok((process, pipes)) => {
+            state.current = Some((uri.clone(), process));
+            drop(state);
+            let answer = pipes.decide(&job, shared.time_limit);
+            state = shared.lock();
+            if state.current.take().is_none() {
+                return;
             }
-        };
-        state.current = Some((job.uri.clone(), job.switch.clone()));
-        drop(state);
-        decide(shared, decider, &job);
-        shared.lock().current = None;
-    }
-}
-
-/// Answers the questions of a document.
-fn decide(shared: &Shared, decider: &dyn Decider, job: &Job) {
-    let count = job.analysis.questions().len();
-    let errors = job.analysis.rewriting().map(|(_, system)| errors(system)).unwrap_or_default();
-    let subject = match &job.analysis.meaning {
-        Meaning::Rewriting { system: Some(system), .. } => Subject::Rewriting { system, errors: &errors },
-        Meaning::Process { system: Some(system), .. } => Subject::Process { name: &job.name, system },
-        Meaning::Rcheck { system: Some(system), text, .. } => {
-            Subject::Rcheck { name: &job.name, text, system }
+            answer
         }
-        Meaning::Agents { system: Some(system), text, .. } => {
-            Subject::Agents { name: &job.name, text, system }
-        }
-        _ => return,
+        Err(error) => Some(Answer::unknown(&format!("cannot start a process to decide it: {error}"))),
     };
-    for question in 0..count {
-        // Evidence gets no time of its own: the next key waits.
-        let budget = Budget {
-            switch: job.switch.clone(),
-            last_switch: job.switch.clone(),
-            most_evidence: Some(shared.time_limit),
-            ..Budget::for_duration(shared.time_limit)
-        };
-        let found = catch_unwind(AssertUnwindSafe(|| decider.decide(&subject, question, &budget)));
-        let given = match found {
-            Ok(Some(answer)) => Given::Answer(Arc::new(answer)),
-            Ok(None) | Err(_) => Given::Nothing,
-        };
-        if budget.check() == Err(Stop::Interrupted) || !note(shared, job, question, given) {
-            return;
-        }
+    let Some(Answers { given, .. }) = state.answers.get_mut(&uri) else { return };
+    let Some([result, later @ ..]) = given.get_mut(job.property..) else { return };
+    *result = answer.map_or(Given::Nothing, |answer| Given::Answer(Arc::new(answer)));
+    if !later.is_empty() {
+        state.jobs.push_back((uri, Job { property: job.property + 1, ..job }));
     }
-}
-
-/// Keeps an answer and asks the editor to ask again; false if the document has changed.
-fn note(shared: &Shared, job: &Job, question: usize, given: Given) -> bool {
-    let mut state = shared.lock();
-    let answers = state.answers.get_mut(&job.uri).filter(|answers| answers.version == job.version);
-    let Some(place) = answers.and_then(|answers| answers.given.get_mut(question)) else { return false };
-    *place = given;
     if state.is_refreshing {
         state.refreshes += 1;
         let id = format!("refresh-{}", state.refreshes);
         drop(state);
         shared.outgoing.request(id, "workspace/codeLens/refresh");
     }
-    true
 }

@@ -8,6 +8,7 @@ use super::Language;
 use super::parser::parse;
 use super::print;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::line;
 use paramcheck_text::reading::Comment;
 
 /// The canonical form of a text.
@@ -32,7 +33,7 @@ pub fn format(text: &str, language: Language) -> Result<String, Vec<Diagnostic>>
     if !layout.output.is_empty() {
         layout.output.push('\n');
     }
-    Ok(layout.output)
+    Ok(line::keep_endings(text, &layout.output))
 }
 
 struct Layout<'a> {
@@ -64,7 +65,7 @@ impl Layout<'_> {
     fn comments_behind(&mut self) {
         while let Some((comment, rest)) = self.comments.split_first() {
             let between = self.source.get(self.end.min(comment.span.start)..comment.span.start).unwrap_or("");
-            if between.contains('\n') || !between.trim().is_empty() {
+            if between.contains(line::BREAKS) || !between.trim().is_empty() {
                 return;
             }
             self.comments = rest;
@@ -83,7 +84,7 @@ impl Layout<'_> {
         let space = before.get(before.trim_end().len()..).unwrap_or("");
         if !self.output.is_empty() {
             self.output.push('\n');
-            if space.matches('\n').nth(1).is_some() {
+            if line::starts(space).nth(1).is_some() {
                 self.output.push('\n');
             }
         }

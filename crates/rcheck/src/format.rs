@@ -8,6 +8,7 @@ use super::parser::{Options, Parsed, parse};
 use super::print::written;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::Source;
+use paramcheck_text::line::keep_endings;
 
 /// The canonical form of a text.
 ///
@@ -15,7 +16,7 @@ use paramcheck_text::document::Source;
 /// The diagnostics of a text that can't be read completely: the rest would be lost.
 pub fn format(text: &str, options: Options) -> Result<String, Vec<Diagnostic>> {
     let Parsed { file, comments, .. } = read(text, options)?;
-    Ok(written(&file, Source { text, comments: &comments }))
+    Ok(keep_endings(text, &written(&file, Source { text, comments: &comments })))
 }
 
 /// The canonical form of a text in today's syntax. It has the same meaning, and its structure automata the
@@ -25,7 +26,7 @@ pub fn format(text: &str, options: Options) -> Result<String, Vec<Diagnostic>> {
 /// The diagnostics of a text that can't be read completely.
 pub fn format_to_today(text: &str, options: Options) -> Result<String, Vec<Diagnostic>> {
     let Parsed { file, comments, .. } = read(text, options)?;
-    Ok(written(&to_today(&file), Source { text, comments: &comments }))
+    Ok(keep_endings(text, &written(&to_today(&file), Source { text, comments: &comments })))
 }
 
 fn read(text: &str, options: Options) -> Result<Parsed, Vec<Diagnostic>> {

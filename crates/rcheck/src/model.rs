@@ -264,7 +264,7 @@ pub enum Arithmetic {
 pub struct Spec {
     /// Which of the properties of its file it is, from 1.
     pub number: usize,
-    /// As it is written, without `SPEC` and `;`.
+    /// The formula as written, on one line and without comments.
     pub text: String,
     /// Its place.
     pub span: Span,
@@ -278,11 +278,6 @@ impl Spec {
     /// What it is called in answers: `SPEC 3`.
     pub fn name(&self) -> String {
         format!("SPEC {}", self.number)
-    }
-
-    /// Its text in one line.
-    pub fn line(&self) -> String {
-        self.text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 }
 

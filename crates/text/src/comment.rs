@@ -38,22 +38,28 @@ pub fn brief_line(text: &str) -> String {
 
 /// `text` for a comment to the end of the line.
 pub fn one_line(text: &str) -> String {
-    text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect()
+    crate::printable::replace(text, ' ')
 }
 
 /// A comment of C and Promela with the lines of `text`, each on a line of its own.
 pub fn block(text: &str) -> String {
-    format!("/*\n{} */\n", lines(" * ", &in_block(text)))
+    format!("/*\n{} */\n", lines(" * ", &without_delimiters(text)))
 }
 
 /// A comment of C and Promela on one line.
 pub fn remark(text: &str) -> String {
-    format!("/* {} */", one_line(&in_block(text)))
+    format!("/* {} */", in_block(text))
 }
 
-/// `text` for a comment of C and Promela: between `/*` and `*/`. (Trigraphs and continued lines are C's.)
+/// `text` on one line, for a comment of C and Promela: between `/*` and `*/`.
 pub fn in_block(text: &str) -> String {
-    text.replace("*/", "* /").replace("/*", "/ *").replace("??", "? ?").replace('\\', "/")
+    one_line(&without_delimiters(text))
+}
+
+/// Removes comment delimiters, and C's trigraphs and line continuations.
+fn without_delimiters(text: &str) -> String {
+    // Backslashes come first, because the slash that replaces one may complete a delimiter.
+    text.replace('\\', "/").replace("*/", "* /").replace("/*", "/ *").replace("??", "? ?")
 }
 
 /// `text` for a comment of XML: between `<!--` and `-->`.
@@ -77,6 +83,7 @@ mod tests {
         assert_eq!(brief_line("a\nb"), "a b");
         assert_eq!(block("a*/ b\n??/"), "/*\n * a* / b\n * ? ?/\n */\n");
         assert_eq!(remark("/*\na\\\n*/"), "/* / * a/ * / */");
+        assert_eq!(remark("*\\ a \\*"), "/* * / a / * */");
         assert!(!remark("*//*/**/").trim_end_matches("*/").contains("*/"));
         for text in ["-->", "--->", "----"] {
             assert!(!in_xml(text).contains("--"), "{text}");

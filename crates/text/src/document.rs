@@ -4,6 +4,7 @@
 //! anyway. Pieces know where they stand in the source, if there is one; comments of the source are written
 //! before the piece that follows them, a blank line is kept where there were some.
 
+use crate::line;
 use crate::reading::Comment;
 
 /// Longer lines are broken where they can be.
@@ -134,7 +135,7 @@ impl Source<'_> {
 
     /// How many lines end from `start` to `end`.
     fn line_ends(self, start: usize, end: usize) -> usize {
-        self.text.get(start..end).map_or(0, |text| text.matches('\n').count())
+        self.text.get(start..end).map_or(0, |text| line::starts(text).count())
     }
 
     /// Whether a line ends from `start` to `end`.

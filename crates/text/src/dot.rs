@@ -101,7 +101,7 @@ fn escaped(text: &str) -> String {
         match letter {
             '"' | '\\' => result.extend(['\\', letter]),
             '\n' => result.push_str("\\n"),
-            letter if letter.is_control() => result.push('\u{fffd}'),
+            letter if crate::printable::is_control(letter) => result.push('\u{fffd}'),
             letter => result.push(letter),
         }
     }

@@ -1,7 +1,8 @@
 //! Texts, and what every other crate stands on: sources, diagnostics, typed indices, run limits, graph
 //! algorithms, the reading of languages.
 //!
-//! Here live places in texts ([`source`]), messages with stable codes and their rendering ([`diagnostic`]),
+//! Here live places in texts ([`source`], [`line`](mod@line)), untrusted text in output ([`printable`]),
+//! messages with stable codes and their rendering ([`diagnostic`]),
 //! what the languages share when they are read ([`reading`]: lexer, tokens, the input of parsers; a language
 //! is a [`Vocabulary`](reading::Vocabulary)), what writers of other languages share ([`names`], [`comment`],
 //! [`dot`]), laying out text with its comments ([`document`]), typed indices ([`index`]), run limits
@@ -36,8 +37,10 @@ pub mod graph;
 pub mod index;
 pub mod join;
 pub mod limits;
+pub mod line;
 pub mod names;
 pub mod nearest;
+pub mod printable;
 pub mod random;
 pub mod reading;
 pub mod source;

@@ -9,6 +9,7 @@
 use std::fmt::Debug;
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::printable;
 use crate::source::Span;
 
 mod input;
@@ -96,6 +97,19 @@ pub fn read<V: Vocabulary, T>(language: V, text: &str, parser: impl FnOnce(Input
     let value = parser(Input::new(text, &lexed.tokens, language, &sink));
     let diagnostics = merged::<V>(lexed.diagnostics, sink.into_diagnostics());
     Reading { value, comments: lexed.comments, diagnostics }
+}
+
+/// Quotes the part of `text` at `span` as one printable line: comments are removed, and each run of white space
+/// becomes one space. All source text in results, pictures and generated programs is quoted this way.
+pub fn excerpt<V: Vocabulary>(language: V, text: &str, span: Span) -> String {
+    let text = text.get(span.start..span.end).unwrap_or_default();
+    let (mut words, mut start) = (Vec::new(), 0);
+    for comment in lex(language, text).comments {
+        words.extend(text[start..comment.span.start].split_whitespace());
+        start = comment.span.end;
+    }
+    words.extend(text[start..].split_whitespace());
+    printable::escape(&words.join(" "))
 }
 
 /// The diagnostics of lexer and parser by place, cut off at the limit.

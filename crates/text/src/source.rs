@@ -2,6 +2,8 @@
 //!
 //! No file is read here; who reads one hands over name and text.
 
+use crate::line;
+
 /// A half-open range of bytes in a source text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
@@ -44,8 +46,8 @@ impl SourceFile {
         while !self.text.is_char_boundary(offset) {
             offset -= 1;
         }
-        let before = &self.text[..offset];
-        let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
-        (before.matches('\n').count() + 1, before[line_start..].chars().count() + 1)
+        let earlier = line::starts(&self.text).take_while(|&start| start <= offset);
+        let (line, start) = (2..).zip(earlier).last().unwrap_or((1, 0));
+        (line, self.text[start..offset].chars().count() + 1)
     }
 }

@@ -70,7 +70,7 @@ impl ReplayArguments {
         };
         let parameters = inputs.iter().map(|input| {
             parameter(input).map_err(|reason| {
-                let message = format!("`{}` before the trace: {reason}", input.display());
+                let message = format!("`{}` before the trace: {reason}", crate::cli::files::name(input));
                 Failure::misuse(ErrorKind::TooManyValues, message)
             })
         });

@@ -123,7 +123,7 @@ fn refuse(call: &Call<'_>, shape: Shape, failure: NotMet, console: &mut Console)
 }
 
 fn tell(Problem { message, help }: &Problem, console: &mut Console) {
-    console.problem(&format!("{message}\n  = help: {help}"));
+    console.problem_with_help(message, help);
 }
 
 fn report(shape: Shape, summary: Summary) -> ClusterReport {

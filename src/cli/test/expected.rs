@@ -16,6 +16,7 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_EXPECTATIONS;
 use paramcheck_text::nearest::nearest;
+use paramcheck_text::printable;
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::InvariantChoice;
 
@@ -217,7 +218,7 @@ impl Reader {
     ) {
         if let Some(wanted) = self.wanted(item, schedule.is_some(), &place) {
             let span = Span::new(place.start, place.end);
-            file.questions.push(Expectation { schedule, name: name.to_owned(), span, wanted });
+            file.questions.push(Expectation { schedule, name: printable::escape(name), span, wanted });
         }
     }
 

@@ -3,6 +3,7 @@
 use toml_edit::{Array, DocumentMut, InlineTable, Item, Table, TableLike, Value};
 
 use paramcheck::report::Answer;
+use paramcheck_text::line::keep_endings;
 use paramcheck_text::source::SourceFile;
 
 use super::answers::Answered;
@@ -84,10 +85,7 @@ pub(super) fn updated(text: &SourceFile, answers: &[(String, Option<Vec<Answered
             tidy(entry);
         }
     }
-    // Texts with the line ends of Windows keep them.
-    let is_windows = text.text.contains("\r\n");
-    let written = document.to_string();
-    let written = if is_windows { written.replace("\r\n", "\n").replace('\n', "\r\n") } else { written };
+    let written = keep_endings(&text.text, &document.to_string());
     if text.text.is_empty() && !written.is_empty() { format!("{HEADER}{written}") } else { written }
 }
 

@@ -11,6 +11,7 @@ use thiserror::Error;
 use super::{Object, Piece, ShardDocument, compared, explored, owners};
 use crate::report::document::{SCHEMA_VERSION, Tool};
 use crate::report::text::plural;
+use paramcheck_text::printable;
 
 /// A shard's document, with the name of its file.
 pub type Named = (String, ShardDocument);
@@ -174,19 +175,19 @@ impl Merged {
 
     /// Lines for a person: per file how far it was explored, its diagnostics, and a line per question.
     pub fn summary(&self) -> String {
-        let mut lines = String::new();
+        let mut lines = Vec::new();
         for file in self.files.iter().unique_by(|file| word(file, "file")) {
-            let _ = writeln!(lines, "{}: {}", word(file, "file"), extent(file));
+            lines.push(format!("{}: {}", word(file, "file"), extent(file)));
             for diagnostic in objects(file, "diagnostics") {
                 let [severity, code, message] =
                     ["severity", "code", "message"].map(|key| word(diagnostic, key));
-                let _ = writeln!(lines, "  {severity}[{code}]: {message}");
+                lines.push(format!("  {severity}[{code}]: {message}"));
             }
             for result in self.results.iter().filter(|result| result.get("file") == file.get("file")) {
-                let _ = writeln!(lines, "  {}: {}", name(result), answer(result));
+                lines.push(format!("  {}: {}", name(result), answer(result)));
             }
         }
-        lines
+        lines.iter().map(|line| printable::escape(line) + "\n").collect()
     }
 }
 

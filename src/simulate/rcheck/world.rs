@@ -70,7 +70,8 @@ impl<'a> Instances<'a> {
             Err(_) => "no-value",
         };
         let all = system.specs.iter();
-        all.map(|spec| SpecStatus { check: spec.name(), text: spec.line(), status: status(spec) }).collect()
+        all.map(|spec| SpecStatus { check: spec.name(), text: spec.text.clone(), status: status(spec) })
+            .collect()
     }
 }
 

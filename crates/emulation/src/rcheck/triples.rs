@@ -3,10 +3,11 @@
 //! Each command is a triple of its agent. Which triples a step joins depends on the state, so these are not what
 //! other verifiers get: that is made in [`sequential`](super::sequential).
 
-use itertools::Itertools;
 use paramcheck_rcheck::model::System;
+use paramcheck_rcheck::vocabulary::Rcheck;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::reading::excerpt;
 
 use crate::expression::Expression;
 use crate::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple};
@@ -54,8 +55,7 @@ fn structure(system: &System, text: &str) -> Structure {
         let counter = structure.counters.push(counter);
         structure.agents.push(Agent { name, counter });
         for (position, command) in agent.commands.iter().enumerate() {
-            let written = text.get(command.span.start..command.span.end).unwrap_or_default();
-            let label = structure.labels.push(written.split_whitespace().join(" "));
+            let label = structure.labels.push(excerpt(Rcheck::default(), text, command.span));
             structure.triples.push(Triple {
                 cases: Vec::new(),
                 entry: vec![(counter, offer(position))],

@@ -9,10 +9,12 @@ use super::resolve::find_type;
 use crate::component::{PortId, TypeId};
 use crate::property::{Atom, Component, Owner, Port, Property};
 use crate::syntax::ast::property as ast;
+use crate::syntax::vocabulary::Rewriting;
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::reading::Ident;
+use paramcheck_text::reading::excerpt;
 
 /// Lowers a property of the runs of an instance of a system; `text` is where it stands. It comes with the warnings
 /// about it.
@@ -46,7 +48,7 @@ pub fn lower_property(
         &mut |atom| atom.clone().ok_or(()),
     );
     let name = definition.name.text.clone();
-    let written = text.get(definition.span.start..definition.span.end).unwrap_or_default().to_owned();
+    let written = excerpt(Rewriting, text, definition.span);
     match formula {
         Ok(formula) => Ok((Property { name, text: written, formula }, report.into_diagnostics())),
         Err(()) => Err(report.into_diagnostics()),

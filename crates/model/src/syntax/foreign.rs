@@ -5,6 +5,7 @@
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax::OTHER_LANGUAGE;
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 /// More lines are not looked at.
@@ -99,7 +100,7 @@ pub(super) fn recognised(text: &str) -> Option<Diagnostic> {
     let mut counts = [0_usize; LANGUAGES.len()];
     let mut first = [None; LANGUAGES.len()];
     let (has_peers, mut begin) = (text.contains('@'), 0);
-    for whole in text.split_inclusive('\n').take(MAX_LINES) {
+    for whole in line::split_inclusive(text).take(MAX_LINES) {
         let line = whole.trim();
         if begins(line, "component error critical link forbid") {
             return None;

@@ -15,6 +15,7 @@ use crate::syntax::ast::live::LiveDefinition;
 use crate::syntax::ast::{ComponentItem, ErrorExpression, Model};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::line::keep_endings;
 
 mod layout;
 mod pieces;
@@ -45,7 +46,7 @@ pub(crate) fn live(definition: &LiveDefinition) -> String {
     itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
 }
 
-/// The canonical text of a model with its comments, each exactly once and in order.
+/// The canonical text of a model with its comments, each exactly once and in order, and with its line endings.
 ///
 /// # Errors
 ///
@@ -55,7 +56,7 @@ pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }
-    Ok(write(&parsed.model, Writer::new(text, &parsed.comments)))
+    Ok(keep_endings(text, &write(&parsed.model, Writer::new(text, &parsed.comments))))
 }
 
 fn write(model: &Model, mut writer: Writer<'_>) -> String {

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use crate::Language;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
+use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
 #[cfg(test)]
@@ -52,7 +53,7 @@ fn place<'t>(text: &'t str, diagnostic: &Diagnostic) -> Option<&'t str> {
 /// The first line of a component type, if there is one: no process has it.
 fn rewriting_system(text: &str) -> Option<Span> {
     let mut start = 0;
-    for line in text.split_inclusive('\n') {
+    for line in line::split_inclusive(text) {
         let (trimmed, indent) = (line.trim(), line.len() - line.trim_start().len());
         if trimmed.strip_prefix("component ").is_some_and(|rest| rest.contains('{')) {
             return Some(Span::new(start + indent, start + indent + trimmed.len()));
@@ -83,7 +84,7 @@ impl Communication<'_> {
 fn communications(text: &str) -> Vec<Communication<'_>> {
     let mut found = Vec::new();
     let mut begin = 0;
-    for line in text.split_inclusive('\n') {
+    for line in line::split_inclusive(text) {
         let code = line.find("//").and_then(|end| line.get(..end)).unwrap_or(line);
         found.extend(code.match_indices("->").filter_map(|(arrow, _)| communication(code, arrow, begin)));
         begin += line.len();

@@ -8,11 +8,13 @@ use super::value::{Maker, Scope, Value, type_name};
 use super::{Context, MAX_NODES, misplaced, observation};
 use crate::ast::{self, Expr, ExprKind, File, ItemKind, Level, Operator, Temporal, Word};
 use crate::model::{AgentId, Formula, InstanceId, Observation, Spec, StateAtom, System, Term, Type};
+use crate::vocabulary::Rcheck;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 /// What a variable of a quantifier stands for. Where there is no instance of a kind, what is claimed of such
@@ -34,7 +36,7 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
         let mut maker =
             SpecMaker { names, system, bound: Vec::new(), observations: Vec::new(), fields: BTreeMap::new() };
         let formula = maker.formula(context, expr);
-        let text = context.text.get(expr.span.start..expr.span.end).unwrap_or("").to_owned();
+        let text = excerpt(Rcheck::default(), context.text, expr.span);
         let (number, observations) = (specs.len() + 1, maker.observations);
         specs.extend(formula.map(|formula| Spec { number, text, span: expr.span, formula, observations }));
     }

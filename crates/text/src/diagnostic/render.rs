@@ -9,6 +9,7 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::{Diagnostic, Severity};
 use crate::source::{SourceFile, Span};
+use crate::{line, printable};
 
 #[cfg(test)]
 mod tests;
@@ -34,7 +35,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     let mut labels: Vec<(Span, &str)> =
         diagnostic.labels.iter().map(|label| (fitted(text, label.span), label.text.as_str())).collect();
     let mut window = lines_around(text, &labels);
-    let is_cut = slice(text, window).split('\n').any(|line| line.len() > MAX_LINE_LENGTH);
+    let is_cut = line::split(slice(text, window)).any(|line| line.len() > MAX_LINE_LENGTH);
     let (mut before, mut after) = ("", "");
     if is_cut {
         labels.truncate(1);
@@ -46,23 +47,25 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     let start = labels.first().map_or(0, |(span, _)| span.start);
     let annotations = labels.iter().enumerate().map(|(position, (span, label))| {
         let kind = if position == 0 { AnnotationKind::Primary } else { AnnotationKind::Context };
-        let label = if label.is_empty() { None } else { Some(*label) };
-        let moved = |place: usize| before.len() + place - window.start;
+        let label = if label.is_empty() { None } else { Some(printable::escape(label)) };
+        let moved = |place: usize| before.len() + displayed(text, Span::new(window.start, place)).len();
         kind.span(moved(span.start)..moved(span.end)).label(label)
     });
-    let shown = format!("{before}{}{after}", slice(text, window));
+    let shown = format!("{before}{}{after}", displayed(text, window));
+    let name = printable::escape(&file.name);
     let snippet = Snippet::source(shown.as_str())
-        .path(file.name.as_str())
+        .path(name.as_str())
         .line_start(file.line_column(window.start).0)
         .annotations(annotations);
     let level = match severity {
         Severity::Error => Level::ERROR,
         Severity::Warning => Level::WARNING,
     };
-    let group = Group::with_title(level.primary_title(diagnostic.message.as_str()).id(diagnostic.code.id));
+    let group =
+        Group::with_title(level.primary_title(printable::escape(&diagnostic.message)).id(diagnostic.code.id));
     let mut group = group.element(snippet);
     if let Some(help) = &diagnostic.help {
-        group = group.element(Level::HELP.message(help.as_str()));
+        group = group.element(Level::HELP.message(printable::escape(help)));
     }
     let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
     let rendered = renderer.render(&[group]);
@@ -71,7 +74,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     }
     // The column counts from the line's beginning, not from that of the part shown.
     let (line, column) = file.line_column(start);
-    let place = format!("{}:{line}:", file.name);
+    let place = format!("{name}:{line}:");
     let title = rendered.find('\n').unwrap_or(0);
     match rendered.get(title..).and_then(|rest| rest.split_once(&place)) {
         Some((before, after)) => {
@@ -84,6 +87,17 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
 
 fn slice(text: &str, span: Span) -> &str {
     text.get(span.start..span.end).unwrap_or("")
+}
+
+/// Prepares source lines for annotate-snippets, which does not know the lone CR and draws only ASCII controls as
+/// pictures.
+fn displayed(text: &str, span: Span) -> String {
+    let characters = slice(text, span).char_indices().map(|(at, character)| match character {
+        '\r' if text.as_bytes().get(span.start + at + 1) != Some(&b'\n') => '\n',
+        _ if printable::is_control(character) && !character.is_ascii() => '\u{fffd}',
+        _ => character,
+    });
+    characters.collect()
 }
 
 /// The part of `span` that lies in the text, widened to whole characters.
@@ -103,9 +117,8 @@ fn fitted(text: &str, span: Span) -> Span {
 fn lines_around(text: &str, labels: &[(Span, &str)]) -> Span {
     let start = labels.iter().map(|(span, _)| span.start).min().unwrap_or(0);
     let end = labels.iter().map(|(span, _)| span.end).max().unwrap_or(0);
-    let before = text.get(..start).and_then(|before| before.rfind('\n'));
-    let after = text.get(end..).and_then(|after| after.find('\n'));
-    Span::new(before.map_or(0, |newline| newline + 1), after.map_or(text.len(), |newline| end + newline + 1))
+    let rest = text.get(end..).and_then(|after| line::split_inclusive(after).next());
+    Span::new(line::start_of(text, start), end + rest.map_or(0, str::len))
 }
 
 /// The line of the first label, without its end, and of it the surroundings of the label, whose end is moved
@@ -113,7 +126,7 @@ fn lines_around(text: &str, labels: &[(Span, &str)]) -> Span {
 fn part_of_line(text: &str, labels: &mut [(Span, &str)]) -> (Span, Span) {
     let Some((span, _)) = labels.first_mut() else { return Default::default() };
     let line = lines_around(text, &[(Span::new(span.start, span.start), "")]);
-    let line_end = line.start + slice(text, line).trim_end_matches(['\n', '\r']).len();
+    let line_end = line.start + slice(text, line).trim_end_matches(line::BREAKS).len();
     let margin = Span::new(span.start.saturating_sub(MARGIN), span.start + MARGIN);
     let window =
         fitted(text, Span::new(margin.start.max(line.start), margin.end.min(line_end).max(span.start)));

@@ -15,6 +15,7 @@ use super::quotes::{Groups, quoted};
 use super::token::{Spelt, Token, TokenKind, shortened};
 use super::{Comments, MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
+use crate::line::BREAKS;
 use crate::source::Span;
 
 /// A comment and its place, `//` or `#`, or `/*` and `*/`, included.
@@ -90,7 +91,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
         let source = text.get(span.start..span.end).unwrap_or("");
         let kind = match piece {
             Piece::Space => {
-                starts_line |= source.contains('\n');
+                starts_line |= source.contains(BREAKS);
                 continue;
             }
             Piece::Comment { is_line, is_closed } => {
@@ -106,7 +107,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
                         None => {}
                     }
                 }
-                starts_line |= text.get(start..end).is_some_and(|comment| comment.contains('\n'));
+                starts_line |= text.get(start..end).is_some_and(|comment| comment.contains(BREAKS));
                 lexed.comments.push(Comment { span: Span::new(start, end), is_line });
                 if !is_closed {
                     lexed.report(|| unterminated_comment::<V>(span));
@@ -117,7 +118,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
             Piece::ForeignComment { is_closed } => {
                 let end = start + source.trim_end().len();
                 lexed.report(|| foreign_comment::<V>(Span::new(start, end)));
-                starts_line |= source.contains('\n');
+                starts_line |= source.contains(BREAKS);
                 lexed.is_cut_short |= !is_closed;
                 continue;
             }
@@ -200,7 +201,7 @@ fn comment<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
 fn line_comment<'a>(
     mark: &'static str,
 ) -> impl Parser<&'a str, Output = &'a str, Error = nom::error::Error<&'a str>> {
-    preceded(tag(mark), take_while(|c| c != '\n'))
+    preceded(tag(mark), take_while(|c| !BREAKS.contains(&c)))
 }
 
 /// A comment from `/*` to the first `*/`, or to the end of the text; whether it is closed.
@@ -253,7 +254,7 @@ fn bare_closing(text: &str, start: usize) -> Option<usize> {
             return Some(at);
         }
         at += if found.starts_with("//") {
-            found.find('\n')?
+            found.find(BREAKS)?
         } else if found.starts_with("/*") {
             found.get(2..)?.find("*/")? + 4
         } else {

@@ -5,6 +5,7 @@
 use std::fmt::Debug;
 
 use super::Vocabulary;
+use crate::printable;
 use crate::source::Span;
 
 /// Words or signs with fixed spellings.
@@ -75,8 +76,7 @@ impl<V: Vocabulary> Token<V> {
 pub fn shortened(text: &str) -> String {
     const MAX_SHOWN: usize = 32;
     let is_short = text.chars().nth(MAX_SHOWN).is_none();
-    let mut short: String =
-        text.chars().take(MAX_SHOWN).map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect();
+    let mut short = printable::replace(&text.chars().take(MAX_SHOWN).collect::<String>(), '\u{fffd}');
     if !is_short {
         short.push('…');
     }

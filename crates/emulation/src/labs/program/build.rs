@@ -2,8 +2,10 @@
 
 use paramcheck_labs::model::{AgentId, KindId, System, TupleId};
 use paramcheck_labs::semantics::step::{Label, Schedule};
+use paramcheck_labs::vocabulary::Labs;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use crate::Structure;
@@ -375,7 +377,5 @@ fn tuple_name(system: &System, tuple: TupleId) -> &str {
 /// What a triple does, as it is written.
 pub(super) fn title(system: &System, text: &str, triple: &triples::Triple) -> String {
     let place: Option<Span> = triple.action.map(|action| system.actions[action].span);
-    let written = place.and_then(|span| text.get(span.start..span.end));
-    let words: Vec<&str> = written.unwrap_or("Skip").split_whitespace().collect();
-    words.join(" ")
+    place.map_or("Skip".to_owned(), |span| excerpt(Labs, text, span))
 }

@@ -8,9 +8,11 @@ use std::fmt::Write as _;
 
 use paramcheck_labs::model::{GuardId, KindId, NameId, System, TupleId};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
+use paramcheck_labs::vocabulary::Labs;
 use paramcheck_text::columns;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use super::{ComponentId, LocationId, Structure, Triple, TripleId};
@@ -203,9 +205,7 @@ impl Texts<'_> {
 
     /// What stands in the text, in one line and without comments.
     fn written(&self, span: Span) -> String {
-        let text = self.text.get(span.start..span.end).unwrap_or_default();
-        let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default());
-        itertools::join(lines.flat_map(str::split_whitespace), " ")
+        excerpt(Labs, self.text, span)
     }
 }
 

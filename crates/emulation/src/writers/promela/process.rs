@@ -162,8 +162,13 @@ const MAX_PRINTED_LETTERS: usize = 400;
 
 /// Text that is nothing but text in a string of `printf`.
 fn printable(text: &str) -> String {
-    let harmless =
-        |letter: char| if matches!(letter, '"' | '\\' | '%') || letter.is_control() { '_' } else { letter };
+    let harmless = |letter: char| {
+        if matches!(letter, '"' | '\\' | '%') || paramcheck_text::printable::is_control(letter) {
+            '_'
+        } else {
+            letter
+        }
+    };
     let mut letters = text.chars().map(harmless);
     let mut printed: String = letters.by_ref().take(MAX_PRINTED_LETTERS).collect();
     if letters.next().is_some() {

@@ -8,6 +8,7 @@
 
 use super::pieces::{self, Construct, Piece, Style};
 use crate::syntax::ast::{Component, ComponentItem, Item, StateSet};
+use paramcheck_text::line;
 use paramcheck_text::reading::Comment;
 use paramcheck_text::reading::Ident;
 
@@ -183,7 +184,7 @@ impl<'a> Writer<'a> {
             self.comments = rest;
             is_any = true;
             let space = self.space_before(comment.span.start);
-            let is_behind = !space.contains('\n') && !self.is_line_closed && !self.output.is_empty();
+            let is_behind = !space.contains(line::BREAKS) && !self.is_line_closed && !self.output.is_empty();
             if is_behind {
                 self.push(" ");
             } else {
@@ -221,7 +222,7 @@ impl<'a> Writer<'a> {
     }
 
     fn has_blank_line_before(&self, at: usize) -> bool {
-        self.space_before(at).matches('\n').nth(1).is_some()
+        line::starts(self.space_before(at)).nth(1).is_some()
     }
 
     /// Begins a line, with a blank one before it if that is due.
@@ -241,7 +242,7 @@ impl<'a> Writer<'a> {
 
     fn push(&mut self, text: &str) {
         self.output.push_str(text);
-        match text.rsplit_once('\n') {
+        match text.rsplit_once(line::BREAKS) {
             Some((_, line)) => self.column = line.chars().count(),
             None => self.column += text.chars().count(),
         }

@@ -34,6 +34,8 @@ fn expected(place: &str, lines: &[&str]) -> String {
 fn shows_the_place() {
     assert_eq!(show("a b c\nd\n", &[(2, 3)]), expected("1:3", &["1 | a b c", "  |   ^ here"]));
     assert_eq!(show("a\r\nb c\r\n", &[(5, 6)]), expected("2:3", &["2 | b c", "  |   ^ here"]));
+    assert_eq!(show("a\rb c\rd", &[(4, 5)]), expected("2:3", &["2 | b c", "  |   ^ here"]));
+    assert_eq!(show("\u{9b} c\n", &[(3, 4)]), expected("1:3", &["1 | \u{fffd} c", "  |   ^ here"]));
 }
 
 #[test]
@@ -108,7 +110,7 @@ fn parts_of_lines_have_dots_where_they_are_cut() {
     let end = format!("1 | ...{}ab", "ab ".repeat(20));
     let text = text.trim_end();
     assert_eq!(show(text, &[(1197, 1199)]), expected("1:1198", &[&end, &marks]));
-    let odd = "\u{200d}\r\u{7}漢\t".repeat(500);
+    let odd = "\u{200d}\u{9b}\u{7}漢\t".repeat(500);
     assert!(show(&odd, &[(odd.len() - 1, odd.len())]).contains(" --> m.rs:1:2500\n  |\n"));
     assert_eq!(show(&format!("\n{text}\r\n"), &[(1198, 1200)]).matches("...").count(), 1);
 }

@@ -1,0 +1,110 @@
+//! Untrusted text in output: it must neither start a line nor control the terminal.
+//!
+//! Models, file names, traces and certificates may come from anyone. There are two defenses. First, such text is
+//! made a single printable line where it enters a message: by [`escape`], by
+//! [`excerpt`](crate::reading::excerpt) for a part of a model, and by [`blank_json`] for a whole document.
+//! Second, everything printed passes through [`filter`], which cannot tell whose a line break is, but stops all
+//! other control characters.
+
+use std::borrow::Cow;
+use std::fmt::Write;
+
+/// Whether `character` can break a line, control a terminal or reorder the text around it: C0 and C1 controls,
+/// DEL, the line and paragraph separators, and Unicode's `Bidi_Control` characters.
+pub fn is_control(character: char) -> bool {
+    character.is_control()
+        || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Writes control characters as Rust does: `\n`, `\u{1b}`. Escaping twice is the same as escaping once.
+pub fn escape(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        match is_control(character) {
+            true => escaped.extend(character.escape_default()),
+            false => escaped.push(character),
+        }
+    }
+    escaped
+}
+
+/// Replaces each control character by `replacement`.
+pub fn replace(text: &str, replacement: char) -> String {
+    text.chars().map(|character| if is_control(character) { replacement } else { character }).collect()
+}
+
+/// Escapes the control characters of finished output, except LF and tabs. Color sequences (`ESC [ … m`) are kept
+/// if `has_color`. Escapes have the form `\u009b`, so a JSON document keeps its value.
+pub fn filter(output: &str, has_color: bool) -> Cow<'_, str> {
+    let is_color = |rest: &str| {
+        let parameters = rest.strip_prefix("\u{1b}[");
+        parameters.is_some_and(|rest| {
+            rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';').starts_with('m')
+        })
+    };
+    let (mut filtered, mut copied) = (String::new(), 0);
+    for (at, character) in output.char_indices() {
+        let is_allowed = || matches!(character, '\n' | '\t') || has_color && is_color(&output[at..]);
+        if is_control(character) && !is_allowed() {
+            let _ = write!(filtered, "{}\\u{:04x}", &output[copied..at], u32::from(character));
+            copied = at + character.len_utf8();
+        }
+    }
+    if copied == 0 { Cow::Borrowed(output) } else { Cow::Owned(filtered + &output[copied..]) }
+}
+
+/// Replaces the control characters in the strings of a JSON document by spaces, whether they are escaped or
+/// not. All offsets stay the same, and so do syntax errors.
+pub fn blank_json(json: &str) -> Cow<'_, str> {
+    let (mut blanked, mut copied, mut is_in_string) = (String::new(), 0, false);
+    let mut characters = json.char_indices();
+    while let Some((at, character)) = characters.next() {
+        is_in_string ^= character == '"';
+        let length = match character {
+            _ if !is_in_string => continue,
+            '\\' => match characters.next() {
+                Some((_, 'b' | 'f' | 'n' | 'r' | 't')) => 2,
+                Some((_, 'u')) if json.get(at + 2..at + 6).and_then(hexadecimal).is_some_and(is_control) => 6,
+                _ => continue,
+            },
+            // An unescaped C0 control is a syntax error.
+            ' '.. if is_control(character) => character.len_utf8(),
+            _ => continue,
+        };
+        let _ = write!(blanked, "{}{:length$}", &json[copied..at], "");
+        copied = at + length;
+    }
+    if copied == 0 { Cow::Borrowed(json) } else { Cow::Owned(blanked + &json[copied..]) }
+}
+
+/// Returns the character with this hexadecimal code.
+fn hexadecimal(digits: &str) -> Option<char> {
+    char::from_u32(digits.chars().try_fold(0, |code, digit| Some(code * 16 + digit.to_digit(16)?))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn escaped_text_is_one_printable_line() {
+        let escaped = escape("ν\r\n\u{1b}[2J\u{7f}\u{9b}\u{2028}\u{202e}");
+        assert_eq!(escaped, r"ν\r\n\u{1b}[2J\u{7f}\u{9b}\u{2028}\u{202e}");
+        assert_eq!(escape(&escaped), escaped);
+    }
+
+    #[test]
+    fn only_lines_tabs_and_colors_pass_the_filter() {
+        let output = "\u{1b}[1;31ma\u{1b}[0m\t\u{1b}[2J\r\u{9b}ν\n";
+        assert_eq!(filter(output, true), "\u{1b}[1;31ma\u{1b}[0m\t\\u001b[2J\\u000d\\u009bν\n");
+        assert_eq!(filter(output, false), "\\u001b[1;31ma\\u001b[0m\t\\u001b[2J\\u000d\\u009bν\n");
+    }
+
+    #[test]
+    fn only_control_characters_in_json_strings_are_blanked() {
+        assert_eq!(blank_json("{\n\"a\\n\\u001Bb\u{2028}\": 1}"), "{\n\"a        b   \": 1}");
+        for unchanged in [r#"["\\n", "\"", "\u0041", "\u+00a", "\u00"#, "\"\n\"", "\\n\u{85}", "\"\\"] {
+            assert_eq!(blank_json(unchanged), unchanged);
+        }
+    }
+}
