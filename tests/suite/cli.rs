@@ -54,6 +54,7 @@ mod shards;
 mod signals;
 mod step;
 mod testing;
+mod text;
 mod warnings;
 mod why;
 

@@ -7,6 +7,7 @@ mod agents;
 mod client;
 mod edits;
 mod features;
+mod hostile;
 mod protocol;
 mod rcheck;
 mod verdicts;

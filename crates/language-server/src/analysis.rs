@@ -24,7 +24,7 @@ mod labs;
 
 /// The maximum size of a document that is analyzed. Analysis runs in the server itself, and its time and memory
 /// grow with the text.
-const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+pub(crate) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
 
 /// What a text means.
 pub(crate) struct Analysis {

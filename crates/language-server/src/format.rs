@@ -6,11 +6,15 @@ use paramcheck_model::syntax;
 use paramcheck_process::Language as ProcessLanguage;
 use paramcheck_rcheck::parser::Options;
 
+use crate::analysis::MAX_DOCUMENT_BYTES;
 use crate::document::{Document, Language};
 
 /// The change that makes the text canonical; none where it is, or where it can't be read completely.
 pub(crate) fn format(document: &Document) -> Vec<TextEdit> {
     let text = &document.text;
+    if text.len() > MAX_DOCUMENT_BYTES {
+        return Vec::new();
+    }
     let formatted = match document.language {
         Language::Rewriting => syntax::format(text),
         Language::Ccs => paramcheck_process::format::format(text, ProcessLanguage::Ccs),

@@ -211,6 +211,12 @@ impl Editor {
         self.child.wait().unwrap().code()
     }
 
+    /// The process id of the server.
+    #[cfg(target_os = "linux")]
+    pub(super) fn id(&self) -> u32 {
+        self.child.id()
+    }
+
     /// Closes the server's input.
     pub(super) fn hang_up(&mut self) {
         self.input = None;

@@ -140,3 +140,25 @@ fn what_is_renamed_means_the_same() {
     }
     editor.end();
 }
+
+#[test]
+fn every_line_ending_ends_a_comment_and_is_kept_by_formatting() {
+    let mut editor = Editor::start(&[]);
+    for (name, comment) in
+        [("m.rws", "//"), ("m.ccs", "//"), ("m.chor", "//"), ("m.labs", "#"), ("m.rcp", "//")]
+    {
+        for ending in ["\n", "\r\n", "\r"] {
+            editor.close(name);
+            let diagnostics = editor.open(name, &format!("{comment} a{ending}{ending} $"));
+            let start = json!({ "line": 2, "character": 1 });
+            assert!(diagnostics.iter().any(|one| one["range"]["start"] == start), "{name}: {diagnostics:?}");
+        }
+    }
+    for ending in ["\n", "\r\n", "\r"] {
+        editor.open("p.ccs", &"// a\nP=a.P;\n".replace('\n', ending));
+        let edits = editor.about("textDocument/formatting", "p.ccs");
+        assert_eq!(edits[0]["newText"], "// a\nP = a.P;\n".replace('\n', ending));
+        editor.close("p.ccs");
+    }
+    editor.end();
+}

@@ -131,11 +131,11 @@ fn a_huge_document_is_served() {
         model.push_str(&format!("P{k}(x) <- new y . <o(x) i(y)> (N(x), P{}(y));\n", k + 1));
     }
     model.push_str("P20000(x) <- N[b](x);\n");
-    let mut editor = Editor::start(&[]);
+    let mut editor = Editor::start(&["--time-limit", "0"]);
     assert_eq!(editor.open("huge.rws", &model), Vec::<Value>::new());
     let lenses = editor.lenses("huge.rws");
     assert_eq!(lenses.len(), 1);
-    assert!(lenses[0]["command"]["title"].as_str().unwrap().starts_with("too many rules"), "{lenses:?}");
+    assert!(lenses[0]["command"]["title"].as_str().unwrap().contains("unknown: time limit"), "{lenses:?}");
     let at = place(&model, "P20000", 0, 2);
     let definition = editor.at("textDocument/definition", "huge.rws", at).unwrap();
     assert_eq!(definition[0]["range"]["start"]["line"], 20_002);

@@ -3,6 +3,7 @@
 //! Each command is a triple of its agent. Which triples a step joins depends on the state, so these are not what
 //! other verifiers get: that is made in [`sequential`](super::sequential).
 
+use itertools::Itertools;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::vocabulary::Rcheck;
 use paramcheck_text::index::Idx;

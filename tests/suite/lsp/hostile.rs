@@ -1,0 +1,119 @@
+//! Documents that exhaust time or memory: the server survives them, and no child process survives the server.
+
+use serde_json::{Value, json};
+
+use super::client::Editor;
+use super::text;
+
+fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
+    editor.lenses(name).iter().map(|lens| lens["command"]["title"].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn every_property_of_a_hostile_model_gets_a_result() {
+    let mut editor = Editor::start(&["--time-limit", "1", "--memory-limit", "100"]);
+    for name in ["nested-calls.labs", "choices.labs", "many-starts.rcp", "doubling.rs"] {
+        let diagnostics = editor.open(name, &text(&format!("tests/cases/found-3/attack-{name}")));
+        let titles = titles(&mut editor, name);
+        assert!(!titles.is_empty() || diagnostics.iter().any(|one| one["severity"] == 1), "{name}");
+        for title in titles {
+            assert!(
+                ["proved", "violated", "limit"].iter().any(|word| title.contains(word)),
+                "{name}: {title}"
+            );
+        }
+    }
+    editor.end();
+}
+
+#[test]
+fn an_oversized_document_is_not_analyzed() {
+    let mut editor = Editor::start(&[]);
+    for name in ["m.rws", "m.ccs", "m.chor", "m.labs", "m.rcp"] {
+        let diagnostics = editor.open(name, &"a ".repeat(1 << 20));
+        assert_eq!(Vec::from_iter(diagnostics.iter().map(|one| &one["code"])), ["E0003"], "{name}");
+        assert_eq!(editor.lenses(name), Vec::<Value>::new());
+        assert_eq!(editor.about("textDocument/formatting", name), json!([]));
+    }
+    editor.end();
+}
+
+#[cfg(target_os = "linux")]
+mod processes {
+    use std::fs;
+    use std::process::Command;
+    use std::thread::sleep;
+    use std::time::Duration;
+
+    use super::*;
+    use crate::suite::lsp::RING;
+
+    /// Returns the parent of a process that is still running.
+    fn parent(process: &str) -> Option<u32> {
+        let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
+        let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
+        fields.next().filter(|state| *state != "Z")?;
+        fields.next()?.parse().ok()
+    }
+
+    fn eventually<T>(look: impl Fn() -> Option<T>) -> T {
+        (0..30_000)
+            .inspect(|_| sleep(Duration::from_millis(10)))
+            .find_map(|_| look())
+            .expect("it never happened")
+    }
+
+    /// Starts a server on a property that is never decided. Returns it with the id of its child.
+    fn busy() -> (Editor, String) {
+        let mut editor = Editor::start(&["--time-limit", "3600"]);
+        // It has 2^64 states, and no analysis of ranges can prove the property.
+        let model = "system { spawn = A: 8 }\nagent A { interface = x: 0; y: 0\n\
+                     Behavior = x, y <- (x + 1) % 256, (y + 1) % 256; Behavior }\n\
+                     check { P = always forall A a, x of a = y of a }\n";
+        assert_eq!(editor.open("m.labs", model), Vec::<Value>::new());
+        let child = eventually(|| {
+            let mut all =
+                fs::read_dir("/proc").unwrap().filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+            all.find(|process| parent(process) == Some(editor.id()))
+        });
+        (editor, child)
+    }
+
+    fn signal(name: &str, process: &str) {
+        assert!(Command::new("kill").args([name, process]).status().unwrap().success());
+    }
+
+    #[test]
+    fn an_edit_kills_the_job() {
+        let (mut editor, child) = busy();
+        signal("-STOP", &child);
+        editor.change("m.labs", json!([{ "text": "" }]));
+        editor.diagnostics("m.labs");
+        assert_eq!(parent(&child), None);
+        editor.end();
+    }
+
+    #[test]
+    fn no_job_outlives_the_server() {
+        let (editor, child) = busy();
+        signal("-STOP", &child);
+        editor.end();
+        assert_eq!(parent(&child), None);
+
+        let (editor, child) = busy();
+        // This kills the server with SIGKILL.
+        drop(editor);
+        eventually(|| parent(&child).is_none().then_some(()));
+    }
+
+    #[test]
+    fn the_server_goes_on_after_a_job_has_crashed() {
+        let (mut editor, child) = busy();
+        signal("-KILL", &child);
+        let title = titles(&mut editor, "m.labs").concat();
+        assert!(title.starts_with("unknown: the process that was deciding it ended"), "{title}");
+        editor.open("ring.rws", &text(RING));
+        assert_eq!(titles(&mut editor, "ring.rws").concat().matches("proved").count(), 2);
+        editor.end();
+    }
+}
