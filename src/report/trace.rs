@@ -6,6 +6,7 @@
 //! Nothing is checked here: whether names, nodes and steps fit a model is found out by `replay`. Keys that
 //! are not known are ignored, as programs of a later version may write more; keys that are missing are not.
 
+use serde::de::DeserializeOwned;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
@@ -317,6 +318,6 @@ fn choose(
 }
 
 /// `text` as a `T`, or the message that gives the place where it is none.
-fn parse<'a, T: Deserialize<'a>>(text: &'a SourceFile) -> Result<T, Diagnostic> {
+fn parse<T: DeserializeOwned>(text: &SourceFile) -> Result<T, Diagnostic> {
     reading::read(text, &BAD_TRACE, "trace", "docs/json.md")
 }

@@ -94,14 +94,6 @@ impl Analysis {
         Analysis { words, comments, index, diagnostics: loaded.diagnostics, meaning }
     }
 
-    /// Tree and system of a rewriting system that means something.
-    pub(crate) fn rewriting(&self) -> Option<(&ast::Model, &System)> {
-        match &self.meaning {
-            Meaning::Rewriting { tree, system } => Some((tree, system.as_deref()?)),
-            Meaning::Process { .. } | Meaning::Agents { .. } | Meaning::Rcheck { .. } => None,
-        }
-    }
-
     /// The questions about the text, in the order in which they are decided; none where it means nothing.
     pub(crate) fn questions(&self) -> Vec<Question> {
         match &self.meaning {
