@@ -25,6 +25,8 @@ mod labs;
 /// The maximum size of a document that is analyzed. Analysis runs in the server itself, and its time and memory
 /// grow with the text.
 pub(crate) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+/// The maximum number of properties of a document that are decided and shown.
+const MAX_PROPERTIES: usize = 1_000;
 
 /// What a text means.
 pub(crate) struct Analysis {
@@ -99,17 +101,22 @@ impl Analysis {
         match &self.meaning {
             Meaning::Rewriting { tree, system: Some(system) } => {
                 let errors = errors(system).into_iter().map(|error| error_question(tree, &error.name));
-                errors.chain(system.lives.iter().map(|live| error_question(tree, &live.name))).collect()
+                let lives = system.lives.iter().map(|live| error_question(tree, &live.name));
+                errors.chain(lives).take(MAX_PROPERTIES).collect()
             }
             Meaning::Process { system: Some(system), .. } => system
                 .checks
                 .iter()
+                .take(MAX_PROPERTIES)
                 .map(|check| Question { name: check.name.clone(), span: check.span })
                 .collect(),
             Meaning::Agents { tree, system: Some(_), .. } => labs::questions(tree),
-            Meaning::Rcheck { system: Some(system), .. } => {
-                system.specs.iter().map(|spec| Question { name: spec.name(), span: spec.span }).collect()
-            }
+            Meaning::Rcheck { system: Some(system), .. } => system
+                .specs
+                .iter()
+                .take(MAX_PROPERTIES)
+                .map(|spec| Question { name: spec.name(), span: spec.span })
+                .collect(),
             _ => Vec::new(),
         }
     }

@@ -11,10 +11,17 @@ use serde_json::json;
 
 use crate::document::Document;
 
+/// The maximum number of diagnostics that are published for a document.
+const MAX_PUBLISHED: usize = 1_000;
+
 /// The diagnostics of a document.
 pub(crate) fn diagnostics(document: &mut Document, uri: &Uri) -> Vec<Shown> {
     let analysis = document.analysis();
-    analysis.diagnostics.iter().map(|diagnostic| shown(diagnostic, document, uri)).collect()
+    let mut all = Vec::from_iter(&analysis.diagnostics);
+    if all.len() > MAX_PUBLISHED {
+        all.sort_by_key(|diagnostic| !diagnostic.is_error());
+    }
+    all.into_iter().take(MAX_PUBLISHED).map(|diagnostic| shown(diagnostic, document, uri)).collect()
 }
 
 fn shown(diagnostic: &Diagnostic, document: &Document, uri: &Uri) -> Shown {

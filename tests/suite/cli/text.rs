@@ -71,7 +71,7 @@ const MODELS: [Model; 5] = [
     Model {
         extension: "labs",
         text: "system { spawn = A: 1 }\n\nagent A {\n interface = x: 0\n Behavior = x = 0 -> x <- x + 1\n}\n\
-               check { e = always x of 0 < 1 }\n",
+               check { E = always x of 0 < 1 }\n",
         comment: "#",
         calls: &[
             "verify @ --verbose",
@@ -199,9 +199,9 @@ fn comments_and_file_names_cannot_forge_output() {
         }
         assert_harmless(&run(&["test", folder.to_str().unwrap()]), "test");
         assert_harmless(&call_on("fmt @ --check", &path), "fmt --check");
-        // A diff has the line endings of the file.
+        // A diff has the line endings of the file, and marks unchanged lines by a space.
         let mut diff = call_on("fmt @ --diff", &path);
-        diff.output = diff.output.replace('\r', "\n");
+        diff.output = diff.output.replace('\r', "\n").replace("\n ", "\n=");
         assert_harmless(&diff, "fmt --diff");
         // Diagnostics show the lines of the source, comments included.
         file(&folder, &name, format!("{gap}?{gap}"));

@@ -18,7 +18,7 @@ fn every_property_of_a_hostile_model_gets_a_result() {
         assert!(!titles.is_empty() || diagnostics.iter().any(|one| one["severity"] == 1), "{name}");
         for title in titles {
             assert!(
-                ["proved", "violated", "limit"].iter().any(|word| title.contains(word)),
+                ["proved", "violated", "limit", "too large"].iter().any(|word| title.contains(word)),
                 "{name}: {title}"
             );
         }
@@ -35,6 +35,17 @@ fn an_oversized_document_is_not_analyzed() {
         assert_eq!(editor.lenses(name), Vec::<Value>::new());
         assert_eq!(editor.about("textDocument/formatting", name), json!([]));
     }
+    editor.end();
+}
+
+#[test]
+fn properties_and_diagnostics_are_limited() {
+    let mut editor = Editor::start(&[]);
+    let errors =
+        |state: &str| (0..1_500).map(|k| format!("error e{k} = #{state} > {k};\n")).collect::<String>();
+    assert_eq!(editor.open("m.rws", &(text(super::RING) + &errors("missing"))).len(), 1_000);
+    editor.change("m.rws", json!([{ "text": text(super::RING) + &errors("busy") }]));
+    assert_eq!(editor.about("textDocument/codeLens", "m.rws").as_array().unwrap().len(), 1_000);
     editor.end();
 }
 

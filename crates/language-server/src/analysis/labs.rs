@@ -12,7 +12,7 @@ use paramcheck_labs::{Parameters, load};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Comment;
 
-use super::{Analysis, Meaning, Question};
+use super::{Analysis, MAX_PROPERTIES, Meaning, Question};
 use crate::index::index_labs;
 use crate::words::Word;
 
@@ -63,6 +63,7 @@ pub(super) fn questions(tree: &File) -> Vec<Question> {
     });
     let properties = sections.flat_map(|section| &section.properties);
     properties
+        .take(MAX_PROPERTIES)
         .map(|property| {
             let span = property.name.span.to(property.formula.span);
             Question { name: property.name.text.clone(), span }

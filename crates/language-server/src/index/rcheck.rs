@@ -9,6 +9,7 @@ use paramcheck_rcheck::ast::{
 };
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
 
 use super::{Builder, Index, Kind};
 
@@ -25,7 +26,9 @@ const GLOBAL: [Kind; 7] = [
 
 /// The index of a tree.
 pub(crate) fn index(tree: &File) -> Index {
-    let mut walker = Walker { builder: Builder::default(), tree, agent: "", bound: Vec::new() };
+    let agents = tree.agents().map(|agent| &*agent.name.text).collect();
+    let instances = tree.instances().map(|one| (&*one.name.text, &*one.agent.text)).collect();
+    let mut walker = Walker { builder: Builder::default(), agents, instances, agent: "", bound: Vec::new() };
     tree.items.iter().for_each(|item| walker.definitions(&item.kind));
     tree.items.iter().for_each(|item| walker.uses(&item.kind));
     walker.builder.finish()
@@ -33,7 +36,10 @@ pub(crate) fn index(tree: &File) -> Index {
 
 struct Walker<'a> {
     builder: Builder,
-    tree: &'a File,
+    /// The names of all agents.
+    agents: Vec<&'a str>,
+    /// The agent of each instance.
+    instances: FxHashMap<&'a str, &'a str>,
     /// Whose locals are seen; empty outside of agents.
     agent: &'a str,
     /// Parameters and variables of quantifiers, the innermost last: name, scope, and the agents that it may be.
@@ -164,14 +170,9 @@ impl<'a> Walker<'a> {
     /// The agents that an instance, or the variable of a quantifier, may be.
     fn agents_of(&self, name: &str) -> Vec<&'a str> {
         let Some((_, _, kinds)) = self.bound.iter().rfind(|(variable, ..)| *variable == name) else {
-            return self
-                .tree
-                .instances()
-                .filter(|one| one.name.text == name)
-                .map(|one| &*one.agent.text)
-                .collect();
+            return self.instances.get(name).into_iter().copied().collect();
         };
-        let all = self.tree.agents().map(|agent| agent.name.text.as_str());
+        let all = self.agents.iter().copied();
         all.filter(|agent| kinds.iter().any(|kind| kind.text == *agent || kind.text == "Agent")).collect()
     }
 
