@@ -21,7 +21,7 @@ struct Model {
 }
 
 const PROCESS_CALLS: &[&str] = &[
-    "verify @ --verbose",
+    "verify @",
     "verify @ --json",
     "verify @ --list",
     "draw @",
@@ -74,7 +74,7 @@ const MODELS: [Model; 5] = [
                check { E = always x of 0 < 1 }\n",
         comment: "#",
         calls: &[
-            "verify @ --verbose",
+            "verify @",
             "verify @ --json",
             "verify @ --list",
             "step @",
@@ -99,7 +99,7 @@ const MODELS: [Model; 5] = [
                SPEC G ! n0-x;\n",
         comment: "//",
         calls: &[
-            "verify @ --verbose",
+            "verify @",
             "verify @ --json",
             "verify @ --list",
             "step @",

@@ -41,10 +41,11 @@ fn an_oversized_document_is_not_analyzed() {
 #[test]
 fn properties_and_diagnostics_are_limited() {
     let mut editor = Editor::start(&[]);
-    let errors =
-        |state: &str| (0..1_500).map(|k| format!("error e{k} = #{state} > {k};\n")).collect::<String>();
-    assert_eq!(editor.open("m.rws", &(text(super::RING) + &errors("missing"))).len(), 1_000);
-    editor.change("m.rws", json!([{ "text": text(super::RING) + &errors("busy") }]));
+    let errors = |prefix: &str, suffix: &str| {
+        (0..1_500).map(|k| format!("error e{k} = #{prefix}{k}{suffix};\n")).collect::<String>()
+    };
+    assert_eq!(editor.open("m.rws", &(text(super::RING) + &errors("missing", " > 1"))).len(), 1_000);
+    editor.change("m.rws", json!([{ "text": text(super::RING) + &errors("busy > ", "") }]));
     assert_eq!(editor.about("textDocument/codeLens", "m.rws").as_array().unwrap().len(), 1_000);
     editor.end();
 }
