@@ -150,6 +150,8 @@ fn dispatch(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         Some(Command::Completions(arguments)) => completions::run(&arguments, console),
         #[cfg(feature = "lsp")]
         Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, console)),
+        #[cfg(feature = "lsp")]
+        Some(Command::LspJob(_)) => Ok(lsp::run_job(console)),
         #[cfg(feature = "serve")]
         Some(Command::Serve(arguments)) => serve::run(arguments, console),
         Some(Command::Report(arguments)) => report::run(&arguments, console),

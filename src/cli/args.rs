@@ -150,6 +150,8 @@ impl Arguments {
             Command::Test(arguments) => arguments.limits,
             Command::Report(arguments) => arguments.limits,
             Command::Api(arguments) => arguments.limits.into(),
+            #[cfg(feature = "lsp")]
+            Command::LspJob(limits) => *limits,
             // The servers pass their limits to a child process for each job.
             #[cfg(feature = "serve")]
             Command::Serve(_) => LimitArguments::default(),
@@ -212,6 +214,10 @@ pub(super) enum Command {
     /// Serve an editor: the language server protocol on standard input and output
     #[cfg(feature = "lsp")]
     Lsp(LspArguments),
+    /// Decide one property for the language server
+    #[cfg(feature = "lsp")]
+    #[command(hide = true)]
+    LspJob(LimitArguments),
     /// Print a completion script for a shell
     Completions(CompletionsArguments),
     /// Print the manual page, as in `paramcheck man | man -l -`

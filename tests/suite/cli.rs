@@ -59,6 +59,7 @@ mod step;
 #[cfg(target_os = "linux")]
 mod supervisor;
 mod testing;
+mod text;
 mod warnings;
 mod why;
 

@@ -6,6 +6,8 @@
 use std::collections::BTreeSet;
 
 use crate::ast::{Expr, ExprKind, Level, Operator};
+use crate::vocabulary::Rcheck;
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::comment::brief_line;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
@@ -43,7 +45,7 @@ pub(super) fn check(formula: &Expr, text: &str, diagnostics: &mut Vec<Diagnostic
             groups.remove(&(root.span.start, root.span.end));
         }
         let [here, there] =
-            [&ours, &standard].map(|groups| one_line(&parenthesized(text, root.span, groups)));
+            [&ours, &standard].map(|groups| brief_line(&parenthesized(text, root.span, groups)));
         let message = "standard LTL reads this differently";
         diagnostics.push(
             Diagnostic::new(
@@ -146,13 +148,7 @@ fn extent(pieces: &[Piece]) -> Option<(usize, usize)> {
     }
 }
 
-/// `text` on one line, without line comments, and shortened if it is very long.
-fn one_line(text: &str) -> String {
-    let lines = text.split(['\n', '\r']).filter_map(|line| line.split("//").next());
-    brief_line(&lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" "))
-}
-
-/// The text in `span` with parentheses around each group.
+/// The text in `span` with parentheses around each group, on one line and without comments.
 fn parenthesized(text: &str, span: Span, groups: &Groups) -> String {
     let mut marks: Vec<(usize, &str)> =
         groups.iter().flat_map(|(start, end)| [(*start, "("), (*end, ")")]).collect();
@@ -162,5 +158,5 @@ fn parenthesized(text: &str, span: Span, groups: &Groups) -> String {
         result.extend([text.get(from..at).unwrap_or(""), mark]);
         from = at;
     }
-    result
+    excerpt(Rcheck::default(), &result, Span::new(0, result.len()))
 }
