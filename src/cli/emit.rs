@@ -32,6 +32,7 @@ struct Subject<'a> {
 pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
     Interrupt::install();
+    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
     let is_rcheck = is_rcheck(&arguments.file);
     refuse_own_file(arguments)?;
     if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {

@@ -98,6 +98,7 @@ impl From<paper::NotPrinted> for NotPrinted {
 
 /// Runs the command.
 pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result<Exit, Failure> {
+    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
     if super::labs::is_labs(&arguments.file) {
         return labs::run(arguments, console);
     }

@@ -60,6 +60,7 @@ pub(super) fn run(
     job: Option<Job<'_>>,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
+    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
     if arguments.live.is_given() && (labs::is_labs(&arguments.file) || is_rcheck(&arguments.file)) {
         return Err(usage("--live and --fairness are about rewriting systems"));
     }

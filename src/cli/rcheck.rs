@@ -26,6 +26,14 @@ pub(super) fn is_rcheck(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "rcp")
 }
 
+/// Rejects `--as-rcheck` for a file in another language.
+pub(super) fn check_option(as_rcheck: bool, path: &Path) -> Result<(), Failure> {
+    if as_rcheck && !is_rcheck(path) {
+        return Err(usage("--as-rcheck is about R-CHECK, in files that end in .rcp"));
+    }
+    Ok(())
+}
+
 /// The runs that count, by `--fair`.
 pub(super) fn fairness(wanted: Option<Wanted>) -> Fairness {
     match wanted {

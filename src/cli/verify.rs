@@ -82,9 +82,7 @@ pub(super) fn run(
     if arguments.live.is_given() && !matches!(arguments.backend, Wanted::Native) {
         return Err(usage("live properties are answered by this program alone: leave --backend out"));
     }
-    if arguments.as_rcheck && !is_rcheck {
-        return Err(usage("--as-rcheck is about R-CHECK, in files that end in .rcp"));
-    }
+    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
     if arguments.trace.is_some() && !is_rcheck {
         return Err(usage(
             "--trace is about R-CHECK (.rcp); of other models, what --json prints has the runs",

@@ -41,6 +41,7 @@ mod new;
 mod processes;
 mod rcheck;
 mod rcheck_backends;
+mod rcheck_dialect;
 mod replay;
 #[cfg(target_os = "linux")]
 mod report;

@@ -21,8 +21,8 @@ use pretty_assertions::assert_eq;
 #[path = "../../rcheck/tests/support/random.rs"]
 mod random;
 
-fn system(text: &str) -> System {
-    let loaded = load(text, Options::default());
+fn system(text: &str, as_rcheck: bool) -> System {
+    let loaded = load(text, Options { as_rcheck });
     assert!(loaded.system.is_some(), "{text}\n{:#?}", loaded.diagnostics);
     loaded.system.unwrap()
 }
@@ -155,12 +155,21 @@ fn seeds() -> (u64, u64) {
 
 #[test]
 fn random_systems_agree() {
+    assert_random_systems_agree(|seed| random::Systems::new(seed).text(2), false);
+}
+
+#[test]
+fn random_systems_agree_as_rcheck() {
+    assert_random_systems_agree(random::Systems::sensitive, true);
+}
+
+fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
     let (begin, count) = seeds();
     let mut counts = BTreeMap::new();
     for seed in begin..begin + count {
-        let text = random::Systems::new(seed).text(2);
+        let text = text(seed);
         let what = format!("seed {seed}:\n{text}");
-        let system = system(&text);
+        let system = system(&text, as_rcheck);
         match explore(&system, 300, &Budget::unlimited()) {
             Ok(space) => {
                 let mut engine = Engine::new(&system, None).unwrap();
@@ -186,15 +195,25 @@ const QUANTIFIED: &str = "
     SPEC exists k : One . G F <<initiator = k>> true;
     SPEC G [[producer = ML]] false;
     SPEC forall k : One . G [[getter = k]] k-l != k;
+    SPEC forall k : One . G [[sender != k-name]] (k-name = w-name | k-l != k-name);
     SPEC G F <<sender = v>> true;";
 
 #[test]
 fn searches_up_to_symmetry_agree_with_plain_ones() {
+    assert_reduced_searches_agree(|seed| random::Systems::new(seed).text(4), false);
+}
+
+#[test]
+fn searches_up_to_symmetry_agree_as_rcheck() {
+    assert_reduced_searches_agree(random::Systems::sensitive, true);
+}
+
+fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
     let mut reduced_systems = 0;
     let ((begin, count), budget) = (seeds(), Budget::unlimited());
     for seed in begin..begin + count {
-        let mut text = random::Systems::new(seed).text(4) + QUANTIFIED;
-        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, n >= 0 * ");
+        let mut text = text(seed) + QUANTIFIED;
+        text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, true | n = ");
         // Some keep what tells instances apart: these must not be exchanged.
         if seed % 5 > 1 {
             text = text.replace("@(myself)", "@(any)").replace("myself", "v");
@@ -203,7 +222,7 @@ fn searches_up_to_symmetry_agree_with_plain_ones() {
         if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
             continue;
         }
-        let system = system(&text);
+        let system = system(&text, as_rcheck);
         let mut engine = Engine::new(&system, None).unwrap();
         let plain = engine.explore(500, None, &budget);
         if plain.incomplete.is_some() {

@@ -12,7 +12,13 @@ use paramcheck_emulation::rcheck::smv::{NotWritten, name_of, smv};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
+use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
+use paramcheck_rcheck::semantics::explore::explore;
+use paramcheck_text::limits::Budget;
 use serde_json::Value;
+
+#[path = "../../rcheck/tests/support/random.rs"]
+mod random;
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck")
@@ -77,6 +83,40 @@ fn nusmv_agrees_on_every_property() {
         }
     }
     assert!(checked > 100, "{checked}");
+}
+
+#[test]
+fn nusmv_agrees_with_the_reference_on_random_systems() {
+    if !is_long() {
+        return;
+    }
+    let (mut verdicts, mut disabled) = ([0, 0], 0);
+    for seed in 1..=60 {
+        let text = random::Systems::sensitive(seed);
+        let mut leaves_range = false;
+        for as_rcheck in [false, true] {
+            let system = load(&text, Options { as_rcheck }).system.unwrap();
+            let Ok(space) = explore(&system, 100, &Budget::unlimited()) else { continue };
+            if let Some((_, fault)) = &space.fault {
+                leaves_range = fault.is_out_of_range;
+                assert!(!(as_rcheck && leaves_range), "seed {seed}: {text}");
+                continue;
+            }
+            // One property per run, since NuSMV prints its results in an order of its own.
+            for (number, spec) in system.specs.iter().enumerate() {
+                let written = match smv(&system, &[number]) {
+                    Err(NotWritten::Division) => break,
+                    written => written.unwrap(),
+                };
+                let holds = check(&system, &space, spec, Fairness::Unfair) == Answer::Holds;
+                let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
+                assert_eq!(answers("random", &written, 1), [true, holds], "{what}");
+                verdicts[usize::from(holds)] += 1;
+                disabled += usize::from(leaves_range);
+            }
+        }
+    }
+    assert!(verdicts[0] > 50 && verdicts[1] > 50 && disabled > 10, "{verdicts:?}, {disabled}");
 }
 
 #[test]

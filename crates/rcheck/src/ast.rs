@@ -71,8 +71,19 @@ pub enum TypeName {
     Range(i64, i64),
     /// `location`
     Location,
-    /// An enum, or `channel`.
+    /// An enum, `channel`, or an [alias](TypeName::alias).
     Named(String),
+}
+
+impl TypeName {
+    /// The type that `boolean` or `integer` stands for in the article's syntax, unless an enum has that name.
+    pub fn alias(name: &str) -> Option<TypeName> {
+        match name {
+            "boolean" => Some(TypeName::Bool),
+            "integer" => Some(TypeName::Int),
+            _ => None,
+        }
+    }
 }
 
 /// An abbreviation of a condition.
@@ -231,7 +242,7 @@ pub enum ExprKind {
     Word(Word),
     /// `k-x`; in observations `supplier-pv`
     Qualified(Ident, Ident),
-    /// `k-automaton-state`, `k-state` in the article's syntax
+    /// `k-automaton-state`; in the article's syntax also `k-state`
     Place(Ident),
     /// `g(…)`
     Call(Ident, Vec<Expr>),

@@ -64,7 +64,7 @@ impl Constraint {
     /// What has no value does not hold.
     pub fn holds(&self, system: &System, step: Option<(&State, &Message)>, state: &State) -> bool {
         let mut value = |atom| match atom {
-            StateAtom::Label(id, command) => {
+            StateAtom::Label(id, command, _) => {
                 Ok(i64::from(step.is_some_and(|(_, sent)| sent.executes((id, command)))))
             }
             StateAtom::Progress => Ok(i64::from(steps(system, state).is_ok_and(|all| !all.is_empty()))),

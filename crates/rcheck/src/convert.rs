@@ -2,11 +2,15 @@
 //!
 //! Most differences are matters of spelling and parentheses, which the printer knows. Here is the rest:
 //! channels become an enum; parameters of guards that hide a channel get another name; sequences nest as the
-//! article nests them if a property asks for a location, whose number depends on it.
+//! article nests them if a property asks for a location, whose number depends on it; `boolean` and
+//! `integer` become `bool` and `int`; empty sections are dropped.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ast::{Agent, Expr, ExprKind, File, Guard, Item, ItemKind, Part, PartKind, Process, ProcessKind};
+use crate::ast::{
+    Agent, Declaration, Expr, ExprKind, File, Guard, Item, ItemKind, Part, PartKind, Process, ProcessKind,
+    TypeName,
+};
 use crate::vocabulary::Syntax;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -41,12 +45,32 @@ pub fn to_today(file: &File) -> File {
         ItemKind::Spec(formula) => has_place(formula),
         _ => false,
     });
-    let items = file.items.iter().map(|item| {
+    let enums = file.items.iter().filter_map(|item| match &item.kind {
+        ItemKind::Enum(name, _) => Some(name.text.as_str()),
+        _ => None,
+    });
+    let enums: BTreeSet<&str> = enums.collect();
+    let items = file.items.iter().filter_map(|item| {
         let mut kind = converted(&item.kind, &names, &channels);
         if let (true, ItemKind::Agent(agent)) = (has_places, &mut kind) {
             nest_all(agent);
         }
-        Item { span: item.span, kind }
+        match &mut kind {
+            ItemKind::Messages(all) | ItemKind::Properties(all) if all.is_empty() => return None,
+            ItemKind::Messages(all)
+            | ItemKind::Properties(all)
+            | ItemKind::Guard(Guard { parameters: all, .. }) => replace_aliases(all, &enums),
+            ItemKind::Agent(agent) => agent.parts.retain_mut(|part| match &mut part.kind {
+                PartKind::Local(all) => {
+                    replace_aliases(all, &enums);
+                    !all.is_empty()
+                }
+                PartKind::Relabel(all) => !all.is_empty(),
+                _ => true,
+            }),
+            _ => {}
+        }
+        Some(Item { span: item.span, kind })
     });
     File { syntax: Syntax::Today, items: items.collect() }
 }
@@ -60,6 +84,17 @@ fn converted(kind: &ItemKind, names: &BTreeSet<String>, channels: &BTreeSet<Stri
         }
         ItemKind::Guard(guard) => ItemKind::Guard(renamed(guard, names, channels)),
         other => other.clone(),
+    }
+}
+
+fn replace_aliases(all: &mut [Declaration], enums: &BTreeSet<&str>) {
+    for Declaration { ty, .. } in all {
+        if let TypeName::Named(name) = ty
+            && !enums.contains(name.as_str())
+            && let Some(alias) = TypeName::alias(name)
+        {
+            *ty = alias;
+        }
     }
 }
 

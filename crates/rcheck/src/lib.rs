@@ -5,7 +5,7 @@
 //! [`load`] does both; [`print`](mod@print) and [`format`](mod@format) go the other way, and from the
 //! article's syntax to today's. [`semantics`] has the rules as they are in the sources: slow, and what
 //! everything else is held against. [`constraint`] reads what is typed in the interpreter; [`published`] finds
-//! what the published tool would refuse.
+//! what the published tool would refuse, and [`dialect`] has the semantics of its engine.
 //!
 //! Transition triples, packed states and programs for other verifiers are not here (crate `emulation`).
 //! Sources: the article *Language Support for Verifying Reconfigurable Interacting Systems*, and the grammar
@@ -32,6 +32,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 pub mod ast;
 pub mod constraint;
 pub mod convert;
+pub mod dialect;
 pub mod format;
 pub mod lower;
 pub mod model;

@@ -10,6 +10,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 
 use crate::ast::File;
+use crate::dialect;
 use crate::model::System;
 
 mod agent;
@@ -64,6 +65,7 @@ impl Context<'_> {
 pub fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
     let mut context = Context { diagnostics: Vec::new(), guards: Vec::new(), nodes: 0, text };
     let system = meaning(&mut context, file);
+    let system = system.map(|system| if as_rcheck { dialect::published(system) } else { system });
     if !as_rcheck {
         readings::warn(file, text, &mut context.diagnostics);
     }

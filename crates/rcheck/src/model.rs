@@ -6,6 +6,8 @@
 //! of truth 0 and 1; of an enum the position of the case; of channels 0 for `*`, then the declared ones; of
 //! locations the instance.
 
+use std::collections::BTreeSet;
+
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
@@ -29,6 +31,9 @@ pub const BROADCAST: i64 = 0;
 pub struct System {
     /// The syntax of its file.
     pub syntax: Syntax,
+    /// Whether it has the [published engine's semantics](crate::dialect). A command is then disabled where it
+    /// would send or assign a value outside the range of the variable.
+    pub as_rcheck: bool,
     /// The enums, without the channels.
     pub enums: IndexVec<EnumId, Enum>,
     /// The names of the channels; the first is `*`.
@@ -174,7 +179,7 @@ impl Action {
         matches!(self, Action::GetFrom(_) | Action::GetBy(_))
     }
 
-    /// Whether it sends or supplies. Its label is true before the step then, otherwise after it.
+    /// Whether it sends or supplies. By default its label is then true before the step, otherwise after it.
     pub fn produces(&self) -> bool {
         matches!(self, Action::Send { .. } | Action::Supply { .. })
     }
@@ -329,11 +334,21 @@ pub enum StateAtom {
     Local(InstanceId, usize),
     /// Where its structure automaton is.
     Location(InstanceId),
-    /// The label of a command: executed by the step from here, if it sends or supplies, otherwise by the step
-    /// to here.
-    Label(InstanceId, usize),
+    /// The label of a command, by the command's position in its agent.
+    Label(InstanceId, usize, Moment),
     /// Some step is possible.
     Progress,
+}
+
+/// The points of a run at which the label of a command is true.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Moment {
+    /// The step from here executes the command, which sends or supplies.
+    Before,
+    /// The step to here executed the command.
+    After,
+    /// The command sends on a channel, and some step from here could execute it.
+    Enabled,
 }
 
 /// What is observed of a message.
@@ -385,6 +400,21 @@ pub enum MessageAtom {
     Property(usize),
 }
 
+impl<A> Term<A> {
+    /// The direct subterms.
+    pub fn operands_mut(&mut self) -> Vec<&mut Term<A>> {
+        match self {
+            Term::Constant(_) | Term::Atom(_) => Vec::new(),
+            Term::Not(inner) | Term::Negative(inner) => vec![inner],
+            Term::All(all) | Term::Any(all) => all.iter_mut().collect(),
+            Term::Implies(left, right)
+            | Term::Iff(left, right)
+            | Term::Compare(_, left, right)
+            | Term::Compute(_, left, right) => vec![left, right],
+        }
+    }
+}
+
 impl<A: Copy> Term<A> {
     /// Calls `visit` on every atom.
     pub fn atoms(&self, visit: &mut impl FnMut(A)) {
@@ -405,6 +435,17 @@ impl<A: Copy> Term<A> {
 }
 
 impl Formula {
+    /// The commands whose labels the formula reads after their step.
+    pub fn past_labels(&self) -> BTreeSet<(InstanceId, usize)> {
+        let mut labels = BTreeSet::new();
+        self.state_atoms(&mut |atom| {
+            if let StateAtom::Label(instance, command, Moment::After) = atom {
+                labels.insert((instance, command));
+            }
+        });
+        labels
+    }
+
     /// Calls `visit` on every atom of conditions on states.
     pub fn state_atoms(&self, visit: &mut impl FnMut(StateAtom)) {
         match self {

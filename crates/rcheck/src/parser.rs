@@ -29,8 +29,9 @@ pub use input::MAX_DEPTH;
 /// How texts are read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Options {
-    /// Whether operators and `rep` of today's syntax are read as the published tool reads them. The tree then
-    /// has parentheses where this differs from our reading.
+    /// Whether to follow the published tool. Operators and `rep` of today's syntax are grouped its way, and the
+    /// tree has parentheses where this differs from our reading. The system gets the semantics of
+    /// [`dialect`](crate::dialect).
     pub as_rcheck: bool,
 }
 

@@ -23,7 +23,13 @@ fn example(explanation: &str, head: &str) -> String {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     // These would need examples of many lines, or are given by commands; there are tests of their own.
-    let others = [syntax::TOO_MANY.id, meaning::TOO_LARGE.id, meaning::NO_START.id, meaning::TOOL_REFUSES.id];
+    let others = [
+        syntax::TOO_MANY.id,
+        meaning::TOO_LARGE.id,
+        meaning::NO_START.id,
+        meaning::TOOL_REFUSES.id,
+        meaning::OTHER_SEMANTICS.id,
+    ];
     let all = syntax::ALL.iter().chain(meaning::ALL).filter(|code| !others.contains(&code.id));
     let mut wrong = Vec::new();
     let mut checked = 0;

@@ -16,11 +16,13 @@ use paramcheck_rcheck::semantics::step::Fault;
 use paramcheck_temporal::check::{Answer as Found, Options as Search, Reason, is_safety};
 use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::Run as FoundRun;
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Status;
 use crate::labs::roll_call;
 
+mod dialect;
 mod evidence;
 mod judge;
 mod vacuity;
@@ -77,6 +79,8 @@ pub struct Decision {
     /// The properties, by position, that are not [`unshared`] and that each process decided alone all the same: only
     /// a whole run shows their violation.
     pub alone: Vec<usize>,
+    /// The warnings that the published engine gives other verdicts, or may.
+    pub warnings: Vec<Diagnostic>,
 }
 
 /// An answer.
@@ -213,7 +217,9 @@ pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Re
             }
         }
     }
-    Ok(Decision { states, answers, deadlock, fault, alone: decider.alone })
+    let alone = std::mem::take(&mut decider.alone);
+    let warnings = decider.dialect_warnings(&answers, fault.as_ref());
+    Ok(Decision { states, answers, deadlock, fault, alone, warnings })
 }
 
 /// What is counted of a system.

@@ -80,9 +80,10 @@ fn every_known_answer_comes_out() {
 #[test]
 fn evidence_about_random_systems_stands_up() {
     let (mut violated, mut proved) = (0, 0);
-    for seed in 1..60 {
-        let text = random::Systems::new(seed).text(3);
-        let system = system(&text, false).unwrap();
+    let plain = (1..60).map(|seed| (seed, random::Systems::new(seed).text(3), false));
+    let sensitive = (1..30).map(|seed| (seed, random::Systems::sensitive(seed), true));
+    for (seed, text, as_rcheck) in plain.chain(sensitive) {
+        let system = system(&text, as_rcheck).unwrap();
         for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let options = Options { max_states: 3_000, ..options(fairness) };
             let Ok(decision) = decide(&system, &options) else { continue };

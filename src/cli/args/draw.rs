@@ -81,7 +81,7 @@ What to draw:
     #[arg(long, value_name = "K", value_parser = parse_set)]
     pub set: Option<WantedSet>,
 
-    /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
+    /// Of R-CHECK (.rcp): follow the published tool's grammar and semantics
     #[arg(long)]
     pub as_rcheck: bool,
 

@@ -94,6 +94,10 @@ pub(crate) struct EmulateArguments {
     #[arg(long, short, value_name = "PATH", value_hint = ValueHint::FilePath)]
     pub output: Option<PathBuf>,
 
+    /// Of R-CHECK (.rcp): follow the published tool's grammar and semantics
+    #[arg(long)]
+    pub as_rcheck: bool,
+
     /// Print one JSON document
     #[arg(long)]
     pub json: bool,

@@ -117,6 +117,10 @@ Leave out states that don't matter:
     #[arg(long, value_name = "I/N", conflicts_with_all = ["instance", "tree", "candidate", "marking", "watch", "workers", "hosts", "checkpoint"])]
     pub shard: Option<Shard>,
 
+    /// Of R-CHECK (.rcp): follow the published tool's grammar and semantics
+    #[arg(long)]
+    pub as_rcheck: bool,
+
     /// Print one JSON document
     #[arg(long, default_value_if("shard", ArgPredicate::IsPresent, "true"))]
     pub json: bool,

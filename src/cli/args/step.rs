@@ -49,7 +49,7 @@ pub(crate) struct StepArguments {
     #[command(flatten)]
     pub rules: RulesArguments,
 
-    /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
+    /// Of R-CHECK (.rcp): follow the published tool's grammar and semantics
     #[arg(long)]
     pub as_rcheck: bool,
 

@@ -100,7 +100,7 @@ pub(crate) struct VerifyArguments {
     #[arg(long, value_name = "LANGUAGE", value_parser = parse_language)]
     pub language: Option<Language>,
 
-    /// Of R-CHECK (.rcp): read operators and `rep` as the published tool does
+    /// Of R-CHECK (.rcp): follow the published tool's grammar and semantics
     #[arg(long)]
     pub as_rcheck: bool,
 

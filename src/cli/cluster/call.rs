@@ -44,6 +44,7 @@ impl<'a> Call<'a> {
             schedule,
             rules,
             steps,
+            as_rcheck,
             max_states,
             json,
             quiet,
@@ -69,6 +70,7 @@ impl<'a> Call<'a> {
                 ("the schedule", schedule),
                 ("the rules of agents (--semantics, --sync, --wrap, …)", rules),
                 ("--steps", steps),
+                ("--as-rcheck", as_rcheck),
             ],
             max_states: *max_states,
         }

@@ -29,7 +29,8 @@ pub(super) fn misfit(arguments: &EmitArguments) -> Option<&'static str> {
 
 /// The system of a file with all its properties; nothing, with the reason reported, where it can't be written.
 pub(super) fn text(arguments: &EmitArguments, session: &mut Session<'_, (), Written>) -> Option<String> {
-    let (_, system) = rcheck::read(&arguments.file, Reading::default(), None, session)?;
+    let (_, system) =
+        rcheck::read(&arguments.file, Reading { as_rcheck: arguments.as_rcheck }, None, session)?;
     let specs: Vec<usize> = (0..system.specs.len()).collect();
     match smv(&system, &specs) {
         Ok(text) => Some(text),

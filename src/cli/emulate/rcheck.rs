@@ -53,8 +53,12 @@ pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result
     let (begin, interrupt) = (Instant::now(), Interrupt::install());
     let style = Style { command: "emulate", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Written> = Session::about(&arguments.file, style, console);
-    let read =
-        rcheck::read(&arguments.file, Reading::default(), arguments.limits.deadline(begin), &mut session);
+    let read = rcheck::read(
+        &arguments.file,
+        Reading { as_rcheck: arguments.as_rcheck },
+        arguments.limits.deadline(begin),
+        &mut session,
+    );
     let Some((source, system)) = read else { return session.finish() };
     let goal = arguments.format.is_program().then(|| goal(arguments, &system)).transpose()?;
     interrupt.start();

@@ -61,7 +61,7 @@ fn explore(
     let begin = Instant::now();
     let interrupt = Interrupt::install();
     let deadline = arguments.limits.deadline(begin);
-    let found = rcheck::read(&arguments.file, Reading::default(), deadline, session);
+    let found = rcheck::read(&arguments.file, Reading { as_rcheck: arguments.as_rcheck }, deadline, session);
     let Some((source, system)) = found else { return Ok(()) };
     interrupt.start();
     let watch = Watch::new(interrupt, begin, &arguments.limits, session.shows_progress());

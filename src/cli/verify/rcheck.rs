@@ -107,6 +107,7 @@ fn answer(
         }
     };
     note_alone(job, decision.alone.iter().map(|at| system.specs[*at].name()), session.console);
+    session.diagnostics(&decision.warnings, &source);
     let mut results = Vec::new();
     for (result, bug) in RcheckResult::all(&system, &source, &decision) {
         let Some(bug) = bug else {

@@ -124,6 +124,7 @@ fn of_role(system: &System, id: InstanceId, role: &Role) -> RoleReport {
             }
             NotReady::Lacks(variable) => format!("for {command}, {}", not_sent(system, *variable)),
             NotReady::Condition => format!("the condition of {command} does not hold"),
+            NotReady::OutOfRange => format!("{command} would assign a value that is out of range"),
         }
     };
     let (cause, text) = match reason {
@@ -150,6 +151,9 @@ fn of_supplier(system: &System, pair: &Exchange) -> RoleReport {
         }
         Err(NotServed::Condition(of)) => {
             ("not-ready", format!("with {command}, the condition of {} does not hold", name(system, of)))
+        }
+        Err(NotServed::OutOfRange(of)) => {
+            ("not-ready", format!("with {command}, a value of {} would be out of range", name(system, of)))
         }
     };
     RoleReport { agent, role: "stays", cause: Some(cause), text }

@@ -64,7 +64,11 @@ fn search(program: &Program<'_>) -> backend::Answer {
 }
 
 fn system(text: &str) -> System {
-    let loaded = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default());
+    loaded(text, false)
+}
+
+fn loaded(text: &str, as_rcheck: bool) -> System {
+    let loaded = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options { as_rcheck });
     loaded.system.unwrap_or_else(|| panic!("{text}\n{:#?}", loaded.diagnostics))
 }
 
@@ -102,9 +106,19 @@ fn programs_agree_with_the_engine() {
     let known = texts.flat_map(|text| FAIRNESS.map(|fairness| (text.clone(), fairness)));
     let random =
         seeds(150, 150).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
+    assert_programs_agree(known.chain(random), false);
+}
+
+#[test]
+fn programs_agree_with_the_engine_as_rcheck() {
+    let random = seeds(80, 150).map(|seed| (random::Systems::sensitive(seed), FAIRNESS[seed as usize % 3]));
+    assert_programs_agree(random, true);
+}
+
+fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rcheck: bool) {
     let (mut verdicts, mut faults) = ([0, 0], 0);
-    for (text, fairness) in known.chain(random) {
-        let system = system(&text);
+    for (text, fairness) in cases {
+        let system = loaded(&text, as_rcheck);
         if !has_at_most(&system, 60) {
             continue;
         }
@@ -122,6 +136,30 @@ fn programs_agree_with_the_engine() {
         }
     }
     assert!(verdicts[0] > 100 && verdicts[1] > 100 && faults > 2, "{verdicts:?}, {faults}");
+}
+
+#[test]
+fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
+    let mut counts = [0, 0];
+    for text in seeds(60, 300).map(random::Systems::sensitive) {
+        let systems = [false, true].map(|as_rcheck| loaded(&text, as_rcheck));
+        if !has_at_most(&systems[0], 100) || !has_at_most(&systems[1], 100) {
+            continue;
+        }
+        let [ours, theirs] = systems.each_ref().map(|system| decide(system, &Options::default()).unwrap());
+        assert_eq!(theirs.warnings, [], "{text}");
+        if ours.fault.is_some() {
+            assert!(theirs.fault.is_some() || !ours.warnings.is_empty(), "{text}");
+            continue;
+        }
+        for ((spec, own), other) in systems[0].specs.iter().zip(&ours.answers).zip(&theirs.answers) {
+            let (Some(own), Some(other)) = (holds(&own.status), holds(&other.status)) else { continue };
+            let is_warned = ours.warnings.iter().any(|warning| warning.labels[0].span == spec.span);
+            assert_eq!(is_warned, own != other, "{}: {text}", spec.name());
+            counts[usize::from(is_warned)] += 1;
+        }
+    }
+    assert!(counts[0] > 50 && counts[1] > 5, "{counts:?}");
 }
 
 #[test]

@@ -56,3 +56,22 @@ fn a_model_is_answered_and_explained() {
     insta::assert_snapshot!("rcheck", lines.join("\n"));
     editor.end();
 }
+
+#[test]
+fn names_are_found_in_the_spellings_of_the_published_engine() {
+    let model = "channels: c\ncommunication-variables:\nagent A local: on: boolean\n\
+                 repeat: <on> SUPPLY@TRUE()[] + <TRUE> GET@first []\nsystem = A(first, TRUE) | A(other, TRUE)\n\
+                 SPEC /\\ each : A . each-name != first-name -> each-automaton-state == first-automaton-state";
+    let mut editor = Editor::start(&["--time-limit", "0"]);
+    assert_eq!(editor.open("m.rcp", model), Vec::<Value>::new());
+    for name in ["first", "each"] {
+        let (line, character) = place(model, name, 1, 1);
+        let position = json!({ "line": line, "character": character });
+        let params =
+            json!({ "textDocument": { "uri": uri("m.rcp") }, "position": position, "newName": "fresh" });
+        let changes = editor.request("textDocument/rename", params).unwrap();
+        let edits = changes["changes"][uri("m.rcp")].as_array().unwrap();
+        assert_eq!(edited(model, edits), model.replace(name, "fresh"));
+    }
+    editor.end();
+}

@@ -15,6 +15,7 @@ use super::symmetry::Classes;
 
 mod maker;
 
+pub(super) use maker::is_enabled;
 use maker::{Maker, Scratch};
 
 /// Why the steps from a state are not known.

@@ -58,6 +58,9 @@ pub(super) struct Assign {
     pub(super) value: Code<Place>,
 }
 
+/// A value that disables its command if it lies outside the bounds; see [`System::as_rcheck`].
+pub(super) type Limit = (Code<Place>, Bounds);
+
 /// What all commands have.
 #[derive(Clone, Debug)]
 pub(super) struct Edge {
@@ -67,6 +70,8 @@ pub(super) struct Edge {
     pub(super) guard: Code<Place>,
     pub(super) data: Vec<Assign>,
     pub(super) update: Vec<Assign>,
+    pub(super) data_limits: Vec<Limit>,
+    pub(super) update_limits: Vec<Limit>,
     /// What it sends.
     pub(super) gives: Fields,
     /// What its guard and its update need of what it receives.
@@ -369,21 +374,31 @@ impl Compiler<'_> {
             (*to, self.code(id, value, sight), declared)
         });
         let update: Vec<_> = update.collect();
-        let mut assigned = |all: Vec<(usize, Code<Place>, Option<Type>)>| -> Vec<Assign> {
-            let mut made = Vec::with_capacity(all.len());
+        let mut assigned = |all: Vec<(usize, Code<Place>, Option<Type>)>| {
+            let (mut made, mut limits) = (Vec::with_capacity(all.len()), Vec::new());
             for (to, value, declared) in all {
                 let wanted = declared.and_then(|ty| self.system.bounds(ty));
-                let value = value.within(wanted, &self.bounds(id, None));
+                let value = if self.system.as_rcheck {
+                    let range = wanted.filter(|_| matches!(declared, Some(Type::Range(..))));
+                    limits.extend(range.map(|range| (value.clone(), range)));
+                    value
+                } else {
+                    value.within(wanted, &self.bounds(id, None))
+                };
                 made.push(Assign { to, value: self.noted(id, None, value, false) });
             }
-            made
+            (made, limits)
         };
+        let (data, data_limits) = assigned(data);
+        let (update, update_limits) = assigned(update);
         Edge {
             position,
             target: number(command.target),
             guard,
-            data: assigned(data),
-            update: assigned(update),
+            data,
+            update,
+            data_limits,
+            update_limits,
             gives: Fields::new(command.data.iter().map(|(to, _)| *to), count),
             needs,
         }

@@ -5,16 +5,16 @@
 
 use std::cell::{Cell, OnceCell};
 
-use paramcheck_rcheck::model::{Comparison, Formula, Observation, StateAtom, System, Term};
+use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, StateAtom, System, Term};
 use paramcheck_temporal::formula::{self, Atom, Binary, Modality, Unary};
 use paramcheck_temporal::letter::set;
 use paramcheck_temporal::system::{self, Kind};
 use paramcheck_text::index::Idx;
 
 use super::code::Code;
-use super::engine::{Engine, Halt};
-use super::layout::Layout;
+use super::engine::{Engine, Halt, is_enabled};
 use super::observed::{Observer, Producer, Seen};
+use super::program::Program;
 
 /// A formula over atoms.
 type Made = formula::Formula<Atom>;
@@ -25,8 +25,10 @@ pub(super) enum Meaning {
     State(Code<usize>),
     /// The label of a command that sends or supplies, by its number among those of all instances.
     Sends(usize),
-    /// The label of a command that receives or gets.
-    Receives(usize),
+    /// The label of a command that the previous step executed.
+    Executed(usize),
+    /// The label of a send that is enabled.
+    Enabled(usize),
     Progress,
     /// An observation, by its place in the property.
     Observed(usize),
@@ -49,7 +51,7 @@ pub struct Question<'a> {
     kinds: Vec<Kind>,
     /// Per command, once it was needed.
     of_producers: Vec<OnceCell<OfProducer>>,
-    /// Per command the atom of its label, if it receives or gets.
+    /// Per command the atom of its label, if that is true after its step.
     received: Vec<Option<u32>>,
     has_received: bool,
     /// Some condition or observation had no value.
@@ -73,7 +75,7 @@ impl<'a> Question<'a> {
         question.formula = question.made(engine, formula);
         question.kinds = question.meanings.iter().map(kind).collect();
         for (atom, meaning) in (0u32..).zip(&question.meanings) {
-            if let Meaning::Receives(command) = meaning {
+            if let Meaning::Executed(command) = meaning {
                 question.has_received = true;
                 if let Some(place) = question.received.get_mut(*command) {
                     *place = Some(atom);
@@ -148,12 +150,12 @@ impl<'a> Question<'a> {
                 Made::Iff(Box::new(part(left)), Box::new(part(right))).negated()
             }
             Term::Atom(StateAtom::Progress) => Made::Atom(self.atom(Meaning::Progress)),
-            Term::Atom(StateAtom::Label(instance, command)) => {
+            Term::Atom(StateAtom::Label(instance, command, moment)) => {
                 let first = engine.program.units.get(instance.index()).map_or(0, |unit| unit.first_command);
-                let known = self.system.agent_of(*instance).commands.get(*command);
-                let meaning = match known.is_some_and(|known| known.action.produces()) {
-                    true => Meaning::Sends(first + command),
-                    false => Meaning::Receives(first + command),
+                let meaning = match moment {
+                    Moment::Before => Meaning::Sends(first + command),
+                    Moment::After => Meaning::Executed(first + command),
+                    Moment::Enabled => Meaning::Enabled(first + command),
                 };
                 Made::Atom(self.atom(meaning))
             }
@@ -210,9 +212,9 @@ impl<'a> Question<'a> {
 
 fn kind(meaning: &Meaning) -> Kind {
     match meaning {
-        Meaning::State(_) => Kind::State,
+        Meaning::State(_) | Meaning::Enabled(_) => Kind::State,
         Meaning::Sends(_) | Meaning::Progress | Meaning::Observed(_) => Kind::Step,
-        Meaning::Receives(_) => Kind::Last,
+        Meaning::Executed(_) => Kind::Last,
     }
 }
 
@@ -227,11 +229,15 @@ fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
 }
 
 /// Sets the atoms of the conditions that hold in a packed state; false if one has no value.
-pub(super) fn read_state(meanings: &[Meaning], layout: &Layout, words: &[u64], letter: &mut [u64]) -> bool {
+pub(super) fn read_state(meanings: &[Meaning], program: &Program, words: &[u64], letter: &mut [u64]) -> bool {
     let mut is_defined = true;
     for (atom, meaning) in (0u32..).zip(meanings) {
-        let Meaning::State(code) = meaning else { continue };
-        match code.value(&mut |field| Some(layout.get(words, field))) {
+        let value = match meaning {
+            Meaning::State(code) => code.value(&mut |field| Some(program.layout.get(words, field))),
+            Meaning::Enabled(command) => Some(is_enabled(program, words, *command).into()),
+            _ => continue,
+        };
+        match value {
             Some(0) => {}
             Some(_) => set(letter, Atom(atom)),
             None => is_defined = false,
@@ -268,15 +274,14 @@ impl system::System for Checked<'_, '_> {
     }
 
     fn state_letter(&self, state: &u32, letter: &mut [u64]) {
-        let (layout, words) = (&self.engine.program.layout, self.engine.states.get(*state));
-        if !read_state(&self.question.meanings, layout, words, letter) {
+        let words = self.engine.states.get(*state);
+        if !read_state(&self.question.meanings, &self.engine.program, words, letter) {
             self.question.is_undefined.set(true);
         }
     }
 
     fn step_letter(&self, from: &u32, executed: &u32, _: &u32, letter: &mut [u64]) {
-        let mut commands = self.engine.commands(*executed);
-        let Some(producer) = commands.next() else { return };
+        let Some(producer) = self.engine.commands(*executed).next() else { return };
         let words = self.engine.states.get(*from);
         if let Some(of_producer) = self.question.of_producer(self.engine, producer) {
             let layout = &self.engine.program.layout;
@@ -291,7 +296,7 @@ impl system::System for Checked<'_, '_> {
             }
         }
         if self.question.has_received {
-            for command in commands {
+            for command in self.engine.commands(*executed) {
                 if let Some(Some(atom)) = self.question.received.get(command) {
                     set(letter, Atom(*atom));
                 }

@@ -8,7 +8,8 @@
 //! location. Observations and labels are bits of the next state ([`specs`]).
 //!
 //! A step that leaves a range has no next state, so `fault$` must be false for the properties to mean anything: it
-//! is an invariant beside them ([`faults`]). The definitions and the steps are made in [`steps`].
+//! is an invariant beside them ([`faults`]). With [`System::as_rcheck`] such a step is disabled instead. The
+//! definitions and the steps are made in [`steps`].
 //!
 //! Refused is what NuSMV has no finite means for: an unbounded `int`, a division by what may be 0, very many values
 //! of property variables.
@@ -22,7 +23,7 @@ mod terms;
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{
-    Action, Arithmetic, Atom, Command, Expr, InstanceId, Spec, StateAtom, System, Term, Type,
+    Action, Arithmetic, Atom, Command, Expr, InstanceId, Moment, Spec, StateAtom, System, Term, Type,
 };
 use rustc_hash::FxHashSet;
 
@@ -68,7 +69,7 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
     let mut labels = FxHashSet::default();
     for (_, spec) in &chosen {
         spec.formula.state_atoms(&mut |atom| {
-            if let StateAtom::Label(instance, command) = atom {
+            if let StateAtom::Label(instance, command, Moment::Before | Moment::After) = atom {
                 labels.insert((instance, command));
             }
         });
@@ -84,7 +85,7 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
     text += &format!("INVARSPEC NAME no_fault := !{};\n", Names::FAULT);
     text += &format!("DEFINE {} := {};\n", Names::FAULT, any(&faults));
     let local = |id, local| writer.local(id, local);
-    let written = Specs { system, names: &names, local: &local };
+    let written = Specs { names: &names, local: &local };
     for (position, spec) in chosen {
         text += &format!("-- {}\n", paramcheck_text::comment::brief_line(&spec.text));
         let formula = written.formula(position, &spec.formula);

@@ -127,7 +127,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
         instances: Vec::new(),
     };
     let enums = enums(context, file, &mut system, &mut names.globals);
-    let types = Types { enums: &enums };
+    let types = Types { enums: &enums, syntax: file.syntax };
     for item in &file.items {
         match &item.kind {
             ItemKind::Channels(_) | ItemKind::Enum(..) | ItemKind::System(_) | ItemKind::Spec(_) => {}
@@ -185,6 +185,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
 fn empty(syntax: Syntax) -> System {
     System {
         syntax,
+        as_rcheck: false,
         enums: IndexVec::new(),
         channels: vec!["*".to_owned()],
         messages: Vec::new(),
@@ -247,12 +248,17 @@ fn declare_channels<'f>(
 /// Gives the names of types their meaning.
 struct Types<'a, 'f> {
     enums: &'a FxHashMap<&'f str, Type>,
+    syntax: Syntax,
 }
 
 impl Types<'_, '_> {
     fn of(&self, context: &mut Context<'_>, declaration: &Declaration) -> Option<Type> {
         let span = declaration.span;
-        match &declaration.ty {
+        let alias = match &declaration.ty {
+            TypeName::Named(name) if !self.enums.contains_key(name.as_str()) => TypeName::alias(name),
+            _ => None,
+        };
+        match alias.as_ref().filter(|_| self.syntax == Syntax::Article).unwrap_or(&declaration.ty) {
             TypeName::Bool => Some(Type::Bool),
             TypeName::Int => Some(Type::Int),
             TypeName::Location => Some(Type::Location),
@@ -271,7 +277,9 @@ impl Types<'_, '_> {
                     let words = ["bool", "int", "location"];
                     let mut names: Vec<&str> = self.enums.keys().copied().chain(words).collect();
                     names.sort_unstable();
-                    context.report(diagnostic.help(match nearest(name, names) {
+                    let meant =
+                        alias.as_ref().map(|alias| if *alias == TypeName::Bool { "bool" } else { "int" });
+                    context.report(diagnostic.help(match meant.or_else(|| nearest(name, names)) {
                         Some(near) => format!("did you mean `{near}`?"),
                         None => format!(
                             "types are `bool`, `int`, ranges such as `0..5`, `location`, `channel`, and enums: \

@@ -3,7 +3,7 @@
 use super::Context;
 use super::names::{Global, Names};
 use super::scope::constant;
-use super::spec::{Bound, Who, constant_of, no_value, who};
+use super::spec::{Bound, Who, constant_of, identity, no_value, who};
 use super::value::{Maker, Scope, Value};
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
 use crate::model::{Action, Atom, MessageAtom, Observation, System, Type};
@@ -191,7 +191,9 @@ impl Scope for ObservationMaker<'_, '_> {
 
     fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<MessageAtom>> {
         if of.text != "supplier" {
-            return self.place(context, of);
+            let who = who(self.names, self.system, self.bound, &of.text);
+            let identity = who.and_then(|who| identity(self.names, who, &field.text));
+            return identity.or_else(|| self.place(context, of));
         }
         let Value { ty, .. } = self.property(context, &field.text, of.span.to(field.span))?;
         let Some(Global::Property(id)) = self.names.global(&field.text) else { return None };

@@ -7,7 +7,7 @@ use super::scope::{constant, spelling};
 use super::value::{Maker, Scope, Value, type_name};
 use super::{Context, MAX_NODES, misplaced, observation};
 use crate::ast::{self, Expr, ExprKind, File, ItemKind, Level, Operator, Temporal, Word};
-use crate::model::{AgentId, Formula, InstanceId, Observation, Spec, StateAtom, System, Term, Type};
+use crate::model::{AgentId, Formula, InstanceId, Moment, Observation, Spec, StateAtom, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
@@ -254,7 +254,18 @@ fn field_type(names: &Names<'_>, system: &System, agent: AgentId, field: &str) -
     if let Some(local) = named.locals.get(field) {
         return system.agents[agent].locals.get(*local).map(|local| local.ty);
     }
-    named.labels.contains_key(field).then_some(Type::Bool)
+    let identity = (field == NAME).then_some(Type::Location);
+    named.labels.contains_key(field).then_some(Type::Bool).or(identity)
+}
+
+/// `k-name` is the instance `k` itself, unless its agent has a local or a label called `name`.
+const NAME: &str = "name";
+
+/// The value of `of-field`, if it is the identity of an instance.
+pub(super) fn identity<A>(names: &Names<'_>, of: Who, field: &str) -> Option<Value<A>> {
+    let named = &names.agents[of.agent];
+    let is_hidden = named.locals.contains_key(NAME) || named.labels.contains_key(NAME);
+    (field == NAME && !is_hidden).then(|| constant(of.instance.index(), Type::Location))
 }
 
 /// The instance that a name stands for: the variable of a quantifier, or its own.
@@ -344,7 +355,10 @@ impl Scope for StateScope<'_, '_> {
     }
 
     fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<StateAtom>> {
-        let Who { agent, instance } = self.who(context, of)?;
+        let who @ Who { agent, instance } = self.who(context, of)?;
+        if let Some(value) = identity(self.names, who, &field.text) {
+            return Some(value);
+        }
         let named = &self.names.agents[agent];
         let definition = &self.system.agents[agent];
         if let Some(local) = named.locals.get(field.text.as_str()) {
@@ -354,7 +368,9 @@ impl Scope for StateScope<'_, '_> {
         let is_labelled = |label: &Option<String>| label.as_deref() == Some(field.text.as_str());
         let command = definition.commands.iter().position(|command| is_labelled(&command.label));
         if let Some(command) = command {
-            return Some(Value::atom(StateAtom::Label(instance, command), Type::Bool));
+            let produces = definition.commands.get(command)?.action.produces();
+            let moment = if produces { Moment::Before } else { Moment::After };
+            return Some(Value::atom(StateAtom::Label(instance, command, moment), Type::Bool));
         }
         let locals = definition.locals.iter().map(|local| local.name.as_str());
         let known: Vec<&str> =

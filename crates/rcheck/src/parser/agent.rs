@@ -2,7 +2,7 @@
 
 use super::expression::{Names, Place, Scope, expression};
 use super::input::{Input, ParseResult, RcheckInput, SyntaxError, name, sign};
-use super::item::declarations;
+use super::item::section;
 use super::process::process;
 use crate::ast::{Agent, Expr, Part, PartKind};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
@@ -82,7 +82,7 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
     match input.kind() {
         TokenKind::Keyword(Keyword::Local) => {
             let (rest, ()) = colon(input.advance())?;
-            let (rest, locals) = declarations(rest)?;
+            let (rest, locals) = section(rest)?;
             Ok((rest, PartKind::Local(locals)))
         }
         TokenKind::Keyword(Keyword::Init) => {
@@ -93,6 +93,9 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
         TokenKind::Keyword(Keyword::Relabel) => {
             let (mut rest, ()) = colon(input.advance())?;
             let mut relabels: Vec<(Ident, Expr)> = Vec::new();
+            if rest.at_empty_section() {
+                return Ok((rest, PartKind::Relabel(relabels)));
+            }
             loop {
                 let (behind, variable) = name(rest, "a property variable")?;
                 let (behind, ()) = sign(behind, Symbol::ToLeft, &[Symbol::Assign, Symbol::Equal])?;

@@ -515,9 +515,6 @@ fn qualified(input: Input<'_>) -> ParseResult<'_, Tall> {
     if is_long || input.is_article() && behind.at_word("state") {
         let rest = if is_long { behind.advance().advance().advance() } else { behind.advance() };
         let span = rest.span_from(of.span);
-        if is_long && input.is_article() {
-            input.report_other_syntax(span, &format!("`{}-state`", of.text));
-        }
         return Ok((rest, Tall::atom(span, ExprKind::Place(of))));
     }
     let (rest, field) = name(behind, "a variable or label of the instance")?;

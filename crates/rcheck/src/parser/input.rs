@@ -30,6 +30,10 @@ pub(crate) trait RcheckInput<'a>: Copy {
     fn begins_item(self) -> bool;
     /// Whether a part of an agent begins here.
     fn begins_part(self) -> bool;
+    /// Whether the heading that was just read has no contents, which only the article's syntax allows.
+    fn at_empty_section(self) -> bool {
+        self.is_article() && (self.begins_item() || self.begins_part())
+    }
     /// The next token as a name.
     fn ident(self) -> Ident;
     /// Reports a construct of the other syntax at `span`.

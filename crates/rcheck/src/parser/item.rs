@@ -87,7 +87,7 @@ fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     }
     let rest = input.advance().advance().advance();
     let (rest, ()) = sign(rest, Symbol::Colon, &[Symbol::Assign, Symbol::Equal])?;
-    let (rest, declarations) = declarations(rest)?;
+    let (rest, declarations) = section(rest)?;
     let kind = match word {
         "message" => ItemKind::Messages(declarations),
         _ => ItemKind::Properties(declarations),
@@ -95,8 +95,13 @@ fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     Ok((rest, kind))
 }
 
+/// The declarations after a heading such as `local:`. In the article's syntax there may be none.
+pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
+    if input.at_empty_section() { Ok((input, Vec::new())) } else { declarations(input) }
+}
+
 /// `x : T, …`
-pub(crate) fn declarations(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
+fn declarations(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
     let (rest, declarations) = list(input, declaration)?;
     if rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::Colon) && !rest.begins_item() {
         rest.report_missing_comma("declarations are separated by commas");

@@ -146,24 +146,16 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
     let span = input.peek().span;
     match input.kind() {
         TokenKind::Keyword(Keyword::Get) => {
-            report_point_to_point(input);
-            let (rest, paren) = behind_at(input.advance())?;
-            let (rest, whom) = expression(rest, Scope::new(Place::Plain, names))?;
-            let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
-            let (rest, data) = data(rest, names)?;
+            let (rest, whom) =
+                partner(input.advance(), |input| expression(input, Scope::new(Place::Plain, names)))?;
+            let has_no_data = input.is_article() && rest.at(Symbol::LeftBracket);
+            let (rest, data) = if has_no_data { (rest, Vec::new()) } else { data(rest, names)? };
             Ok((rest, (Action::Get(whom), data)))
         }
         TokenKind::Keyword(Keyword::Supply) => {
-            report_point_to_point(input);
-            let (rest, paren) = behind_at(input.advance())?;
-            let span = rest.peek().span;
-            let is_myself = rest.at_keyword(Keyword::Myself);
-            if !is_myself && !rest.at_keyword(Keyword::Any) {
-                return rest.expected("`any` or `myself`");
-            }
-            let (rest, ()) = rest.advance().close(paren, Symbol::RightParen)?;
+            let (rest, action) = partner(input.advance(), supply)?;
             let (rest, data) = data(rest, names)?;
-            Ok((rest, (Action::Supply { is_myself, span }, data)))
+            Ok((rest, (action, data)))
         }
         TokenKind::Name | TokenKind::Symbol(Symbol::Star) | TokenKind::Keyword(_) => {
             let (rest, name) = match input.at(Symbol::Star) {
@@ -190,18 +182,27 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
     }
 }
 
-fn report_point_to_point(input: Input<'_>) {
-    if input.is_article() {
-        let right = "the file in today's syntax (`enum channel {…}` for `channels:`): the article has no such \
-                     command";
-        input.report_other_syntax(input.peek().span, right);
+/// `@(…)` after `GET` or `SUPPLY`. In the article's syntax the parentheses are optional.
+fn partner<'a, T>(input: Input<'a>, inner: impl Fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, T> {
+    let (rest, ()) = sign(input, Symbol::At, &[])?;
+    if input.is_article() && !rest.at(Symbol::LeftParen) {
+        return inner(rest);
     }
+    let (rest, paren) = open(rest, Symbol::LeftParen, "after `@`")?;
+    let (rest, partner) = inner(rest)?;
+    let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
+    Ok((rest, partner))
 }
 
-/// `@(`
-fn behind_at(input: Input<'_>) -> ParseResult<'_, Span> {
-    let (rest, ()) = sign(input, Symbol::At, &[])?;
-    open(rest, Symbol::LeftParen, "behind `@`")
+/// `any` or `myself`; in the article's syntax also `TRUE` or `SELF`.
+fn supply(input: Input<'_>) -> ParseResult<'_, Action> {
+    let is_myself = match (input.word(), input.is_article()) {
+        ("any", _) | ("TRUE" | "True" | "true", true) => false,
+        ("myself", _) | ("SELF", true) => true,
+        (_, true) => return input.expected("`TRUE` (any getter) or `SELF` (getters that name the supplier)"),
+        (_, false) => return input.expected("`any` or `myself`"),
+    };
+    Ok((input.advance(), Action::Supply { is_myself, span: input.peek().span }))
 }
 
 /// `(x := e, …)`

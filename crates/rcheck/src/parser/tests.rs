@@ -125,7 +125,6 @@ fn constructs_of_the_other_syntax_show_their_translation() {
         ("guard g() := chan = *;", "`channel`"),
         ("agent A repeat: {x} c? []", "`<`, and `>` behind the condition"),
         ("system = A(a, x) || A(b, x)", "`|` between instances"),
-        ("system = A(a, x)\nSPEC a-automaton-state = 1", "`a-state`"),
     ];
     for (text, right) in article {
         assert_eq!(translations(&format!("channels: c\n{text}")), [right], "{text}");

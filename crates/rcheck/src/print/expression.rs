@@ -70,7 +70,10 @@ impl Printer<'_> {
                 vec![self.name(of), self.behind("-", of.span.end), self.name(field)]
             }
             ExprKind::Place(of) => {
-                let state = if self.is_article() { "-state" } else { "-automaton-state" };
+                // The published engine only knows the long spelling, so it is kept.
+                let written = self.source.text.get(of.span.end..expr.span.end).unwrap_or_default();
+                let is_short = self.is_article() && !written.contains("automaton");
+                let state = if is_short { "-state" } else { "-automaton-state" };
                 vec![self.name(of), self.plain(state)]
             }
             ExprKind::Call(guard, arguments) => return self.call(expr.span, guard, arguments),

@@ -48,12 +48,10 @@ impl Printer<'_> {
                 Doc::Indented(vec![self.names(cases)]),
                 self.last("}", item.span),
             ],
-            ItemKind::Messages(all) => {
-                return self.headed("message-structure:", item.span, self.declarations(all));
-            }
+            ItemKind::Messages(all) => return self.section("message-structure:", item.span, all),
             ItemKind::Properties(all) => {
                 let head = if self.is_article() { "communication-variables:" } else { "property-variables:" };
-                return self.headed(head, item.span, self.declarations(all));
+                return self.section(head, item.span, all);
             }
             ItemKind::Guard(guard) => return self.abbreviation(item.span, guard),
             ItemKind::Agent(agent) => return self.agent(start, agent),
@@ -72,6 +70,14 @@ impl Printer<'_> {
     fn headed(self, head: &str, span: Span, inside: Doc) -> Doc {
         let parts = vec![self.text(head, span.start), Doc::Blank, Doc::Indented(vec![inside])];
         self.group(parts, span, false)
+    }
+
+    /// A heading and its declarations, if any.
+    fn section(self, head: &str, span: Span, all: &[Declaration]) -> Doc {
+        if all.is_empty() {
+            return self.text(head, span.start);
+        }
+        self.headed(head, span, self.declarations(all))
     }
 
     fn names(self, names: &[Ident]) -> Doc {
@@ -133,7 +139,7 @@ impl Printer<'_> {
         let condition =
             |word: &str, expr: &Expr| self.headed(word, part.span, self.expr(expr, Within::alone()));
         match &part.kind {
-            PartKind::Local(all) => self.headed("local:", part.span, self.declarations(all)),
+            PartKind::Local(all) => self.section("local:", part.span, all),
             PartKind::Init(expr) => condition("init:", expr),
             PartKind::ReceiveGuard(expr) => condition("receive-guard:", expr),
             PartKind::Relabel(all) => {

@@ -113,6 +113,11 @@ impl Printer<'_> {
                 parts.push(self.before(")", at).0);
                 parts.append(&mut behind);
             }
+            Action::Supply { is_myself, span } if self.is_article() => {
+                parts.extend([self.behind("SUPPLY", end), self.plain("@")]);
+                parts.push(self.text(if *is_myself { "SELF" } else { "TRUE" }, span.start));
+                data(&mut parts);
+            }
             Action::Supply { is_myself, span } => {
                 parts.extend([self.behind("SUPPLY", end), self.plain("@(")]);
                 parts.push(self.text(if *is_myself { "myself" } else { "any" }, span.start));

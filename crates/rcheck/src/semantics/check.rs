@@ -12,8 +12,8 @@ use super::explore::Space;
 use super::lasso::Lasso;
 use super::ltl::{self, Automaton, Fact, Formulas};
 use super::observe::Sight;
-use super::step::{Executed, Message};
-use crate::model::{Formula, Spec, StateAtom, System, Term};
+use super::step::{Executed, Message, is_enabled};
+use crate::model::{Formula, Moment, Spec, StateAtom, System, Term};
 use paramcheck_text::graph::components;
 use paramcheck_text::index::Idx;
 
@@ -51,7 +51,7 @@ pub enum Answer {
 pub struct Position {
     /// The state.
     pub state: usize,
-    /// Which of the labels of the property have been executed by receivers in the step before.
+    /// The property's [past labels](Formula::past_labels) that the previous step executed.
     pub received: BTreeSet<Executed>,
     /// The step taken, among those of the state; none repeats it.
     pub step: Option<usize>,
@@ -101,19 +101,13 @@ pub(super) struct Runs<'a> {
     pub(super) system: &'a System,
     pub(super) space: &'a Space,
     pub(super) spec: &'a Spec,
-    /// The labels of the property.
+    /// The labels that the property reads after their step.
     labels: BTreeSet<Executed>,
 }
 
 impl<'a> Runs<'a> {
     pub(super) fn new(system: &'a System, space: &'a Space, spec: &'a Spec) -> Runs<'a> {
-        let mut labels = BTreeSet::new();
-        spec.formula.state_atoms(&mut |atom| {
-            if let StateAtom::Label(instance, command) = atom {
-                labels.insert((instance, command));
-            }
-        });
-        Runs { system, space, spec, labels }
+        Runs { system, space, spec, labels: spec.formula.past_labels() }
     }
 
     /// The positions at which a state may be, entered in this way.
@@ -140,7 +134,7 @@ impl<'a> Runs<'a> {
         let Some((message, target)) = self.message(position) else {
             return (position.state, BTreeSet::new());
         };
-        let received = message.receivers.iter().copied().filter(|one| self.labels.contains(one));
+        let received = message.commands().filter(|one| self.labels.contains(one));
         (*target, received.collect())
     }
 
@@ -155,12 +149,12 @@ impl<'a> Runs<'a> {
         let value = evaluate(term, &mut |atom| match atom {
             StateAtom::Local(..) | StateAtom::Location(_) => state.value(atom).ok_or(NoValue::Missing),
             StateAtom::Progress => Ok(i64::from(position.step.is_some())),
-            StateAtom::Label(id, command) => {
+            StateAtom::Label(id, command, moment) => {
                 let executed = (id, command);
-                let known = self.system.agent_of(id).commands.get(command).ok_or(NoValue::Missing)?;
-                Ok(i64::from(match known.action.produces() {
-                    true => self.message(position).is_some_and(|(message, _)| message.producer == executed),
-                    false => position.received.contains(&executed),
+                Ok(i64::from(match moment {
+                    Moment::Before => self.message(position).is_some_and(|(sent, _)| sent.executes(executed)),
+                    Moment::After => position.received.contains(&executed),
+                    Moment::Enabled => is_enabled(self.system, state, executed),
                 }))
             }
         });

@@ -5,8 +5,8 @@
 
 use super::evaluate::{NoValue, evaluate};
 use super::observe::Sight;
-use super::step::{Message, State};
-use crate::model::{Comparison, Formula, Spec, StateAtom, System, Term};
+use super::step::{Message, State, is_enabled};
+use crate::model::{Comparison, Formula, Moment, Spec, StateAtom, System, Term};
 
 /// A value of Kleene's logic. Conjunction is the minimum, disjunction the maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -122,12 +122,11 @@ impl Prefix<'_> {
             StateAtom::Local(..) | StateAtom::Location(_) => return state.value(atom),
             StateAtom::Progress if message.is_some() => true,
             StateAtom::Progress => (self.progress != Truth::Open).then_some(self.progress == Truth::True)?,
-            StateAtom::Label(id, command) => {
-                match self.system.agent_of(id).commands.get(command)?.action.produces() {
-                    true => message?.executes((id, command)),
-                    false => at > 0 && self.positions.get(at - 1)?.1?.executes((id, command)),
-                }
-            }
+            StateAtom::Label(id, command, moment) => match moment {
+                Moment::Before => message?.executes((id, command)),
+                Moment::After => at > 0 && self.positions.get(at - 1)?.1?.executes((id, command)),
+                Moment::Enabled => is_enabled(self.system, state, (id, command)),
+            },
         };
         Some(i64::from(holds))
     }

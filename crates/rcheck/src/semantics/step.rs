@@ -3,12 +3,15 @@
 //! A message on a channel is offered by a command ([`offers`]); the table of the rules gives each other agent
 //! its [`Role`]. If one blocks, there is no step; otherwise all that must receive do, each by any of its
 //! commands that are ready. Point to point, a supplier and a getter move alone. An assignment outside the
-//! type of its variable is a [`Fault`]: an error of the model.
+//! type of its variable is a [`Fault`]: an error of the model. With [`System::as_rcheck`] it disables its
+//! command instead.
 
 use paramcheck_text::source::Span;
 
 use super::evaluate::{NoValue, evaluate};
-use crate::model::{Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, StateAtom, System, Type};
+use crate::model::{
+    Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, StateAtom, System, Type, Variable,
+};
 use paramcheck_text::index::Idx;
 
 mod exchange;
@@ -54,6 +57,11 @@ pub struct Message {
 }
 
 impl Message {
+    /// The commands that are executed, the producer's first.
+    pub fn commands(&self) -> impl Iterator<Item = Executed> {
+        std::iter::once(self.producer).chain(self.receivers.iter().copied())
+    }
+
     /// Whether an instance takes part.
     pub fn involves(&self, id: InstanceId) -> bool {
         self.producer.0 == id || self.receivers.iter().any(|(receiver, _)| *receiver == id)
@@ -83,6 +91,8 @@ pub struct Fault {
     pub span: Span,
     /// What is wrong.
     pub message: String,
+    /// Whether the command sends or assigns a value outside the range of the variable.
+    pub is_out_of_range: bool,
 }
 
 /// Why the steps from a state are not known.
@@ -143,6 +153,8 @@ pub enum NotReady {
     Lacks(usize),
     /// Its condition does not hold.
     Condition,
+    /// It would assign a value outside the range of the variable; only with [`System::as_rcheck`].
+    OutOfRange,
 }
 
 /// A message that an agent could send as far as it is concerned.
@@ -188,6 +200,24 @@ impl View<'_> {
                 property(self.system, of, locals, id)
             }
         })
+    }
+
+    fn data_disables(&self, command: &Command) -> bool {
+        self.disables(&command.data, &self.system.messages)
+    }
+
+    fn update_disables(&self, command: &Command) -> bool {
+        self.disables(&command.update, &self.system.agent_of(self.id).locals)
+    }
+
+    /// Whether one of the assignments leaves its range and thereby disables its command. An expression without a
+    /// value does not: it remains a fault if the step is taken.
+    fn disables(&self, assignments: &[(usize, Expr)], variables: &[Variable]) -> bool {
+        let leaves = |(to, expr): &(usize, Expr)| match (variables.get(*to), self.value(expr)) {
+            (Some(variable), Ok(value)) => !is_within(self.system, variable.ty, value),
+            _ => false,
+        };
+        self.system.as_rcheck && assignments.iter().any(leaves)
     }
 }
 
@@ -235,7 +265,7 @@ impl<'a> Now<'a> {
 
     fn fault(self, instance: InstanceId, command: &Command, why: NoValue) -> Fault {
         let message = why.message().to_owned();
-        Fault { instance, span: command.span, message }
+        Fault { instance, span: command.span, message, is_out_of_range: false }
     }
 
     /// What a command sends.
@@ -268,7 +298,7 @@ impl<'a> Now<'a> {
         }
         let (low, high) = self.system.bounds(ty).unwrap_or((i64::MIN, i64::MAX));
         let message = format!("`{name} := {value}` leaves the range {low}..{high}");
-        Err(Fault { instance, span: command.span, message })
+        Err(Fault { instance, span: command.span, message, is_out_of_range: true })
     }
 
     /// Executes a command of an instance, in the state that is to be.
@@ -344,29 +374,34 @@ impl<'a> Now<'a> {
             return Ok(Some(NotReady::Lacks(lacking)));
         }
         let holds = view.value(&command.guard).map_err(|why| self.fault(id, command, why))?;
-        Ok((holds == 0).then_some(NotReady::Condition))
+        if holds == 0 {
+            return Ok(Some(NotReady::Condition));
+        }
+        Ok(view.update_disables(command).then_some(NotReady::OutOfRange))
     }
 
     /// What an instance can send on channels.
     fn offers_of(self, id: InstanceId) -> Result<Vec<Offer>, Fault> {
-        let mut offers = Vec::new();
-        for (position, command) in self.commands(id) {
-            let Action::Send { channel, to } = &command.action else { continue };
-            let view = self.view(id, &[]);
-            let value = |expr| view.value(expr).map_err(|why| self.fault(id, command, why));
-            if value(&command.guard)? == 0 {
-                continue;
-            }
-            let channel = value(channel)?;
-            let data = self.data(id, command)?;
-            let mut offer = Offer { sender: (id, position), channel, data, roles: Vec::new() };
-            for other in self.system.instances.indices().filter(|other| *other != id) {
-                let role = self.role(other, &offer, command, to)?;
-                offer.roles.push((other, role));
-            }
-            offers.push(offer);
+        let offer = |(position, command)| self.offer((id, position), command).transpose();
+        self.commands(id).filter_map(offer).collect()
+    }
+
+    /// The message of a command at its instance's location, if the command can send one.
+    fn offer(self, sender @ (id, _): Executed, command: &Command) -> Result<Option<Offer>, Fault> {
+        let Action::Send { channel, to } = &command.action else { return Ok(None) };
+        let view = self.view(id, &[]);
+        let value = |expr| view.value(expr).map_err(|why| self.fault(id, command, why));
+        if value(&command.guard)? == 0 || view.data_disables(command) || view.update_disables(command) {
+            return Ok(None);
         }
-        Ok(offers)
+        let channel = value(channel)?;
+        let data = self.data(id, command)?;
+        let mut offer = Offer { sender, channel, data, roles: Vec::new() };
+        for other in self.system.instances.indices().filter(|other| *other != id) {
+            let role = self.role(other, &offer, command, to)?;
+            offer.roles.push((other, role));
+        }
+        Ok(Some(offer))
     }
 
     /// The steps that an offer makes possible: all choices of the receivers.
@@ -437,6 +472,15 @@ pub fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
         offers.extend(now.offers_of(id)?);
     }
     Ok(offers)
+}
+
+/// Whether a send is enabled: its instance offers the message and no other instance blocks it. A send whose
+/// conditions or data cause a runtime error is not enabled.
+pub fn is_enabled(system: &System, state: &State, sender: Executed) -> bool {
+    let now = Now { system, state };
+    let command = now.commands(sender.0).find(|(position, _)| *position == sender.1);
+    let offer = command.and_then(|(_, command)| now.offer(sender, command).ok()?);
+    offer.is_some_and(|offer| offer.is_possible())
 }
 
 /// All steps from a state, in the order of the instances that send or supply.

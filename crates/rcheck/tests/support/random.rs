@@ -9,6 +9,7 @@ use paramcheck_text::random::Random;
 pub(crate) struct Systems {
     random: Random,
     is_wild: bool,
+    divides: bool,
     labels: usize,
 }
 
@@ -30,7 +31,23 @@ const BOOL: usize = 0;
 impl Systems {
     /// The same systems for the same seed.
     pub(crate) fn new(seed: u64) -> Systems {
-        Systems { random: Random::new(seed), is_wild: seed.is_multiple_of(4), labels: 0 }
+        let is_wild = seed.is_multiple_of(4);
+        Systems { random: Random::new(seed), is_wild, divides: is_wild, labels: 0 }
+    }
+
+    /// A system whose meaning tends to depend on `--as-rcheck`: it leaves ranges, and its properties use every label
+    /// of `u`, fields that messages lack, and `k-name`.
+    pub(crate) fn sensitive(seed: u64) -> String {
+        let mut systems = Systems { is_wild: true, ..Systems::new(seed) };
+        let mut text = systems.text(1);
+        for label in 1..=text.split("agent Two").next().unwrap_or("").matches(": {").count() {
+            let (label, body) = (format!("k{label}"), systems.formula(1).replace('?', "v-b"));
+            text +=
+                &format!("SPEC G (u-{label} -> ({body}));\nSPEC forall k : One . G F (k-{label} = k-b);\n");
+            text += &format!("SPEC (X u-{label}) | u-{label} | w-{label};\n");
+        }
+        text + "SPEC G [[!MB | MN != 1]] u-b;\n\
+                SPEC forall k : One . G [[producer = k-name]] (k-name = u-name | k-l != k-name);\n"
     }
 
     fn below(&mut self, bound: usize) -> usize {
@@ -86,7 +103,7 @@ impl Systems {
                 format!("({} {} {})", self.atom(ty, sight), self.one(signs), self.atom(ty, sight))
             }
             3 => format!("!({})", self.condition(depth - 1, sight)),
-            4 if self.is_wild => format!("(2 / n {} 1)", self.one(&["=", ">"])),
+            4 if self.divides => format!("((2 / n) {} 1)", self.one(&["=", ">"])),
             _ => {
                 let sign = self.one(&["&", "|", "->", "<->"]);
                 format!("({} {sign} {})", self.condition(depth - 1, sight), self.condition(depth - 1, sight))

@@ -375,6 +375,7 @@ pub mod rcheck {
             UNREACHABLE = Warning "W1002" "a command that is never reached";
             NO_INITIAL_STATE = Warning "W1003" "no initial state";
             TOOL_REFUSES = Warning "W1004" "the published tool would refuse this";
+            OTHER_SEMANTICS = Warning "W1005" "the published engine gives a different verdict";
         }
     }
 }

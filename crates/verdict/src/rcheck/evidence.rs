@@ -6,12 +6,12 @@
 use std::collections::{BTreeSet, HashMap};
 
 use paramcheck_emulation::rcheck::Engine;
-use paramcheck_rcheck::model::{Spec, StateAtom, System};
+use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check::Position;
 use paramcheck_rcheck::semantics::explore::Space;
 use paramcheck_rcheck::semantics::initial::{Initial, initial_states};
 use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
-use paramcheck_rcheck::semantics::step::{Executed, Fault, Halt, Message, State, Step, steps};
+use paramcheck_rcheck::semantics::step::{Fault, Halt, Message, State, Step, steps};
 use paramcheck_temporal::system::{End, Run as FoundRun};
 
 /// The most steps by which a run is continued whose continuation does not matter.
@@ -87,10 +87,8 @@ fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> R
         let Ok(possible) = steps(system, state) else {
             return Err(format!("step {} is an error of the model", at + 1));
         };
-        let is_it = |step: &Step| {
-            let by = std::iter::once(&step.message.producer).chain(&step.message.receivers);
-            Some(&step.target) == next && by.eq(executed.iter())
-        };
+        let is_it =
+            |step: &Step| Some(&step.target) == next && step.message.commands().eq(executed.iter().copied());
         let Some(step) = possible.into_iter().find(is_it) else {
             return Err(format!("step {} is none by the rules", at + 1));
         };
@@ -134,12 +132,7 @@ pub(super) fn continued(system: &System, run: &Run) -> Option<Run> {
 /// # Errors
 /// It is no run, or the property has no value on it.
 pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, String> {
-    let mut labels: BTreeSet<Executed> = BTreeSet::new();
-    spec.formula.state_atoms(&mut |atom| {
-        if let StateAtom::Label(instance, command) = atom {
-            labels.insert((instance, command));
-        }
-    });
+    let labels = spec.formula.past_labels();
     // The states of the run, each once, and the steps taken in them.
     let mut numbers: HashMap<&State, usize> = HashMap::new();
     let mut states: Vec<State> = Vec::new();
@@ -174,7 +167,7 @@ pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, 
             here.push(one);
             here.len() - 1
         });
-        let heard = step.message.receivers.iter().copied().filter(|one| labels.contains(one)).collect();
+        let heard = step.message.commands().filter(|one| labels.contains(one)).collect();
         let received = std::mem::replace(&mut received, heard);
         positions.push(Position { state: *state, received, step: Some(position) });
     }

@@ -54,6 +54,7 @@ pub fn compare(system: &System, asked: Asked<'_>, options: &Options) -> Result<D
     let none = Answer::new(Status::Unknown(NoAnswer::NotAsked), Duration::ZERO, None);
     let mut decision = native.transpose()?.unwrap_or_else(|| Decision {
         alone: Vec::new(),
+        warnings: super::dialect::unchecked(system),
         states: 0,
         answers: vec![none.clone(); system.specs.len()],
         deadlock: options.deadlock.then(|| none.clone()),

@@ -8,7 +8,9 @@ use paramcheck_rcheck::semantics::step::MAX_STEPS;
 use super::{Halt, Step};
 use crate::rcheck::code::Code;
 use crate::rcheck::pool::Pool;
-use crate::rcheck::program::{Assign, Edge, Get, Place, Program, Receive, Supply, Unit, Whom, number};
+use crate::rcheck::program::{
+    Assign, Edge, Get, Limit, Place, Program, Receive, Send, Supply, Unit, Whom, number,
+};
 use crate::rcheck::symmetry::Classes;
 
 /// What is made for one state.
@@ -62,6 +64,20 @@ impl Sight<'_> {
         });
         value.ok_or(Halt::Fault)
     }
+
+    /// Whether no value is outside its limit. An expression without a value is a fault once the step is taken.
+    #[inline]
+    fn fits(&self, limits: &[Limit]) -> bool {
+        let leaves =
+            |(code, (low, high)): &Limit| self.value(code).is_ok_and(|value| value < *low || value > *high);
+        !limits.iter().any(leaves)
+    }
+
+    /// Whether the guard of a command holds and its update is within its limits.
+    #[inline]
+    fn admits(&self, edge: &Edge) -> Result<bool, Halt> {
+        Ok(self.value(&edge.guard)? != 0 && self.fits(&edge.update_limits))
+    }
 }
 
 /// Makes the steps of one state.
@@ -89,6 +105,73 @@ fn give(data: &[Assign], sight: Sight<'_>, sent: &mut [i64]) -> Result<(), Halt>
         sent[assign.to] = sight.value(&assign.value)?;
     }
     Ok(())
+}
+
+/// Whether a send at its instance's location is enabled. If so, `scratch` holds its data and its receivers.
+#[inline]
+fn offer(
+    program: &Program,
+    values: &[i64],
+    (myself, send): (usize, &Send),
+    scratch: &mut Scratch,
+) -> Result<bool, Halt> {
+    let unit = &program.units[myself];
+    let own = sight(values, unit, myself, &[]);
+    if !own.admits(&send.edge)? || !own.fits(&send.edge.data_limits) {
+        return Ok(false);
+    }
+    let channel = own.value(&send.channel)?;
+    give(&send.edge.data, own, &mut scratch.sent)?;
+    let is_broadcast = channel == BROADCAST;
+    let Scratch { sent, groups, ready, .. } = scratch;
+    groups.clear();
+    ready.clear();
+    let mut is_blocked = false;
+    for (yourself, other) in program.units.iter().enumerate() {
+        if yourself == myself {
+            continue;
+        }
+        let kind = &program.kinds[other.kind];
+        let theirs = Sight { channel, ..sight(values, other, yourself, sent) };
+        if !is_broadcast && theirs.value(&kind.receive_guard)? == 0 {
+            continue;
+        }
+        let both = Sight { other: theirs.own, yourself, channel, sent, ..own };
+        let begin = ready.len();
+        if both.value(&send.to[other.kind])? != 0 {
+            let receives = &kind.at[values[other.base] as usize].receives;
+            for (at, receive) in receives.iter().enumerate() {
+                if theirs.value(&receive.channel)? == channel
+                    && receive.edge.needs.are_in(&send.edge.gives)
+                    && theirs.admits(&receive.edge)?
+                {
+                    ready.push(at);
+                }
+            }
+        }
+        if ready.len() > begin {
+            groups.push((yourself, begin, ready.len()));
+        } else if !is_broadcast {
+            is_blocked = true;
+            if program.are_roles_sure {
+                break;
+            }
+        }
+    }
+    Ok(!is_blocked)
+}
+
+/// Whether a send, by its number among the commands of all instances, is enabled in a packed state. A send whose
+/// conditions or data cause a runtime error is not enabled.
+pub(in crate::rcheck) fn is_enabled(program: &Program, words: &[u64], command: usize) -> bool {
+    let myself = program.unit_of(command);
+    let unit = &program.units[myself];
+    let sends = &program.kinds[unit.kind].at[program.layout.get(words, unit.base) as usize].sends;
+    sends.iter().find(|send| unit.first_command + send.edge.position == command).is_some_and(|send| {
+        let mut values = vec![0; program.layout.fields()];
+        program.layout.unpack(words, &mut values);
+        offer(program, &values, (myself, send), &mut Scratch::new(program)) == Ok(true)
+    })
 }
 
 impl Maker<'_> {
@@ -120,49 +203,7 @@ impl Maker<'_> {
         let unit = &program.units[myself];
         let commands = &program.kinds[unit.kind].at[values[unit.base] as usize];
         for send in &commands.sends {
-            let own = sight(values, unit, myself, &[]);
-            if own.value(&send.edge.guard)? == 0 {
-                continue;
-            }
-            let channel = own.value(&send.channel)?;
-            give(&send.edge.data, own, &mut scratch.sent)?;
-            let is_broadcast = channel == BROADCAST;
-            let Scratch { sent, groups, ready, .. } = &mut *scratch;
-            groups.clear();
-            ready.clear();
-            let mut is_blocked = false;
-            for (yourself, other) in program.units.iter().enumerate() {
-                if yourself == myself {
-                    continue;
-                }
-                let kind = &program.kinds[other.kind];
-                let theirs = Sight { channel, ..sight(values, other, yourself, sent) };
-                if !is_broadcast && theirs.value(&kind.receive_guard)? == 0 {
-                    continue;
-                }
-                let both = Sight { other: theirs.own, yourself, channel, sent, ..own };
-                let begin = ready.len();
-                if both.value(&send.to[other.kind])? != 0 {
-                    let receives = &kind.at[values[other.base] as usize].receives;
-                    for (at, receive) in receives.iter().enumerate() {
-                        if theirs.value(&receive.channel)? == channel
-                            && receive.edge.needs.are_in(&send.edge.gives)
-                            && theirs.value(&receive.edge.guard)? != 0
-                        {
-                            ready.push(at);
-                        }
-                    }
-                }
-                if ready.len() > begin {
-                    groups.push((yourself, begin, ready.len()));
-                } else if !is_broadcast {
-                    is_blocked = true;
-                    if program.are_roles_sure {
-                        break;
-                    }
-                }
-            }
-            if !is_blocked {
+            if offer(program, values, (myself, send), scratch)? {
                 self.all_choices(values, (myself, &send.edge), scratch)?;
             }
         }
@@ -276,10 +317,11 @@ impl Maker<'_> {
             }
             Whom::Such(_) => false,
         };
-        if !meets {
+        let own = sight(values, unit, supplier, &[]);
+        if !meets || !own.fits(&supply.edge.data_limits) || !theirs.fits(&get.edge.data_limits) {
             return Ok(());
         }
-        give(&supply.edge.data, sight(values, unit, supplier, &[]), &mut scratch.sent)?;
+        give(&supply.edge.data, own, &mut scratch.sent)?;
         give(&get.edge.data, theirs, &mut scratch.reply)?;
         if !supply.edge.needs.are_in(&get.edge.gives) || !get.edge.needs.are_in(&supply.edge.gives) {
             return Ok(());
@@ -287,7 +329,7 @@ impl Maker<'_> {
         let Scratch { base, next, sent, reply, executed, keys, .. } = scratch;
         let own = sight(values, unit, supplier, reply);
         let theirs = sight(values, other, getter, sent);
-        if own.value(&supply.edge.guard)? == 0 || theirs.value(&get.edge.guard)? == 0 {
+        if !own.admits(&supply.edge)? || !theirs.admits(&get.edge)? {
             return Ok(());
         }
         next.clear();

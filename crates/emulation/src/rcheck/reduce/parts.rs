@@ -103,11 +103,11 @@ impl Renamer<'_> {
     }
 
     fn condition(&mut self, term: &mut Term<StateAtom>) {
-        if let Term::Atom(StateAtom::Local(id, _) | StateAtom::Location(id) | StateAtom::Label(id, _)) = term
+        if let Term::Atom(StateAtom::Local(id, _) | StateAtom::Location(id) | StateAtom::Label(id, ..)) = term
         {
             *id = Idx::new(self.instance(id.index()));
         }
-        operands(term).into_iter().for_each(|operand| self.condition(operand));
+        term.operands_mut().into_iter().for_each(|operand| self.condition(operand));
     }
 
     fn observation(&mut self, observation: &mut Observation) {
@@ -136,7 +136,7 @@ impl Renamer<'_> {
             return;
         }
         self.names_all |= matches!(term, Term::Atom(atom) if is_role(*atom));
-        operands(term).into_iter().for_each(|operand| self.of_message(operand));
+        term.operands_mut().into_iter().for_each(|operand| self.of_message(operand));
     }
 }
 
@@ -153,17 +153,5 @@ fn is_role(atom: MessageAtom) -> bool {
         | MessageAtom::Message(_)
         | MessageAtom::SupplierProperty(_)
         | MessageAtom::Property(_) => false,
-    }
-}
-
-fn operands<A>(term: &mut Term<A>) -> Vec<&mut Term<A>> {
-    match term {
-        Term::Constant(_) | Term::Atom(_) => Vec::new(),
-        Term::Not(inner) | Term::Negative(inner) => vec![inner],
-        Term::All(all) | Term::Any(all) => all.iter_mut().collect(),
-        Term::Implies(left, right)
-        | Term::Iff(left, right)
-        | Term::Compare(_, left, right)
-        | Term::Compute(_, left, right) => vec![left, right],
     }
 }

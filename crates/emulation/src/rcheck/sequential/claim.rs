@@ -99,7 +99,11 @@ impl Builder<'_, '_> {
                 let holds = sure(self.value(code, &|field| Ok(self.fields[field].clone()))?)?;
                 Some(self.named("holds", holds)?)
             }
-            AtomMeaning::Receives(command) => {
+            AtomMeaning::Enabled(command) => {
+                let enabled = |step: &Draft| and(step.guard.clone(), executes(step, |one| one == *command));
+                Some(self.any("enabled", steps.iter().map(enabled).collect())?)
+            }
+            AtomMeaning::Executed(command) => {
                 let received = self.state_variable(&format!("received {atom}"), (0, 1), vec![0]);
                 for step in steps.iter_mut() {
                     step.assignments.push((received, executes(step, |one| one == *command)));

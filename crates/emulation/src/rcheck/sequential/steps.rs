@@ -7,12 +7,12 @@
 use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_text::index::Idx;
 
-use super::fields::{all, any};
-use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is};
+use super::fields::{Value, all, any};
+use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is, within};
 use crate::expression::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
 use crate::expression::{Expression, VariableId};
 use crate::rcheck::code::Code;
-use crate::rcheck::program::{self, Commands, Edge, Get, Place, Send, Supply, Whom};
+use crate::rcheck::program::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
 
 /// A triple without its entry and exit conditions.
 pub(super) struct Draft {
@@ -107,10 +107,10 @@ impl<'e> Builder<'e, '_> {
             .collect()
     }
 
-    /// The value of a code that is evaluated `when` this holds: an error of the model, if it has none then.
-    fn evaluate(&mut self, code: &Code<Place>, sight: Sight<'_>, when: &Expression) -> Made<Expression> {
+    /// The value of a code as an instance sees it.
+    fn seen(&self, code: &Code<Place>, sight: Sight<'_>) -> Made<Value> {
         let local = |of: usize, at: usize| self.fields[self.engine.program.units[of].base + 1 + at].clone();
-        let made = self.value(code, &|place| {
+        self.value(code, &|place| {
             Ok(match place {
                 Place::Own(at) => local(sight.myself, at),
                 Place::Other(at) => local(sight.yourself, at),
@@ -119,7 +119,20 @@ impl<'e> Builder<'e, '_> {
                 Place::Myself => number(program::number(sight.myself)),
                 Place::Yourself => number(program::number(sight.yourself)),
             })
-        })?;
+        })
+    }
+
+    /// The condition that no value is outside its limit.
+    fn fits(&self, limits: &[Limit], sight: Sight<'_>) -> Made<Expression> {
+        let fits = |(code, (low, high)): &Limit| {
+            self.seen(code, sight).map(|made| or(made.fails, within(&made.value, *low, *high)))
+        };
+        Ok(all(limits.iter().map(fits).collect::<Made<Vec<_>>>()?))
+    }
+
+    /// The value of a code that is evaluated `when` this holds: an error of the model, if it has none then.
+    fn evaluate(&mut self, code: &Code<Place>, sight: Sight<'_>, when: &Expression) -> Made<Expression> {
+        let made = self.seen(code, sight)?;
         if made.fails != FALSE {
             let fault = self.named("fails", and(when.clone(), made.fails))?;
             self.faults.push(fault);
@@ -130,6 +143,11 @@ impl<'e> Builder<'e, '_> {
     /// That `when` holds, and then a condition.
     fn then(&mut self, when: &Expression, code: &Code<Place>, sight: Sight<'_>) -> Made<Expression> {
         Ok(and(when.clone(), truth(self.evaluate(code, sight, when)?)))
+    }
+
+    /// The condition that `when` holds, the guard of a command holds, and its update is within its limits.
+    fn admits(&mut self, when: &Expression, edge: &Edge, sight: Sight<'_>) -> Made<Expression> {
+        Ok(and(self.then(when, &edge.guard, sight)?, self.fits(&edge.update_limits, sight)?))
     }
 
     /// Per message variable what a command sends.
@@ -144,7 +162,7 @@ impl<'e> Builder<'e, '_> {
     fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Made<Draft> {
         let program = &self.engine.program;
         let own = Sight::of(myself);
-        let sends = self.then(is_there, &send.edge.guard, own)?;
+        let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
         let channel = &self.evaluate(&send.channel, own, &sends)?;
         let sent = &self.data(myself, &send.edge, &sends)?;
         let is_broadcast = self.same(channel.clone(), number(BROADCAST));
@@ -188,7 +206,8 @@ impl<'e> Builder<'e, '_> {
                 }
                 let hears = and(is_asked.clone(), self.same(channel, sight.channel.clone()));
                 let guard = self.evaluate(&receive.edge.guard, sight, &and(sends.clone(), hears.clone()))?;
-                let is_ready = self.named("ready", and(hears, truth(guard)))?;
+                let fits = self.fits(&receive.edge.update_limits, sight)?;
+                let is_ready = self.named("ready", and(and(hears, truth(guard)), fits))?;
                 if is_ready != FALSE {
                     parts.push(Part { sight, edge: &receive.edge, is_taken: is_ready.clone(), is_ready });
                 }
@@ -251,13 +270,15 @@ impl<'e> Builder<'e, '_> {
                 self.then(are_there, &kinds[self.engine.program.units[supplier].kind], theirs)?
             }
         };
+        let meet = and(meet, self.fits(&supply.edge.data_limits, Sight::of(supplier))?);
+        let meet = and(meet, self.fits(&get.edge.data_limits, theirs)?);
         let (sent, reply) = (self.data(supplier, &supply.edge, &meet)?, self.data(getter, &get.edge, &meet)?);
         if !supply.edge.needs.are_in(&get.edge.gives) || !get.edge.needs.are_in(&supply.edge.gives) {
             return Ok(None);
         }
         let (own, theirs) = (Sight { sent: &reply, ..Sight::of(supplier) }, Sight { sent: &sent, ..theirs });
-        let supplies = self.then(&meet, &supply.edge.guard, own)?;
-        let guard = self.then(&supplies, &get.edge.guard, theirs)?;
+        let supplies = self.admits(&meet, &supply.edge, own)?;
+        let guard = self.admits(&supplies, &get.edge, theirs)?;
         let label = format!("{} to {}", self.title(supplier, &supply.edge), self.title(getter, &get.edge));
         self.joined(label, guard, vec![Part::sure(own, &supply.edge), Part::sure(theirs, &get.edge)])
             .map(Some)

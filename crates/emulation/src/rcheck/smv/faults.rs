@@ -13,10 +13,7 @@ impl Writer<'_> {
             let send = self.names.of_command(id, position, "send");
             let can = self.names.of_command(id, position, "can");
             let on = self.channel(id, channel);
-            for (variable, term) in &command.data {
-                let ty = self.system.messages.get(*variable).map(|declared| declared.ty);
-                faults.extend(self.leaves(&send, View::of(id), term, ty));
-            }
+            faults.extend(self.data(&send, id, command));
             faults.extend(self.updates(&can, id, command, View::of(id)));
             let mut mentioned = Vec::new();
             to.atoms(&mut |atom| {
@@ -47,18 +44,37 @@ impl Writer<'_> {
             let get = View { data: Some((supplier, command)), ..View::of(getter) };
             faults.extend(self.updates(&name, supplier, command, give));
             faults.extend(self.updates(&name, getter, getting, get));
-            let meet = all(&[self.at(supplier, command), self.at(getter, getting)]);
-            for (id, command) in [(supplier, command), (getter, getting)] {
-                for (variable, term) in &command.data {
-                    let ty = self.system.messages.get(*variable).map(|declared| declared.ty);
-                    faults.extend(self.leaves(&meet, View::of(id), term, ty));
-                }
+            if !self.system.as_rcheck {
+                let selects = self.selects((getter, getting), supplier);
+                let meet = all(&[self.at(supplier, command), self.at(getter, getting), selects]);
+                faults.extend(self.data(&meet, supplier, command));
+                faults.extend(self.data(&meet, getter, getting));
             }
         }
         faults
     }
 
-    fn updates(&self, when: &str, id: InstanceId, command: &Command, view: View<'_>) -> Vec<String> {
+    /// Per message variable, the condition that `when` holds and the command sends a value outside its range.
+    pub(super) fn data(&self, when: &str, id: InstanceId, command: &Command) -> Vec<String> {
+        let one = |(variable, term): &(usize, Expr)| {
+            self.leaves(
+                when,
+                View::of(id),
+                term,
+                self.system.messages.get(*variable).map(|declared| declared.ty),
+            )
+        };
+        command.data.iter().filter_map(one).collect()
+    }
+
+    /// Like [`Writer::data`], for the locals that the command assigns.
+    pub(super) fn updates(
+        &self,
+        when: &str,
+        id: InstanceId,
+        command: &Command,
+        view: View<'_>,
+    ) -> Vec<String> {
         let locals = &self.system.agent_of(id).locals;
         let one = |(local, term): &(usize, Expr)| {
             self.leaves(when, view, term, locals.get(*local).map(|declared| declared.ty))

@@ -2,16 +2,16 @@
 //!
 //! An observation has a bit that says whether the last step satisfies it, and so has the label of a command.
 //! `<<O>>φ` is `X (o & φ)` and `[[O]]φ` is `X (o -> φ)`; the label of a receive or a GET is its bit, true after the
-//! step; that of a send or a SUPPLY is `X` of its bit. A stutter clears all bits.
+//! step; that of a send or a SUPPLY is `X` of its bit. A stutter clears all bits. A label that means *enabled*
+//! needs no bit.
 
-use paramcheck_rcheck::model::{Formula, InstanceId, StateAtom, System, Term};
+use paramcheck_rcheck::model::{Formula, InstanceId, Moment, StateAtom, Term};
 
 use super::names::Names;
 use super::terms::{FALSE, TRUE, Terms, joined};
 
 /// Writes properties.
 pub(super) struct Specs<'a> {
-    pub(super) system: &'a System,
     pub(super) names: &'a Names,
     /// A local as a number.
     pub(super) local: &'a dyn Fn(InstanceId, usize) -> String,
@@ -63,27 +63,26 @@ impl Specs<'_> {
             Term::Any(all) => parts(all, " | ", FALSE),
             Term::Implies(left, right) => format!("({} -> {})", part(left), part(right)),
             Term::Iff(left, right) => format!("({} <-> {})", part(left), part(right)),
-            Term::Atom(StateAtom::Label(instance, command)) => self.label(*instance, *command),
+            Term::Atom(StateAtom::Label(instance, command, moment)) => {
+                self.label(*instance, *command, *moment)
+            }
             term => self.by_cases(term, &mut Vec::new()),
         }
     }
 
-    fn label(&self, instance: InstanceId, command: usize) -> String {
-        let bit = self.names.label(instance, command);
-        if self.looks_ahead(instance, command) { format!("(X {bit})") } else { bit }
-    }
-
-    fn looks_ahead(&self, instance: InstanceId, command: usize) -> bool {
-        let command = self.system.agent_of(instance).commands.get(command);
-        command.is_some_and(|command| command.action.produces())
+    fn label(&self, instance: InstanceId, command: usize, moment: Moment) -> String {
+        match moment {
+            Moment::Before => format!("(X {})", self.names.label(instance, command)),
+            Moment::After => self.names.label(instance, command),
+            Moment::Enabled => self.names.of_command(instance, command, "can"),
+        }
     }
 
     /// A comparison, where these labels are known to be true or not.
     fn by_cases(&self, term: &Term<StateAtom>, known: &mut Vec<(StateAtom, bool)>) -> String {
         let mut open = None;
         term.atoms(&mut |atom| {
-            if let StateAtom::Label(instance, command) = atom
-                && self.looks_ahead(instance, command)
+            if let StateAtom::Label(instance, command, Moment::Before) = atom
                 && !known.iter().any(|(other, _)| *other == atom)
             {
                 open.get_or_insert((instance, command));
@@ -94,16 +93,18 @@ impl Specs<'_> {
                 StateAtom::Local(instance, local) => (self.local)(instance, local),
                 StateAtom::Location(instance) => self.names.location(instance),
                 StateAtom::Progress => format!("({} ? 1 : 0)", Names::PROGRESS),
-                StateAtom::Label(instance, command) => match known.iter().find(|(other, _)| *other == atom) {
-                    Some((_, is_true)) => u8::from(*is_true).to_string(),
-                    None => format!("({} ? 1 : 0)", self.names.label(instance, command)),
-                },
+                StateAtom::Label(instance, command, moment) => {
+                    match known.iter().find(|(other, _)| *other == atom) {
+                        Some((_, is_true)) => u8::from(*is_true).to_string(),
+                        None => format!("({} ? 1 : 0)", self.label(instance, command, moment)),
+                    }
+                }
             };
             return Terms { number: &number }.condition(term);
         };
-        let label = self.label(instance, command);
+        let label = self.label(instance, command, Moment::Before);
         let mut case = |is_true| {
-            known.push((StateAtom::Label(instance, command), is_true));
+            known.push((StateAtom::Label(instance, command, Moment::Before), is_true));
             let text = self.by_cases(term, known);
             known.pop();
             text

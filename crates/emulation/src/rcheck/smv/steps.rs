@@ -17,7 +17,7 @@ impl Writer<'_> {
             let mut define = |name: &str, value: &str| *text += &format!("DEFINE {name} := {value};\n");
             let (send, is_possible) = (name("send"), name("can"));
             let on = self.channel(id, channel);
-            define(&send, &all(&[self.at(id, command), self.condition(View::of(id), &command.guard)]));
+            define(&send, &all(&[self.at(id, command), self.admits(View::of(id), command)]));
             let mut free = vec![send.clone()];
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let of_pair = |what: &str| self.names.of_pair(id, position, other, what);
@@ -43,30 +43,43 @@ impl Writer<'_> {
         }
         for ((supplier, position), command, (getter, other), getting) in self.exchanges() {
             let name = self.names.of_pair(supplier, position, getter, &format!("gives{other}$"));
-            let meets = match &getting.action {
-                Action::GetFrom(whom) => {
-                    let whom = self.number(View::of(getter), whom);
-                    compared(Comparison::Equal, &whom, &supplier.number().to_string())
-                }
-                Action::GetBy(condition) => {
-                    let view = View { addressed: Some(supplier), ..View::of(getter) };
-                    self.condition(view, condition)
-                }
-                _ => TRUE.to_owned(),
-            };
             let give = View { data: Some((getter, getting)), ..View::of(supplier) };
             let get = View { data: Some((supplier, command)), ..View::of(getter) };
             let parts = [
                 self.at(supplier, command),
                 self.at(getter, getting),
-                meets,
-                self.condition(give, &command.guard),
-                self.condition(get, &getting.guard),
+                self.selects((getter, getting), supplier),
+                self.admits(give, command),
+                self.admits(get, getting),
             ];
             *text += &format!("DEFINE {name} := {};\n", all(&parts));
             possible.push(name);
         }
         *text += &format!("DEFINE {} := {};\n", Names::PROGRESS, any(&possible));
+    }
+
+    /// The condition that a `GET` asks for this supplier.
+    pub(super) fn selects(&self, (getter, getting): (InstanceId, &Command), supplier: InstanceId) -> String {
+        match &getting.action {
+            Action::GetFrom(whom) => {
+                let whom = self.number(View::of(getter), whom);
+                compared(Comparison::Equal, &whom, &supplier.number().to_string())
+            }
+            Action::GetBy(condition) => {
+                self.condition(View { addressed: Some(supplier), ..View::of(getter) }, condition)
+            }
+            _ => TRUE.to_owned(),
+        }
+    }
+
+    /// The guard of a command and, where leaving a range disables it, that its values are in range.
+    fn admits(&self, view: View<'_>, command: &Command) -> String {
+        let mut parts = vec![self.condition(view, &command.guard)];
+        if self.system.as_rcheck {
+            parts.extend(self.data(TRUE, view.instance, command).iter().map(|leaves| not(leaves)));
+            parts.extend(self.updates(TRUE, view.instance, command, view).iter().map(|leaves| not(leaves)));
+        }
+        all(&parts)
     }
 
     /// Whether a local may have several values in a run.
@@ -96,7 +109,7 @@ impl Writer<'_> {
             let parts = [
                 self.at(id, command),
                 compared(Comparison::Equal, &self.number(View::of(id), channel), on),
-                self.condition(view, &command.guard),
+                self.admits(view, command),
             ];
             Some((position, all(&parts)))
         };

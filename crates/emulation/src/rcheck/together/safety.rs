@@ -20,6 +20,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::Graph;
 use crate::distinct::distinct;
 use crate::rcheck::layout::Layout;
+use crate::rcheck::program::Program;
 use crate::rcheck::question::{Meaning, read_state};
 use crate::rcheck::{Checked, Engine, Halt, Question};
 
@@ -70,6 +71,7 @@ pub(super) struct Monitor<'m, 'a> {
     formula: &'m Formula,
     observations: &'a [Observation],
     meanings: Vec<Meaning>,
+    program: Program,
     automaton: Automaton,
     reads_all: Vec<bool>,
     layout: Layout,
@@ -94,6 +96,7 @@ impl<'m, 'a> Monitor<'m, 'a> {
             formula,
             observations: checked.question.observations,
             meanings: checked.question.meanings.clone(),
+            program: checked.engine.program.clone(),
             reads_all: (0..states).map(|state| automaton.reads_all(state)).collect(),
             automaton,
             layout: own.extended(more),
@@ -183,7 +186,7 @@ impl<'m, 'a> Monitor<'m, 'a> {
     /// The letter of a pair without its step, and whether all its conditions have a value.
     fn letter(&self, pair: &impl State) -> (Vec<u64>, bool) {
         let mut letter = vec![0; self.step_atoms.len()];
-        let is_defined = read_state(&self.meanings, &self.layout, pair.words(), &mut letter);
+        let is_defined = read_state(&self.meanings, &self.program, pair.words(), &mut letter);
         for (field, atom) in (self.field + 1..).zip(&self.last_atoms) {
             if self.layout.get(pair.words(), field) != 0 {
                 set(&mut letter, *atom);

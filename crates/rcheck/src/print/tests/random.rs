@@ -161,7 +161,7 @@ impl Random {
     fn command(&mut self) -> Command {
         let name = (self.below(3) > 0).then(|| self.name().text);
         let channel = Channel { span: Span::default(), name };
-        let action = match self.below(if self.syntax == Syntax::Today { 4 } else { 2 }) {
+        let action = match self.below(4) {
             0 => Action::Send(channel, self.expr(Place::Plain, 3)),
             1 => Action::Receive(channel),
             2 => Action::Get(self.expr(Place::Plain, 3)),

@@ -14,6 +14,8 @@ pub enum NotServed {
     Lacks(usize),
     /// The condition of this instance's command does not hold.
     Condition(InstanceId),
+    /// This instance would send or assign a value outside its range; only with [`System::as_rcheck`].
+    OutOfRange(InstanceId),
 }
 
 /// A `SUPPLY` and a `GET` at whose locations two instances are.
@@ -69,14 +71,23 @@ impl Now<'_> {
         if !meets {
             return Ok(Err(NotServed::NotAddressed));
         }
+        for (id, command) in [(supplier, command), (getter, getting)] {
+            if self.view(id, &[]).data_disables(command) {
+                return Ok(Err(NotServed::OutOfRange(id)));
+            }
+        }
         let data = self.data(supplier, command)?;
         let reply = self.data(getter, getting)?;
         if let Some(variable) = lacks(command, &reply).or_else(|| lacks(getting, &data)) {
             return Ok(Err(NotServed::Lacks(variable)));
         }
         for (id, heard, command) in [(supplier, &reply, command), (getter, &data, getting)] {
-            if self.view(id, heard).value(&command.guard).map_err(|why| self.fault(id, command, why))? == 0 {
+            let view = self.view(id, heard);
+            if view.value(&command.guard).map_err(|why| self.fault(id, command, why))? == 0 {
                 return Ok(Err(NotServed::Condition(id)));
+            }
+            if view.update_disables(command) {
+                return Ok(Err(NotServed::OutOfRange(id)));
             }
         }
         let mut target = self.state.clone();

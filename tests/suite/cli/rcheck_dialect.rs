@@ -1,0 +1,160 @@
+//! Files written for the published R-CHECK engine: their spellings, and their semantics under `--as-rcheck`.
+
+use serde_json::Value;
+
+use super::{file, folder, run, run_with};
+
+/// A model with every spelling of the engine.
+const SPELLINGS: &str = r"channels: c
+message-structure: amount: integer, ok: boolean
+communication-variables: // none
+guard positive(n: integer) := n > 0;
+agent Bank
+    local: funds: integer, fee: integer
+    init: funds == 3 && fee == 1
+    relabel:
+    repeat: pay: <positive(funds)> SUPPLY@TRUE(amount := funds-fee)[funds := funds-fee]
+        + refund: <funds == 0> SUPPLY@SELF(ok := TRUE)[]
+agent Client
+    local: got: integer
+    init: got == 0
+    repeat: draw: <TRUE> GET@TRUE /* no data */ [got := amount]; <ok> GET@bank [] + <FALSE> GET@(bank) []
+agent Teller
+    local: name: boolean
+    init: name
+    repeat: <TRUE> SUPPLY@(TRUE)()[]
+system = Bank(bank, TRUE) | Client(client1, TRUE) | Client(client2, TRUE) | Teller(teller, TRUE)
+SPEC X (\/ k : Client . k-automaton-state == 1 && k-got == bank-funds);
+SPEC /\ j : Client . (j-name != client1-name <-> j == client2);
+SPEC /\ j : Client . j-name != client1-name;
+SPEC \/ j : Client . <getter == j-name> j-draw;
+SPEC G (teller-name && client1-automaton-state == client1-state && bank-funds-bank-fee < 3);
+";
+
+/// The verdicts of `verify`, one letter each (proved, violated, unknown), and its messages.
+fn verdicts(path: &str, options: &[&str]) -> (String, String) {
+    let found = run(&[&["verify", path, "--json"], options].concat());
+    let document: Value = serde_json::from_str(&found.output).unwrap();
+    let results = document["results"].as_array().unwrap().iter();
+    let letters = results.map(|result| &result["verdict"].as_str().unwrap()[..1]).collect();
+    (letters, run(&[&["verify", path], options].concat()).errors)
+}
+
+#[test]
+fn boolean_and_integer_are_types() {
+    let path = "tests/cases/found-3/outside-type-names.rcp";
+    assert_eq!(verdicts(path, &[]), ("p".to_owned(), String::new()));
+    let folder = folder("rcheck-aliases");
+    let agent =
+        "agent A local: x : boolean init: x = yes repeat: <TRUE> c? [] system = A(a, TRUE) SPEC a-x = yes";
+    let shadowed = file(&folder, "enum.rcp", format!("channels: c enum boolean {{yes, no}} {agent}"));
+    assert_eq!(verdicts(&shadowed, &[]).0, "p");
+    assert!(run(&["fmt", "--to", "today", &shadowed]).output_of(0).contains("x : boolean"));
+    let today = file(&folder, "today.rcp", "message-structure: n : integer");
+    assert!(run(&["verify", &today]).errors_of(2).contains("did you mean `int`?"));
+}
+
+#[test]
+fn the_spellings_keep_their_meaning_when_formatted_or_converted() {
+    let folder = folder("rcheck-spellings");
+    let path = file(&folder, "original.rcp", SPELLINGS);
+    let formatted = run(&["fmt", &path]).output_of(0);
+    for kept in
+        ["integer", "communication-variables: // none\n", "SUPPLY@TRUE(", "k-automaton-state", "1-state"]
+    {
+        assert!(formatted.contains(kept), "{kept}: {formatted}");
+    }
+    let today = run(&["fmt", "--to", "today", &path]).output_beside_warnings(0);
+    for (name, text) in [("formatted.rcp", formatted), ("today.rcp", today)] {
+        assert!(text.contains("// none") && text.contains("/* no data */"), "{text}");
+        let path = file(&folder, name, &text);
+        assert_eq!(run(&["fmt", &path]).output, text);
+        assert_eq!(verdicts(&path, &[]).0, "ppvpp", "{text}");
+    }
+    assert_eq!(verdicts(&path, &[]), ("ppvpp".to_owned(), String::new()));
+}
+
+#[test]
+fn a_supplier_that_selects_its_getter_is_rejected() {
+    let text = SPELLINGS.replace("SUPPLY@SELF", "SUPPLY@client1");
+    let errors = run(&["verify", &file(&folder("rcheck-named-getter"), "m.rcp", text)]).errors_of(2);
+    assert!(errors.contains("expected `TRUE` (any getter) or `SELF`"), "{errors}");
+}
+
+/// A model of two agents, `a` and `b`, whose counters start at 1, their maximum.
+fn pair(a: &str, b: &str, spec: &str) -> String {
+    let agent =
+        |name: &str, process: &str| format!("agent {name} local: n: 0..1 init: n == 1 repeat: {process}\n");
+    let agents = agent("A", a) + &agent("B", b);
+    format!(
+        "channels: c\nmessage-structure: f: boolean, m: 0..1\n{agents}system = A(a, TRUE) | B(b, TRUE)\nSPEC {spec};"
+    )
+}
+
+const SEND: &str = "s: <TRUE> c! (TRUE)()[]";
+const CHOOSE: &str = "s: <TRUE> c! (TRUE)()[] + t: <TRUE> c! (TRUE)(f := TRUE)[]";
+const RECEIVE: &str = "r: <TRUE> c? []";
+const SUPPLY: &str = "s: <TRUE> SUPPLY@TRUE()[]";
+const GET: &str = "r: <TRUE> GET@TRUE []";
+const OVERFLOW: &str = "r: <TRUE> c? [n := n + 1]";
+
+/// The commands of `a` and `b`, a property, and its verdict by default and with `--as-rcheck`. `vu` is a fault.
+const CASES: [[&str; 5]; 19] = [
+    [CHOOSE, RECEIVE, "a-s && a-t", "v", "p"],
+    [CHOOSE, RECEIVE, "G !(a-s && a-t)", "p", "v"],
+    [CHOOSE, RECEIVE, "G (a-s -> X b-r)", "p", "p"],
+    [SEND, "<FALSE> c? []", "G !a-s", "p", "p"],
+    [SUPPLY, GET, "G (a-s == b-r)", "v", "p"],
+    [SEND, RECEIVE, "<!f> TRUE", "p", "v"],
+    [SEND, RECEIVE, "[f | channel == c] FALSE", "v", "p"],
+    [SEND, RECEIVE, "<f> TRUE", "v", "v"],
+    ["<TRUE> c! (TRUE)(f := FALSE)[]", RECEIVE, "<!f> TRUE", "p", "p"],
+    ["<TRUE> c! (TRUE)()[n := n - 1]", RECEIVE, "X G (a-n == 0 && !PROGRESS)", "vu", "p"],
+    ["<TRUE> c! (TRUE)(m := n + 1)[]", RECEIVE, "!PROGRESS", "vu", "p"],
+    [SEND, OVERFLOW, "!PROGRESS && !a-s", "vu", "p"],
+    ["<TRUE> *! (TRUE)()[]", "r: <TRUE> *? [n := n + 1]", "G (PROGRESS && !b-r)", "vu", "p"],
+    [SEND, "<TRUE> c? [n := n + 1] + r: <TRUE> c? []", "X G b-r", "vu", "p"],
+    ["<TRUE> SUPPLY@TRUE()[n := 2]", GET, "!PROGRESS", "vu", "p"],
+    ["<TRUE> SUPPLY@TRUE(m := 2)[]", GET, "!PROGRESS", "vu", "p"],
+    [SUPPLY, "<TRUE> GET@a [n := 2]", "!PROGRESS", "vu", "p"],
+    [SUPPLY, "<TRUE> GET@a(m := 2)[]", "!PROGRESS", "vu", "p"],
+    ["<TRUE> c! (TRUE)()[n := 1 / (n - 1)]", RECEIVE, "PROGRESS", "vu", "vu"],
+];
+
+#[test]
+fn as_rcheck_follows_the_engine_and_the_default_warns_of_a_difference() {
+    let folder = folder("rcheck-dialect");
+    for [a, b, spec, ours, theirs] in CASES {
+        let text = pair(a, b, spec);
+        let path = file(&folder, "m.rcp", &text);
+        let (found, warnings) = verdicts(&path, &[]);
+        assert_eq!(found, ours, "{text}");
+        assert_eq!(warnings.contains("warning[W1005]"), ours != theirs, "{text}\n{warnings}");
+        assert_eq!(verdicts(&path, &["--as-rcheck"]), (theirs.to_owned(), String::new()), "{text}");
+    }
+}
+
+#[test]
+fn a_trace_is_replayed_with_the_semantics_that_produced_it() {
+    let folder = folder("rcheck-dialect-trace");
+    let trace = file(&folder, "trace.json", "");
+    for text in [pair(CHOOSE, RECEIVE, "G !(a-s && a-t)"), pair(SEND, OVERFLOW, "F b-r")] {
+        let path = file(&folder, "m.rcp", text);
+        run(&["verify", &path, "--as-rcheck", "--trace", &trace]).output_of(1);
+        assert!(run(&["replay", &path, &trace]).output_of(0).contains("replays"));
+    }
+}
+
+#[test]
+fn other_commands_take_the_option() {
+    let path = file(&folder("rcheck-dialect-commands"), "m.rcp", pair(SEND, OVERFLOW, "G !a-s"));
+    let why = run_with(&["step", &path, "--as-rcheck"], "why\n").output_of(0);
+    assert!(why.contains("would assign a value that is out of range"), "{why}");
+    for call in [&["explore"][..], &["emit", "--as", "smv"], &["emulate", "--as", "promela", "--check", "1"]]
+    {
+        let theirs = run(&[call, &[&path, "--as-rcheck"]].concat()).output_of(0);
+        assert_ne!(run(&[call, &[&path]].concat()).output, theirs);
+        let errors = run(&[call, &["examples/ring.rs", "--as-rcheck"]].concat()).errors_of(2);
+        assert!(errors.contains("--as-rcheck is about R-CHECK"), "{errors}");
+    }
+}
