@@ -39,7 +39,7 @@ impl Translation {
 
 /// The warning that a fault is not one in the published engine, if that is so.
 pub fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
-    let message = "the published engine disables this command instead of reporting a runtime error";
+    let message = "the published engine disables this command where a value is out of range";
     let warning = Diagnostic::new(&OTHER_SEMANTICS, message, fault.span, fault.message.clone());
     fault
         .is_out_of_range

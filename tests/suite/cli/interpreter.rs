@@ -16,7 +16,8 @@ fn example(name: &str) -> String {
 /// The run that `verify` writes about a check, in the folder of a test.
 fn written(test: &str, model: &str, check: &str) -> (String, Value) {
     let path = file(&folder(test), "run.json", "");
-    run(&["verify", model, "--check", check, "--trace", &path]).output_of(1);
+    let verified = run(&["verify", model, "--check", check, "--trace", &path]);
+    assert_eq!(verified.code, 1, "{}", verified.errors);
     let document = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
     (path, document)
 }

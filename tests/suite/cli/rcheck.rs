@@ -88,7 +88,7 @@ fn runs_are_written_out() {
                 agent A local: n : 0..2 init: n = 0 receive-guard: false repeat: ( up: {true} c! (true)(M := n)[n := n + 1] )\n\
                 system = A(one, true)\nSPEC G one-n < 2; SPEC F one-n = 1;";
     let path = file(&folder, "fault.rcp", text);
-    let output = run(&["verify", &path]).output_of(1);
+    let output = run(&["verify", &path]).output_beside_warnings(1);
     let lines: Vec<&str> = output.lines().map(str::trim).collect();
     for line in [
         "1  one: up c(M = 0) -> nobody",
@@ -148,7 +148,7 @@ fn states_are_counted() {
     let limited = run(&["explore", SEED, "--max-states", "100"]).output_of(3);
     assert!(limited.contains("and more"), "{limited}");
     // A property that no run has says nothing of where the model has no meaning.
-    let range = run(&["verify", "tests/cases/rcheck/bad/range.rcp", "-q"]).output_of(1);
+    let range = run(&["verify", "tests/cases/rcheck/bad/range.rcp", "-q"]).output_beside_warnings(1);
     let verdicts: Vec<&str> = range.lines().filter_map(|line| line.split_whitespace().next()).collect();
     assert_eq!(verdicts, ["violated", "unknown", "violated"], "{range}");
     assert!(run(&["explore", "tests/cases/rcheck/bad/range.rcp"]).output_of(0).contains("leaves its range"));

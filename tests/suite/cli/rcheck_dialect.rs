@@ -98,7 +98,7 @@ const SUPPLY: &str = "s: <TRUE> SUPPLY@TRUE()[]";
 const GET: &str = "r: <TRUE> GET@TRUE []";
 const OVERFLOW: &str = "r: <TRUE> c? [n := n + 1]";
 
-/// The commands of `a` and `b`, a property, and its verdict by default and with `--as-rcheck`. `vu` is a fault.
+/// The commands of `a` and `b`, a property, and its verdict by default and with `--as-rcheck`. `uv` is a fault.
 const CASES: [[&str; 5]; 19] = [
     [CHOOSE, RECEIVE, "a-s && a-t", "v", "p"],
     [CHOOSE, RECEIVE, "G !(a-s && a-t)", "p", "v"],
@@ -109,16 +109,16 @@ const CASES: [[&str; 5]; 19] = [
     [SEND, RECEIVE, "[f | channel == c] FALSE", "v", "p"],
     [SEND, RECEIVE, "<f> TRUE", "v", "v"],
     ["<TRUE> c! (TRUE)(f := FALSE)[]", RECEIVE, "<!f> TRUE", "p", "p"],
-    ["<TRUE> c! (TRUE)()[n := n - 1]", RECEIVE, "X G (a-n == 0 && !PROGRESS)", "vu", "p"],
-    ["<TRUE> c! (TRUE)(m := n + 1)[]", RECEIVE, "!PROGRESS", "vu", "p"],
-    [SEND, OVERFLOW, "!PROGRESS && !a-s", "vu", "p"],
-    ["<TRUE> *! (TRUE)()[]", "r: <TRUE> *? [n := n + 1]", "G (PROGRESS && !b-r)", "vu", "p"],
-    [SEND, "<TRUE> c? [n := n + 1] + r: <TRUE> c? []", "X G b-r", "vu", "p"],
-    ["<TRUE> SUPPLY@TRUE()[n := 2]", GET, "!PROGRESS", "vu", "p"],
-    ["<TRUE> SUPPLY@TRUE(m := 2)[]", GET, "!PROGRESS", "vu", "p"],
-    [SUPPLY, "<TRUE> GET@a [n := 2]", "!PROGRESS", "vu", "p"],
-    [SUPPLY, "<TRUE> GET@a(m := 2)[]", "!PROGRESS", "vu", "p"],
-    ["<TRUE> c! (TRUE)()[n := 1 / (n - 1)]", RECEIVE, "PROGRESS", "vu", "vu"],
+    ["<TRUE> c! (TRUE)()[n := n - 1]", RECEIVE, "X G (a-n == 0 && !PROGRESS)", "uv", "p"],
+    ["<TRUE> c! (TRUE)(m := n + 1)[]", RECEIVE, "!PROGRESS", "uv", "p"],
+    [SEND, OVERFLOW, "!PROGRESS && !a-s", "uv", "p"],
+    ["<TRUE> *! (TRUE)()[]", "r: <TRUE> *? [n := n + 1]", "G (PROGRESS && !b-r)", "uv", "p"],
+    [SEND, "<TRUE> c? [n := n + 1] + r: <TRUE> c? []", "X G b-r", "uv", "p"],
+    ["<TRUE> SUPPLY@TRUE()[n := 2]", GET, "!PROGRESS", "uv", "p"],
+    ["<TRUE> SUPPLY@TRUE(m := 2)[]", GET, "!PROGRESS", "uv", "p"],
+    [SUPPLY, "<TRUE> GET@a [n := 2]", "!PROGRESS", "uv", "p"],
+    [SUPPLY, "<TRUE> GET@a(m := 2)[]", "!PROGRESS", "uv", "p"],
+    ["<TRUE> c! (TRUE)()[n := 1 / (n - 1)]", RECEIVE, "PROGRESS", "uv", "uv"],
 ];
 
 #[test]

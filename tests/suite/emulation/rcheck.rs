@@ -135,7 +135,9 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
             verdicts[usize::from(holds(theirs) == Some(true))] += 1;
         }
     }
-    assert!(verdicts[0] > 100 && verdicts[1] > 100 && faults > 2, "{verdicts:?}, {faults}");
+    // With `as_rcheck` only a division by zero is a fault.
+    let least_faults = if as_rcheck { 1 } else { 3 };
+    assert!(verdicts[0] > 100 && verdicts[1] > 100 && faults >= least_faults, "{verdicts:?}, {faults}");
 }
 
 #[test]
