@@ -30,6 +30,7 @@ struct Subject<'a> {
 /// Runs the command.
 pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Exit, Failure> {
     // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
+    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
     let is_rcheck = is_rcheck(&arguments.file);
     if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {
         return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));

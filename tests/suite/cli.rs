@@ -44,6 +44,7 @@ mod outputs;
 mod processes;
 mod rcheck;
 mod rcheck_backends;
+mod rcheck_dialect;
 mod replay;
 #[cfg(target_os = "linux")]
 mod report;

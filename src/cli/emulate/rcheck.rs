@@ -50,7 +50,7 @@ pub(super) fn misfit(arguments: &EmulateArguments) -> Option<&'static str> {
 pub(super) fn run(arguments: &EmulateArguments, console: &mut Console) -> Result<Exit, Failure> {
     let style = Style { command: "emulate", is_json: arguments.json, is_quiet: false };
     let mut session: Session<'_, (), Written> = Session::about(&arguments.file, style, console);
-    let read = rcheck::read(&arguments.file, Reading::default(), &mut session);
+    let read = rcheck::read(&arguments.file, Reading { as_rcheck: arguments.as_rcheck }, &mut session);
     let Some((source, system)) = read else { return session.finish() };
     let goal = arguments.format.is_program().then(|| goal(arguments, &system)).transpose()?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));

@@ -55,7 +55,7 @@ fn explore(
     job: Option<Job<'_>>,
     session: &mut Session<'_, RcheckCounts, ()>,
 ) -> Result<(), Failure> {
-    let found = rcheck::read(&arguments.file, Reading::default(), session);
+    let found = rcheck::read(&arguments.file, Reading { as_rcheck: arguments.as_rcheck }, session);
     let Some((source, system)) = found else { return Ok(()) };
     let watch = Watch::new(session.shows_progress());
     let counted = watch.run(&source.name, |budget| {
