@@ -42,6 +42,10 @@ pub trait World {
     type Document: Clone + Debug + PartialEq + Serialize;
     /// How many steps are enabled.
     fn enabled(&self) -> usize;
+    /// Whether there may be more enabled steps than [`World::enabled`] counts. If so, a count of 0 is no deadlock.
+    fn is_cut(&self) -> bool {
+        false
+    }
     /// The enabled step of this number, from 0.
     fn step(&self, number: usize) -> Option<Self::Step>;
     /// The first enabled steps, at most so many.
@@ -447,6 +451,9 @@ impl<W: Narrated> Walk<W> {
             text += &format!("  {number:>digits$}. {}\n", self.world.line(step));
         }
         match all {
+            0 if self.world.is_cut() => {
+                "  the enabled steps are unknown: a limit was reached while listing them\n".to_owned()
+            }
             0 if self.world.is_terminated() => {
                 "  nothing is enabled: every component is in a final state\n".to_owned()
             }

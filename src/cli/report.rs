@@ -4,6 +4,7 @@ pub(super) mod html;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 use std::{fs, io};
 
 use clap::error::ErrorKind;
@@ -11,6 +12,7 @@ use itertools::Itertools;
 
 use paramcheck::page::{self, Example, Language, Report, Reported, Subject};
 use paramcheck::report::text::plural;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::args::page::{ReportArguments, ReportFormat};
@@ -23,16 +25,23 @@ use super::{Failure, files, folders, gallery};
 /// The first page of a site.
 const HOME: &str = "index.html";
 
+/// The maximum time for checking a counterexample after the time limit.
+const GRACE: Duration = Duration::from_millis(300);
+
 /// A call in progress.
 struct Writer<'a> {
     arguments: &'a ReportArguments,
     console: &'a mut Console,
     format: ReportFormat,
     exit: Exit,
+    /// The end of the whole call, and the number of models that share the time until then.
+    deadline: Option<Instant>,
+    open: usize,
 }
 
 /// Runs the command.
 pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<Exit, Failure> {
+    let deadline = arguments.limits.deadline(Instant::now());
     Interrupt::install();
     files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
@@ -51,8 +60,9 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
     let is_markdown = output.and_then(Path::extension).is_some_and(|ending| ending == "md");
     let format =
         arguments.format.unwrap_or(if is_markdown { ReportFormat::Markdown } else { ReportFormat::Html });
-    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved };
+    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved, deadline, open: 0 };
     let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
+    writer.open = examples.len();
     let count = plural(examples.len(), "model");
     let Some(path) = output else {
         let text = writer.document(title, examples)?;
@@ -127,6 +137,9 @@ impl Writer<'_> {
 
     /// The answers about a model; what is wrong with it is reported.
     fn answer(&mut self, example: Example) -> Option<Reported> {
+        let (now, open) = (Instant::now(), u32::try_from(self.open.max(1)).unwrap_or(u32::MAX));
+        let deadline = self.deadline.map(|end| now + end.saturating_duration_since(now) / open);
+        self.open = self.open.saturating_sub(1);
         let source = SourceFile::new(self.file_of(&example), &example.model.text);
         let (subject, diagnostics) =
             Subject::load(&example.model).map_err(|refusal| self.problem(&refusal.message)).ok()?;
@@ -135,9 +148,13 @@ impl Writer<'_> {
             self.exit = Exit::InputError;
         }
         let title = self.console.shows_progress(false).then_some(&*source.name);
-        let reported = Budgets::run(self.arguments.limits, title, drop, |budgets| {
-            Reported::of(example, &|| budgets.fresh()).map(|reported| match self.format {
-                ReportFormat::Html => reported.illustrated(&|| budgets.fresh()),
+        let reported = Budgets::run(self.arguments.limits.into(), title, drop, |budgets| {
+            let budget = || match deadline {
+                Some(_) => Budget { deadline, most_evidence: Some(GRACE), ..budgets.fresh() },
+                None => budgets.fresh(),
+            };
+            Reported::of(example, &budget).map(|reported| match self.format {
+                ReportFormat::Html => reported.illustrated(&budget),
                 ReportFormat::Markdown => reported,
             })
         });

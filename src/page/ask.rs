@@ -11,13 +11,16 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use paramcheck_rcheck::semantics::initial::{Unfit, initial_states};
 use paramcheck_text::limits::Budget;
+use paramcheck_verdict::rcheck::NoStart;
 
 use super::decided::Decided;
 use super::{
     Answer, Candidate, Evidence, Model, ModelAnswer, Question, Refusal, Subject, about, evidence, question,
     unknown,
 };
+use crate::report::rcheck::no_start;
 
 /// What a turn is for.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -108,6 +111,12 @@ pub fn ask(
             Some(ids) => ids.iter().map(|id| question::position(questions, id)).collect::<Result<_, _>>()?,
             None => (0..questions.len()).collect(),
         };
+        // Found in a short turn, this refusal would be thrown away and found again for every property.
+        if let Subject::Rcheck { system, .. } = subject
+            && let Err(why @ (Unfit::TooManyInitial | Unfit::NoValue(..))) = initial_states(system, &budget())
+        {
+            return Err(no_start(NoStart::Unfit(why)).into());
+        }
         let waiting = asked.into_iter().map(|position| ((0, position), None)).collect();
         let decide = &|position, budget: &Budget| Decided::new(subject, position, budget);
         Queue { subject, questions, decide, has_evidence: request.evidence != Some(false), waiting, emit }

@@ -15,7 +15,7 @@ use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::judge::{Judgement, judge};
 use paramcheck_labs::semantics::run::{Ending, MAX_OUTCOMES, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules, State, Stepper};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 /// A run that the rules have gone through.
@@ -51,6 +51,9 @@ pub enum NotReplayed {
     /// A step has too many outcomes: whether it is a run is not known.
     #[error("a step has too many outcomes to look at all of them")]
     TooMuch,
+    /// The budget is exhausted: whether it is a run is not known.
+    #[error("{0}")]
+    Stopped(Stop),
     /// It does not end so.
     #[error("the end: {0}")]
     End(String),
@@ -61,37 +64,55 @@ pub enum NotReplayed {
 /// # Errors
 /// It is none of the system.
 pub fn replay<'a>(system: &'a System, document: &LabsTrace) -> Result<ReplayedRun<'a>, NotReplayed> {
+    replay_within(system, document, &Budget::unlimited())
+}
+
+/// Like [`replay`], but stops when `budget` is exhausted.
+///
+/// # Errors
+/// It is no run of the system, or that is not known.
+pub fn replay_within<'a>(
+    system: &'a System,
+    document: &LabsTrace,
+    budget: &Budget,
+) -> Result<ReplayedRun<'a>, NotReplayed> {
     let rules = document.rules.rules().map_err(NotReplayed::Rules)?;
     let cells = initial(system, &document.run.initial)?;
     let empty = Run { initial: cells.clone(), steps: Vec::new() };
-    if replay_all(system, rules, &empty, &Ending::Open).is_err() {
+    if replay_all(system, rules, &empty, &Ending::Open, budget).is_err() {
         return Err(NotReplayed::Initial("no run begins with these values".to_owned()));
     }
-    let mut stepper = Stepper::limited(system, rules, MAX_OUTCOMES);
+    let mut stepper = Stepper::limited(system, rules, MAX_OUTCOMES).within(budget);
     let mut layer = vec![stepper.initial(cells.clone())];
     let mut run = Run { initial: cells, steps: Vec::new() };
     for (number, wanted) in document.run.steps.iter().enumerate() {
         let next = after(system, &mut stepper, &layer, wanted);
-        let next = next.map_err(|reason| match stepper.is_cut() {
-            true => NotReplayed::TooMuch,
-            false => NotReplayed::Step { step: number + 1, reason },
+        let next = next.map_err(|reason| {
+            undecided(&stepper).unwrap_or(NotReplayed::Step { step: number + 1, reason })
         })?;
         // All of them have the same store: the effect says all of it.
         let Some((label, state)) = next.first() else { continue };
         run.steps.push((label.clone(), state.store.clone()));
         layer = next.into_iter().map(|(_, state)| state).collect();
     }
-    let ending = ending(system, &mut stepper, &layer, document)?;
-    let replayed = replay_all(system, rules, &run, &ending).map_err(|reason| match reason {
+    let ending =
+        ending(system, &mut stepper, &layer, document).map_err(|why| undecided(&stepper).unwrap_or(why))?;
+    let replayed = replay_all(system, rules, &run, &ending, budget).map_err(|reason| match reason {
         NoRun::Initial => NotReplayed::Initial("no run begins with these values".to_owned()),
         NoRun::Step(step) => {
             NotReplayed::Step { step: step + 1, reason: "the rules do not make it".to_owned() }
         }
         NoRun::TooMuch => NotReplayed::TooMuch,
+        NoRun::Stopped(stop) => NotReplayed::Stopped(stop),
         NoRun::Ending => NotReplayed::End(no_end(&ending).to_owned()),
     })?;
     let labels = run.steps.into_iter().map(|(label, _)| label).collect();
     Ok(ReplayedRun { rules, labels, ending, replayed })
+}
+
+/// Returns the reason why a step that was not found may exist all the same, if there is one.
+pub(crate) fn undecided(stepper: &Stepper<'_>) -> Option<NotReplayed> {
+    stepper.is_cut().then(|| stepper.stop().map_or(NotReplayed::TooMuch, NotReplayed::Stopped))
 }
 
 /// The values that a document gives to all cells.

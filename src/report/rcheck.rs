@@ -11,6 +11,7 @@ use crate::report::{Answer, Reason, Remark};
 use paramcheck_rcheck::model::{InstanceId, System, Type};
 use paramcheck_rcheck::semantics::step::{Executed, Fault, Message, State};
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::SourceFile;
@@ -174,6 +175,9 @@ pub fn no_start(reason: NoStart) -> Diagnostic {
         NoStart::NoInitialState => "there is no initial state: no values satisfy all conditions",
         NoStart::Unfit(Unfit::TooManyInitial) => "there are too many initial states",
         NoStart::Unfit(Unfit::NoValue(..)) => "there is no initial state: a condition has no value",
+        NoStart::Unfit(Unfit::Stopped(stop)) => {
+            return super::reading::plain(&TOO_LARGE, format!("not all initial states are known: {stop}"));
+        }
     };
     let help = "look at `init` of the agents, and at the conditions of the instances";
     super::reading::plain(&NO_START, message.to_owned()).help(help)

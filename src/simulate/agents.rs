@@ -12,7 +12,7 @@ use std::rc::Rc;
 use self::loaded::retraced;
 use super::command::HELP_OF_AGENTS;
 use super::{Narrated, Walk, World};
-use crate::replay::labs::{NotReplayed, ReplayedRun};
+use crate::replay::labs::{NotReplayed, ReplayedRun, undecided};
 use crate::report::labs::document::{FORMAT, LabsTrace, RulesOfRun, VERSION};
 use crate::report::labs::text::owners;
 use crate::report::labs::{
@@ -25,6 +25,7 @@ use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::run;
 use paramcheck_labs::semantics::step::{Label, Outcome, Rules, State, Stepper};
 use paramcheck_text::columns;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// So many outcomes of what an agent can do in a state are looked at.
@@ -97,20 +98,26 @@ pub struct Agents<'a> {
     before: Vec<Place>,
     place: Place,
     enabled: Enabled,
+    /// Whether steps are missing from `enabled`.
+    is_cut: bool,
+    budget: Budget,
 }
 
 impl<'a> Agents<'a> {
-    /// A system before its initial values are chosen. `source` is what it was read from.
-    pub fn new(system: &'a System, source: &'a SourceFile, rules: Rules) -> Self {
+    /// A system before its initial values are chosen. `source` is what it was read from. Once `budget` is
+    /// exhausted, lists of steps may be [cut](World::is_cut).
+    pub fn new(system: &'a System, source: &'a SourceFile, rules: Rules, budget: &Budget) -> Self {
         let mut agents = Agents {
             system,
             source,
             properties: &system.properties,
             rules,
-            stepper: RefCell::new(Stepper::limited(system, rules, MAX_OUTCOMES)),
+            stepper: RefCell::new(Stepper::limited(system, rules, MAX_OUTCOMES).within(budget)),
             before: Vec::new(),
             place: Place::Choosing(Vec::new(), 0),
             enabled: Enabled::Some(Vec::new()),
+            is_cut: false,
+            budget: budget.clone(),
         };
         let cells = system.initial.iter().map(|initial| initial.value(0)).collect();
         agents.stand(agents.chosen(cells, 0));
@@ -136,7 +143,7 @@ impl<'a> Agents<'a> {
         std::mem::swap(own.control(), wide.control());
         let steps = retraced(&mut wide, run);
         std::mem::swap(own.control(), wide.control());
-        steps.ok_or(NotReplayed::TooMuch)
+        steps.ok_or_else(|| undecided(&wide).unwrap_or(NotReplayed::TooMuch))
     }
 
     /// A walk through it, along `steps`.
@@ -155,11 +162,13 @@ impl<'a> Agents<'a> {
 
     /// Stands there.
     fn stand(&mut self, place: Place) {
+        self.is_cut = false;
         self.enabled = match &place {
             Place::Left(..) => Enabled::Some(Vec::new()),
             Place::At(state) if self.is_excluded(state) => Enabled::Some(Vec::new()),
             Place::At(state) => {
                 let all = self.stepper.borrow_mut().successors(state).into_iter();
+                self.is_cut = self.stepper.borrow().is_last_cut();
                 Enabled::Some(
                     all.map(|(label, outcome)| AgentStep::Do {
                         before: Rc::clone(state),
@@ -208,7 +217,7 @@ impl<'a> Agents<'a> {
             (from..cells.len()).filter(|cell| self.system.initial[*cell].count() > 1).collect();
         let mut numbers = vec![0u64; open.len()];
         loop {
-            if *left == 0 {
+            if *left == 0 || self.budget.check().is_err() {
                 return true;
             }
             *left -= 1;
@@ -301,6 +310,10 @@ impl World for Agents<'_> {
         }
     }
 
+    fn is_cut(&self) -> bool {
+        self.is_cut
+    }
+
     fn step(&self, number: usize) -> Option<AgentStep> {
         match &self.enabled {
             Enabled::All(cell, initial) => {
@@ -373,7 +386,7 @@ impl World for Agents<'_> {
                 };
                 (End::Fault, Some(report))
             }
-            Place::At(_) if self.enabled() == 0 => (End::Stuck, None),
+            Place::At(_) if self.enabled() == 0 && !self.is_cut => (End::Stuck, None),
             Place::At(_) | Place::Choosing(..) => (End::Open, None),
         };
         let name = self.holding().into_iter().next();

@@ -20,10 +20,11 @@ use crate::report::text::{self, plural};
 use paramcheck_rcheck::constraint::Constraint;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::initial::{Initial, initial_states};
+use paramcheck_rcheck::semantics::initial::{InitialStates, initial_states};
 use paramcheck_rcheck::semantics::step::State;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::rcheck::{NoStart, Run, Unfit};
+use paramcheck_verdict::rcheck::{NoStart, Run};
 use world::{Instances, Move};
 
 /// The most steps of one `until`.
@@ -67,7 +68,7 @@ pub struct Model<'a> {
 /// An interpreter.
 pub struct Interpreter<'a> {
     model: Model<'a>,
-    initial: Vec<State>,
+    initial: InitialStates,
     walk: Walk<Instances<'a>>,
 }
 
@@ -77,12 +78,9 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// There is no initial state, or they can't be listed.
     pub fn new(model: Model<'a>, seed: u64, deadline: Option<Instant>) -> Result<Self, NoStart> {
-        let initial = match initial_states(model.system) {
-            Initial::Values(states) => states,
-            Initial::TooMany => return Err(NoStart::Unfit(Unfit::TooManyInitial)),
-            Initial::NoValue(id, why) => return Err(NoStart::Unfit(Unfit::NoValue(id, why))),
-        };
-        let first = initial.first().ok_or(NoStart::NoInitialState)?.clone();
+        let budget = Budget { deadline, ..Budget::default() };
+        let initial = initial_states(model.system, &budget).map_err(NoStart::Unfit)?;
+        let first = initial.get(0).ok_or(NoStart::NoInitialState)?;
         let walk = Walk::through(Instances::new(model, first, None), Vec::new(), seed).until(deadline);
         Ok(Interpreter { model, initial, walk })
     }
@@ -159,7 +157,7 @@ impl<'a> Interpreter<'a> {
 
     /// The initial states, in the order of their numbers.
     pub fn initial(&self) -> impl ExactSizeIterator<Item = Values> {
-        self.initial.iter().map(|state| state_values(self.model.system, state))
+        self.initial.iter().map(|state| state_values(self.model.system, &state))
     }
 
     /// What came of `input`, which was answered with `text`.
@@ -213,7 +211,7 @@ impl<'a> Interpreter<'a> {
             let found = self.initial.iter().find(|state| wanted.holds(self.model.system, None, state));
             found.ok_or("no initial state satisfies this")?
         };
-        Ok(self.begin(found.clone(), None))
+        Ok(self.begin(found, None))
     }
 
     fn constraint(&self, typed: &str) -> Result<Constraint, String> {

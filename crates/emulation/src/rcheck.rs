@@ -10,9 +10,6 @@
 //! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
 //! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
 
-use paramcheck_rcheck::model::InstanceId;
-use paramcheck_rcheck::semantics::evaluate::NoValue;
-
 mod code;
 mod engine;
 mod explore;
@@ -31,14 +28,6 @@ mod values;
 
 pub use engine::{Engine, Halt, Step};
 pub use explore::{Counts, Explored, Incomplete, Way};
+pub use paramcheck_rcheck::semantics::initial::Unfit;
 pub use question::{Checked, Question};
 pub use reduce::Reducer;
-
-/// Why the initial states of a system are not known.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unfit {
-    /// There are too many, or too many values to try for them.
-    TooManyInitial,
-    /// A condition on them has no value.
-    NoValue(InstanceId, NoValue),
-}

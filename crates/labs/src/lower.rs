@@ -8,6 +8,7 @@
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 use paramcheck_text::index::IndexVec;
+use paramcheck_text::source::Span;
 
 use crate::Parameters;
 use crate::ast::{self, Section};
@@ -37,6 +38,37 @@ pub struct Lowered {
 pub const MAX_AGENTS: usize = 10_000;
 /// The most cells of a system.
 pub const MAX_CELLS: usize = 1_000_000;
+
+/// The maximum work of one step of lowering, in bytes of text read and in words of memory used.
+const MAX_WORK: usize = 1 << 22;
+
+/// Bounds the work of lowering, which can grow with the square of the text: a declaration is lowered once per agent,
+/// and a process of the system once per kind. There is no budget, since an editor lowers on every keystroke.
+#[derive(Default)]
+struct Work(usize);
+
+impl Work {
+    fn is_spent(&self) -> bool {
+        self.0 > MAX_WORK
+    }
+
+    /// Accounts for the work caused by the text at `span`. Returns `None` beyond [`MAX_WORK`], which is reported once.
+    fn spend(&mut self, work: usize, span: Span, diagnostics: &mut Vec<Diagnostic>) -> Option<()> {
+        if self.is_spent() {
+            return None;
+        }
+        self.0 = self.0.saturating_add(work);
+        if self.is_spent() {
+            let message = "the system is too large once it is expanded for every kind and agent";
+            let help = "use fewer kinds or agents, or write long lists of values as ranges";
+            diagnostics.push(
+                Diagnostic::new(&codes::TOO_LARGE, message, span, "the limit is reached here").help(help),
+            );
+            return None;
+        }
+        Some(())
+    }
+}
 
 /// Gives a tree its meaning.
 pub fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {

@@ -180,7 +180,7 @@ pub struct Variable {
 impl Variable {
     /// How many cells it has.
     pub fn size(&self) -> usize {
-        self.extents.iter().product()
+        self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
 
     fn has(&self, cell: usize) -> bool {
@@ -237,7 +237,7 @@ pub struct Place {
 impl Place {
     /// How many cells it has.
     pub fn size(&self) -> usize {
-        self.extents.iter().product()
+        self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
 }
 

@@ -21,6 +21,7 @@ use paramcheck_text::source::Span;
 
 use super::Status;
 use paramcheck_emulation::labs::reduce::symmetry::is_symmetric;
+pub(crate) use recheck::for_replay;
 use recheck::proof::{Recheck, Rechecks};
 use recheck::{Refusal, recheck};
 
@@ -262,10 +263,11 @@ pub fn decide_on(
         None => None,
         Some((run, label, found)) => {
             let ending = Ending::Fault(label.clone(), found);
-            let mut replayed =
-                replay_all(system, rules, &run, &ending).map_err(|no_run| bugs.push(no_run)).ok();
+            let mut replayed = replay_all(system, rules, &run, &ending, &for_replay(&options.budget))
+                .map_err(|no_run| bugs.push(no_run))
+                .ok();
             // Then it is not shown, and nothing is called proved all the same.
-            bugs.retain(|no_run| *no_run != NoRun::TooMuch);
+            bugs.retain(|no_run| !matches!(no_run, NoRun::TooMuch | NoRun::Stopped(_)));
             let place = replayed.as_mut().and_then(|replayed| replayed.fault_place(&label, found));
             let run = replayed.map(|replayed| ReplayedRun::new(&run, replayed, ending));
             run.map(|run| FaultyRun { run, fault: found, place, property: None })
@@ -303,18 +305,21 @@ pub fn decide_on(
                     place: None,
                     property: Some(property.name.clone()),
                 };
-                let replayed = || replay_all(system, rules, &run, &Ending::Open).ok();
+                let replayed =
+                    || replay_all(system, rules, &run, &Ending::Open, &for_replay(&options.budget)).ok();
                 fault = fault.or_else(|| replayed().map(of_property));
                 Status::Unknown(NoAnswer::Fault)
             }
             engine::Claim::Violated(found) => {
                 let evidence = options.budget.for_evidence();
-                match recheck(system, rules, property, &found, options.max_steps, &evidence) {
+                match recheck(system, rules, property, &found, options.max_steps, &options.budget, &evidence)
+                {
                     Ok((replayed, closed)) => {
                         let run = ReplayedRun::new(&found.run, replayed, found.ending);
                         Status::Violated(Violation { run, closed })
                     }
                     Err(Refusal::TooMuch) => Status::Unknown(NoAnswer::Unchecked),
+                    Err(Refusal::Stopped(stop)) => Status::Unknown(NoAnswer::Stopped(stop)),
                     Err(Refusal::Bug(reason)) => {
                         bug = Some(reason);
                         Status::Unknown(NoAnswer::Fault)

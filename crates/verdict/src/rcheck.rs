@@ -192,7 +192,12 @@ fn is_shared(engine: &Engine<'_>, spec: &Spec) -> bool {
 /// # Errors
 /// There is no initial state.
 pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Decision, NoStart> {
-    let engine = started(system, options)?;
+    let engine = match started(system, options) {
+        Err(NoStart::Unfit(Unfit::Stopped(stop))) => {
+            return Ok(undecided(system, options, NoAnswer::Stopped(stop)));
+        }
+        engine => engine?,
+    };
     let reducer = Reducer::new(&engine);
     let mut decider =
         Decider { system, options, engine, reducer, explored: None, space: None, alone: Vec::new() };
@@ -214,6 +219,18 @@ pub fn decide_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Re
         }
     }
     Ok(Decision { states, answers, deadlock, fault, alone: decider.alone })
+}
+
+/// Returns the decision in which everything that was asked is unknown for one reason.
+fn undecided(system: &System, options: &Options, reason: NoAnswer) -> Decision {
+    let unknown = Answer::new(Status::Unknown(reason), Duration::ZERO, None);
+    Decision {
+        alone: Vec::new(),
+        states: 0,
+        answers: vec![unknown.clone(); system.specs.len()],
+        deadlock: options.deadlock.then(|| unknown.clone()),
+        fault: (system.specs.is_empty() && !options.deadlock).then_some(unknown),
+    }
 }
 
 /// What is counted of a system.
@@ -238,17 +255,22 @@ pub fn count(system: &System, options: &Options) -> Result<Counted, NoStart> {
 /// # Errors
 /// There is no initial state.
 pub fn count_on(job: Option<Job<'_>>, system: &System, options: &Options) -> Result<Counted, NoStart> {
-    let explored =
-        started(system, options)?.explore_on(job, options.max_states, options.memory, &options.budget);
+    let mut engine = match started(system, options) {
+        Err(NoStart::Unfit(Unfit::Stopped(stop))) => {
+            return Ok(Counted { counts: Counts::default(), incomplete: Some(NoAnswer::Stopped(stop)) });
+        }
+        engine => engine?,
+    };
+    let explored = engine.explore_on(job, options.max_states, options.memory, &options.budget);
     Ok(Counted { counts: explored.counts, incomplete: incomplete(&explored, options) })
 }
 
 /// The engine of a system.
 ///
 /// # Errors
-/// There is no initial state.
+/// There is no initial state, or the budget is exhausted before all are known.
 pub fn started<'a>(system: &'a System, options: &Options) -> Result<Engine<'a>, NoStart> {
-    let engine = Engine::new(system, options.memory).map_err(NoStart::Unfit)?;
+    let engine = Engine::within(system, options.memory, &options.budget).map_err(NoStart::Unfit)?;
     if engine.initial().is_empty() {
         return Err(NoStart::NoInitialState);
     }
@@ -276,14 +298,20 @@ fn confirmed(
     options: &Options,
 ) -> Result<Result<Violation, NoAnswer>, String> {
     let question = checked.question;
-    match violates(checked, question.formula(), run, options.fairness, &options.budget.for_evidence()) {
+    let budget = options.budget.for_evidence();
+    checked.engine.set_budget(&crate::labs::for_replay(&options.budget));
+    let judged = violates(checked, question.formula(), run, options.fairness, &budget);
+    // With steps missing, the judgment is worthless either way.
+    let judged = checked.engine.stop().map_or(judged, |stop| Err(Refusal::Stopped(stop)));
+    checked.engine.set_budget(&options.budget);
+    match judged {
         _ if question.is_undefined() => return Ok(Err(NoAnswer::NoValue)),
         Ok(()) => {}
         Err(Refusal::Stopped(stop)) => return Ok(Err(NoAnswer::Stopped(stop))),
         Err(refusal) => return Err(format!("the run does not violate it: {refusal:?}")),
     }
     let run = evidence::replayed(system, checked.engine, run)?;
-    if let Some(whole) = evidence::continued(system, &run)
+    if let Some(whole) = evidence::continued(system, &run, &budget)
         && !evidence::violates(system, spec, &whole)?
     {
         return Err("by the rules as they are written the run satisfies it".to_owned());
@@ -370,7 +398,9 @@ impl<'a> Decider<'a> {
                 return Ok(Status::Unknown(NoAnswer::States(*max_states)));
             }
             Found::Unknown(Reason::Formula) => return Ok(Status::Unknown(NoAnswer::Formula)),
-            Found::Unknown(Reason::Stopped(stop)) => return Ok(Status::Unknown(NoAnswer::Stopped(stop))),
+            Found::Fault(Halt::Stopped(stop), _) | Found::Unknown(Reason::Stopped(stop)) => {
+                return Ok(Status::Unknown(NoAnswer::Stopped(stop)));
+            }
             Found::Holds if question.is_undefined() => return Ok(Status::Unknown(NoAnswer::NoValue)),
             Found::Holds => return self.holds(spec),
         };
@@ -447,7 +477,8 @@ impl<'a> Decider<'a> {
             Some(way) => {
                 let run = way.run(End::Open);
                 match evidence::faulty(self.system, &self.engine, &run) {
-                    Ok((run, fault)) => Status::Violated(Violation { run, fault: Some(fault) }),
+                    Ok(Some((run, fault))) => Status::Violated(Violation { run, fault: Some(fault) }),
+                    Ok(None) => Status::Unknown(NoAnswer::Receivers),
                     Err(wrong) => {
                         bug = Some(wrong);
                         Status::Unknown(NoAnswer::Fault)

@@ -5,7 +5,12 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum, ValueHint};
 
-use super::{parse_mebibytes, parse_seconds};
+use super::{LimitArguments, parse_mebibytes, parse_seconds};
+
+/// The default time limit of one property; `--time-limit` below repeats it as text.
+const SECONDS: u64 = 20;
+/// The default memory limit.
+const MEBIBYTES: u64 = 1024;
 
 /// What one question may use.
 #[derive(Clone, Copy, Debug, Args)]
@@ -16,9 +21,19 @@ pub(crate) struct QuestionLimits {
     pub time_limit: Duration,
 
     /// Leave a question open when it uses this much memory, in MiB
-    #[arg(long, value_name = "MIB", default_value = "1024")]
+    #[arg(long, value_name = "MIB", default_value_t = MEBIBYTES)]
     #[arg(value_parser = parse_mebibytes, allow_negative_numbers = true)]
     pub memory_limit: u64,
+}
+
+impl From<LimitArguments> for QuestionLimits {
+    /// Lets one property use all that the call may use, with the defaults of `serve`.
+    fn from(LimitArguments { time_limit, memory_limit }: LimitArguments) -> Self {
+        QuestionLimits {
+            time_limit: time_limit.unwrap_or(Duration::from_secs(SECONDS)),
+            memory_limit: memory_limit.unwrap_or(MEBIBYTES),
+        }
+    }
 }
 
 /// `serve`
@@ -48,6 +63,7 @@ pub(crate) struct ServeArguments {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The exit code is 0 whatever the verdicts are, and 2 where a model has errors.
+Without --time-limit, each property may take 20 seconds; without --memory-limit, the limit is 1024 MiB.
 
 Examples:
   paramcheck report ring.rs --output ring.html       one file to send
@@ -68,7 +84,7 @@ pub(crate) struct ReportArguments {
     pub format: Option<ReportFormat>,
 
     #[command(flatten)]
-    pub limits: QuestionLimits,
+    pub limits: LimitArguments,
 }
 
 /// What a report is written in.

@@ -14,7 +14,7 @@ use paramcheck_rcheck::parser::Options as Reading;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::rcheck::{Options, started};
+use paramcheck_verdict::rcheck::{NoStart, Options, Unfit, started};
 
 use super::{NotPrinted, program, report};
 use crate::cli::args::emulate::{EmulateArguments, ProcessFormat};
@@ -106,7 +106,12 @@ fn text(
         return Ok(text.map_err(NotEncoded::Stopped)?);
     };
     let refused = |diagnostic| NotPrinted::Refused(Box::new(diagnostic));
-    let engine = started(system, &Options::default()).map_err(|why| refused(rcheck::no_start(why)))?;
+    let engine = started(system, &Options { budget: budget.clone(), ..Options::default() }).map_err(
+        |why| match why {
+            NoStart::Unfit(Unfit::Stopped(stop)) => NotPrinted::Unfinished(stop),
+            why => refused(rcheck::no_start(why)),
+        },
+    )?;
     let Sequential { structure, question, .. } =
         &Sequential::new(&engine, goal, budget).map_err(|why| match why {
             NotProgrammed::Stopped(stop) => NotPrinted::Unfinished(stop),

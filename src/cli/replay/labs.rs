@@ -108,7 +108,7 @@ fn answer(system: &System, document: &LabsTrace, question: Option<&Question>) ->
     let mut run = match replay(system, document) {
         Ok(run) => run,
         Err(reason) => {
-            if let NotReplayed::TooMuch = reason {
+            if let NotReplayed::TooMuch | NotReplayed::Stopped(_) = reason {
                 let line = format!("not decided: {reason}");
                 let refusal = Some(reason.to_string());
                 return Answer { steps: 0, shown: None, line, refusal, exit: Exit::Unknown };
@@ -116,7 +116,10 @@ fn answer(system: &System, document: &LabsTrace, question: Option<&Question>) ->
             let (at, steps) = match &reason {
                 NotReplayed::Step { step, .. } => (" at", Some(step - 1)),
                 NotReplayed::End(_) => (" at", Some(document.run.steps.len())),
-                NotReplayed::Rules(_) | NotReplayed::Initial(_) | NotReplayed::TooMuch => (":", None),
+                NotReplayed::Rules(_)
+                | NotReplayed::Initial(_)
+                | NotReplayed::TooMuch
+                | NotReplayed::Stopped(_) => (":", None),
             };
             return fails(format!("fails{at} {reason}"), steps);
         }

@@ -2,12 +2,13 @@
 
 use std::time::Instant;
 
-use paramcheck::replay::labs::replay;
+use paramcheck::replay::labs::{NotReplayed, replay_within};
 use paramcheck::report::labs::StepReport;
 use paramcheck::report::labs::document::{self, LabsTrace};
 use paramcheck::report::simulated::{CommandReport, WalkEnd};
 use paramcheck::simulate::agents::Agents;
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::labs::NoStart;
 
 use super::obey;
@@ -54,13 +55,20 @@ pub(super) fn run(
     let loaded = load(&arguments.file, &values, deadline, &mut session);
     let loaded = loaded.and_then(|loaded| loaded.fitted(width, &mut session));
     let Some(loaded) = loaded else { return session.finish() };
-    let replayed = run.as_ref().map(|run| replay(&loaded.system, run)).transpose();
+    let budget = Budget { deadline, ..Budget::default() };
+    let replayed = run.as_ref().map(|run| replay_within(&loaded.system, run, &budget)).transpose();
     let begun = replayed.and_then(|run| {
-        let agents = Agents::new(&loaded.system, &loaded.source, run.as_ref().map_or(rules, |run| run.rules));
+        let agents =
+            Agents::new(&loaded.system, &loaded.source, run.as_ref().map_or(rules, |run| run.rules), &budget);
         Ok((run.map(|run| agents.steps_of(&run)).transpose()?.unwrap_or_default(), agents))
     });
     let (steps, agents) = match begun {
         Ok(begun) => begun,
+        Err(NotReplayed::Stopped(stop)) => {
+            session.lines(&format!("{stop}\n"))?;
+            session.raise(Exit::Unknown);
+            return session.finish();
+        }
         Err(reason) => {
             let message = format!("the run is none of `{}`: {reason}", loaded.source.name);
             let help = "`paramcheck replay` says how far it goes";

@@ -7,6 +7,7 @@ use paramcheck::report::rcheck::document::RcheckTrace;
 use paramcheck::report::simulated::RcheckCommandReport;
 use paramcheck::simulate::rcheck::{Interpreter, Model};
 use paramcheck::simulate::{Effect, Reaction};
+use paramcheck_verdict::rcheck::{NoStart, Unfit};
 
 use super::{Driven, obey};
 use crate::cli::args::StepArguments;
@@ -35,15 +36,19 @@ pub(super) fn run(
         Input::read(&arguments.file, arguments.as_rcheck, trace, arguments.check.as_deref(), &mut session);
     let Some(Input { source, system, options, document }) = input else { return session.finish() };
     let model = Model { system: &system, source: &source, options };
-    let begun = Interpreter::new(model, arguments.seed, deadline).map_err(rcheck::no_start).and_then(
-        |mut interpreter| {
-            let greeting = match &document {
-                Some(document) => interpreter.load(document).map_err(|why| runs::refused(&source, &why))?,
-                None => interpreter.greeting(),
-            };
-            Ok((interpreter, greeting))
-        },
-    );
+    let interpreter = Interpreter::new(model, arguments.seed, deadline);
+    if let Err(NoStart::Unfit(Unfit::Stopped(stop))) = interpreter {
+        session.lines(&format!("{stop}\n"))?;
+        session.raise(Exit::Unknown);
+        return session.finish();
+    }
+    let begun = interpreter.map_err(rcheck::no_start).and_then(|mut interpreter| {
+        let greeting = match &document {
+            Some(document) => interpreter.load(document).map_err(|why| runs::refused(&source, &why))?,
+            None => interpreter.greeting(),
+        };
+        Ok((interpreter, greeting))
+    });
     match begun {
         Ok((mut interpreter, greeting)) => {
             session.lines(&greeting)?;

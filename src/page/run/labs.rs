@@ -8,7 +8,7 @@ use super::{Cell, Run, Step, StepAnswer, Value};
 use crate::page::common::document;
 use crate::page::{Picture, Refusal};
 use crate::picture::agents::{self as picture, Atlas, Counter};
-use crate::replay::labs::{ReplayedRun, replay};
+use crate::replay::labs::{NotReplayed, ReplayedRun, replay_within};
 use crate::report::labs::document::{LabsTrace, RulesOfRun, read};
 use crate::report::labs::pending;
 use crate::simulate::agents::{AgentStep, Agents};
@@ -17,6 +17,7 @@ use paramcheck_emulation::labs::triples::{Texts, encode};
 use paramcheck_labs::model::{AgentId, KindId, System};
 use paramcheck_labs::semantics::step::{Label, Rules, State};
 use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 pub(super) fn answer(
@@ -29,9 +30,9 @@ pub(super) fn answer(
     let loaded = script.read(|text| read(text, None))?;
     let length = loaded.as_ref().map_or(0, |trace| trace.run.steps.len());
     check_size(system.initial.len() + system.agents.len(), length)?;
-    let replayed = loaded.as_ref().map(|trace| replayed(system, rules, trace)).transpose()?;
+    let replayed = loaded.as_ref().map(|trace| replayed(system, rules, trace, script.budget)).transpose()?;
     let own = replayed.as_ref().map_or(rules, |run| run.rules);
-    let mut world = Agents::new(system, source, own);
+    let mut world = Agents::new(system, source, own, script.budget);
     if !world.has_start() {
         return Err(Refusal::new("there is no initial state: no values satisfy all assumptions"));
     }
@@ -54,12 +55,20 @@ pub(super) fn answer(
     Ok(answer)
 }
 
-fn replayed<'a>(system: &'a System, rules: Rules, trace: &LabsTrace) -> Result<ReplayedRun<'a>, Refusal> {
+fn replayed<'a>(
+    system: &'a System,
+    rules: Rules,
+    trace: &LabsTrace,
+    budget: &Budget,
+) -> Result<ReplayedRun<'a>, Refusal> {
     let parameters = RulesOfRun::new(rules, &system.parameters).parameters;
     if trace.rules.parameters != parameters || trace.rules.width() != rules.width {
         return Err(no_run(format!("it has other parameters or numbers ({})", trace.rules.words())));
     }
-    replay(system, trace).map_err(no_run)
+    replay_within(system, trace, budget).map_err(|why| match why {
+        NotReplayed::Stopped(stop) => stop.into(),
+        why => no_run(why),
+    })
 }
 
 /// Gives a run its trace, its loop and its chart.
@@ -119,7 +128,7 @@ impl<'a> Variables<'a> {
         let [term, next] = [before, (**outcome).as_ref().ok()?].map(|state| state.terms[agent.index()]);
         let mut stepper = world.stepper.borrow_mut();
         let place = stepper.place_of(before, agent, outcome);
-        let edges = stepper.control().edges(term).into_iter().filter(|edge| edge.next == next);
+        let edges = stepper.control().edges(term).ok()?.into_iter().filter(|edge| edge.next == next);
         let edge = edges.min_by_key(|edge| {
             let guard = edge.guards.last().map(|guard| self.system.guards[guard.0].span);
             edge.action.map(|action| self.system.actions[action].span).or(guard) != place

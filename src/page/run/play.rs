@@ -102,6 +102,12 @@ impl Script<'_> {
         self.choices.iter().try_for_each(|&choice| player.choose(choice))?;
         player.wander(self.random)?;
         let enabled_count = player.enabled();
+        if player.world.is_cut() {
+            self.budget.check()?;
+            if enabled_count == 0 {
+                return Err(Refusal::new("this state has too many steps to list them"));
+            }
+        }
         let Player { run, steps, .. } = player;
         let enabled = world.steps(MAX_LISTED).iter().map(|step| scene.step(world, step)).collect();
         Ok(Played { answer: StepAnswer { run, enabled, enabled_count }, goes_on: steps.len() > known, steps })

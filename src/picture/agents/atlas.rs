@@ -56,10 +56,10 @@ impl Atlas<'_> {
         let wanted = (&edge.guards, edge.action);
         // A definition that is called twice has its steps twice. Terms and triples have them in the order of the text,
         // but triples with the same future are one: so what is offered afterwards goes before the order.
-        let edges = control.edges(term);
+        let edges = control.edges(term).ok()?;
         let rank =
             edges.iter().filter(|one| (&one.guards, one.action) == wanted).position(|one| one == edge)?;
-        let then = control.edges(edge.next);
+        let then = control.edges(edge.next).ok()?;
         let then: BTreeSet<_> = then.iter().map(|one| (&one.guards, one.action)).collect();
         let alike = self.offers(counter).into_iter().filter(|one| (&one.guards, one.action) == wanted);
         let (_, triple) = alike.enumerate().min_by_key(|(position, triple)| {

@@ -23,7 +23,7 @@ pub(super) fn retraced(stepper: &mut Stepper<'_>, run: &ReplayedRun<'_>) -> Opti
         });
     }
     let (mut steps, last) = ways.finish(|state| match &run.ending {
-        Ending::Stuck => stepper.successors(state).is_empty(),
+        Ending::Stuck => stepper.successors(state).is_empty() && !stepper.is_last_cut(),
         Ending::Fault(label, fault) => stepper.successors(state).contains(&(label.clone(), Err(*fault))),
         Ending::Open | Ending::BackTo(_) => true,
     })?;

@@ -98,7 +98,8 @@ fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &
     if endings == [Ending::Open] && (said.contains("stuck after") || said.contains("terminated after")) {
         endings = vec![Ending::Stuck];
     }
-    let replayed = endings.iter().any(|ending| replay_all(system, rules, &run, ending).is_ok());
+    let replayed =
+        endings.iter().any(|ending| replay_all(system, rules, &run, ending, &Budget::unlimited()).is_ok());
     assert!(replayed, "{what}: no run\n{said}");
     run.steps.len()
 }

@@ -11,13 +11,17 @@ use paramcheck_labs::model::{
 };
 use paramcheck_labs::number::Width;
 use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
+use super::Unfit;
 use super::code::{Array, Choices, Code, Context};
 use super::word::{NO_AGENT, UNDEFINED, fit, is_number};
 
 /// The most parts of all code together.
 pub(crate) const MAX_CODE: usize = 4_000_000;
+/// The number of parts between two checks of the budget.
+const PARTS_PER_CHECK: usize = 1 << 14;
 
 /// What an agent does in one step.
 #[derive(Clone, Debug)]
@@ -76,7 +80,9 @@ pub(crate) struct Compiler<'a> {
     /// Per variable where each agent has it: one list for all who ask.
     arrays: FxHashMap<NameId, Arc<[Option<Array>]>>,
     /// How many parts were made.
-    parts: usize,
+    pub(crate) parts: usize,
+    budget: Budget,
+    stop: Option<Stop>,
     /// Whether a function of the C program is called.
     pub(crate) has_foreign: bool,
 }
@@ -91,13 +97,35 @@ impl<'a> Compiler<'a> {
             bound: Vec::new(),
             arrays: FxHashMap::default(),
             parts: 0,
+            budget: Budget::unlimited(),
+            stop: None,
             has_foreign: false,
         }
     }
 
-    /// Whether there is more code than is allowed; what was made then is of no use.
+    /// Makes it give up when `budget` is exhausted; [`Compiler::check`] reports that.
+    pub(crate) fn within(self, budget: &Budget) -> Self {
+        Compiler { budget: budget.clone(), ..self }
+    }
+
+    /// Whether there is more code than is allowed, or the budget is exhausted; what was made then is of no use.
     pub(crate) fn is_too_large(&self) -> bool {
-        self.parts > MAX_CODE
+        self.parts > MAX_CODE || self.stop.is_some()
+    }
+
+    /// Checks that all code so far is complete.
+    ///
+    /// # Errors
+    /// The budget is exhausted; or `too_large`, if there is more code than is allowed.
+    pub(crate) fn check(&self, too_large: Unfit) -> Result<(), Unfit> {
+        if self.is_too_large() { Err(self.stop.map_or(too_large, Unfit::Stopped)) } else { Ok(()) }
+    }
+
+    fn count_part(&mut self) {
+        self.parts += 1;
+        if self.parts.is_multiple_of(PARTS_PER_CHECK) {
+            self.stop = self.stop.or(self.budget.check().err());
+        }
     }
 
     /// An expression about the store alone.
@@ -151,7 +179,7 @@ impl<'a> Compiler<'a> {
                         continue;
                     }
                     let code = condition.as_ref().map(|one| self.pair(agent, candidate, one));
-                    self.parts += 1;
+                    self.count_part();
                     candidates.push((word_of(candidate), code));
                 }
                 StatementCode::Pick { local: *local, count: *count, candidates }
@@ -202,7 +230,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn expr(&mut self, expr: &Expr) -> Code {
-        self.parts += 1;
+        self.count_part();
         if self.is_too_large() {
             return Code::Word(UNDEFINED);
         }

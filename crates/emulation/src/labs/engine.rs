@@ -117,6 +117,8 @@ pub struct Engine<'a> {
     /// Whether agents may be exchanged, and have the same values.
     is_alike: bool,
     job: Option<Job<'a>>,
+    /// Bounds the compilation of formulas and of further machines.
+    budget: Budget,
 }
 
 /// Evaluates an expression with a name for the type of the states of a machine.
@@ -138,8 +140,17 @@ impl<'a> Engine<'a> {
             NotEncoded::Stopped(stop) => Unfit::Stopped(stop),
         })?;
         let values = analysis::analyse(system, &triples, rules.width, budget).map_err(Unfit::Stopped)?;
-        let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None)?;
-        Ok(Engine { system, rules, triples, values, machine, is_alike: false, job: None })
+        let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None, budget)?;
+        Ok(Engine {
+            system,
+            rules,
+            triples,
+            values,
+            machine,
+            is_alike: false,
+            job: None,
+            budget: budget.clone(),
+        })
     }
 
     /// From now on counts, `always`, and scopes and `ltl` that need no cycle are searched together with the other
@@ -152,8 +163,17 @@ impl<'a> Engine<'a> {
     fn alike(&self) -> Result<Engine<'a>, Unfit> {
         let Engine { system, rules, .. } = *self;
         let (triples, values) = (self.triples.clone(), symmetry::joined(system, &self.values));
-        let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None)?;
-        Ok(Engine { system, rules, triples, values, machine, is_alike: true, job: self.job })
+        let machine = Machine::new(system, rules, &triples, &values, Values::one(0), None, &self.budget)?;
+        Ok(Engine {
+            system,
+            rules,
+            triples,
+            values,
+            machine,
+            is_alike: true,
+            job: self.job,
+            budget: self.budget.clone(),
+        })
     }
 
     /// The triples of its kinds.
@@ -355,16 +375,14 @@ impl<'a> Engine<'a> {
 
     /// The system, prepared to be explored with these places with respect to scopes, and without some cells.
     fn prepared(&self, scope: Values, kept: Option<&[bool]>) -> Result<Machine<'a>, Unfit> {
-        Machine::new(self.system, self.rules, &self.triples, &self.values, scope, kept)
+        Machine::new(self.system, self.rules, &self.triples, &self.values, scope, kept, &self.budget)
     }
 
     /// A formula about the store.
     pub(crate) fn formula(&self, formula: &Expr) -> Result<Code, Unfit> {
-        let mut compiler = Compiler::new(self.system, self.rules.width);
+        let mut compiler = Compiler::new(self.system, self.rules.width).within(&self.budget);
         let formula = compiler.formula(formula);
-        if compiler.is_too_large() {
-            return Err(Unfit::Formula);
-        }
+        compiler.check(Unfit::Formula)?;
         if compiler.has_foreign || formula.chooses() {
             return Err(Unfit::Foreign);
         }

@@ -7,6 +7,7 @@ use paramcheck_labs::model::{AgentId, GuardId, KindId, NameId, System, TupleId};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::Budget;
 
 use super::Unfit;
 use super::code::Code;
@@ -24,6 +25,9 @@ const MAX_BITS: usize = 60;
 const MAX_TRIPLES: usize = 1 << 20;
 /// With more fields than these, a step or a formula takes longer than a look at the budget.
 const MAX_QUICK_FIELDS: usize = 256;
+/// The same for the parts of the code of all agents, and for those of a formula.
+const MAX_QUICK_CODE: usize = 1 << 18;
+pub(crate) const MAX_QUICK_FORMULA: usize = 1 << 12;
 
 /// A prepared system.
 #[derive(Debug)]
@@ -42,6 +46,7 @@ pub(crate) struct Machine<'a> {
     pub(crate) assumptions: Vec<Code>,
     /// The cells that are not left out, if some are.
     pub(crate) kept: Option<Vec<bool>>,
+    is_large: bool,
 }
 
 /// An agent.
@@ -161,6 +166,7 @@ impl<'a> Machine<'a> {
         values: &[Values],
         scope: Values,
         kept: Option<&[bool]>,
+        budget: &Budget,
     ) -> Result<Machine<'a>, Unfit> {
         if system.agents.iter().map(|kind| triples[*kind].triples.len()).sum::<usize>() > MAX_TRIPLES {
             return Err(Unfit::TooLarge);
@@ -173,7 +179,7 @@ impl<'a> Machine<'a> {
             fields.push(values);
             fields.len() - 1
         };
-        let mut compiler = Compiler::new(system, rules.width);
+        let mut compiler = Compiler::new(system, rules.width).within(budget);
         let mut tabulator = Tabulator::new(values, rules.width);
         let mut agents = Vec::new();
         for (_, kind) in system.agents.enumerate() {
@@ -196,7 +202,7 @@ impl<'a> Machine<'a> {
         let mut tuples = Vec::new();
         for (id, tuple) in system.tuples.enumerate() {
             let holders: Vec<AgentId> = system.holders(id).collect();
-            if compiler.is_too_large() || holders.len().saturating_pow(2) > MAX_CODE {
+            if holders.len().saturating_pow(2) > MAX_CODE {
                 return Err(Unfit::TooLarge);
             }
             let mut copies = Vec::new();
@@ -214,12 +220,14 @@ impl<'a> Machine<'a> {
                 copies.push(Copy { agent: holder.index(), confirm, propagate, cells, rank, bit });
             }
             let link = &system.stigmergies[tuple.stigmergy].link;
-            let pairs = holders.iter().flat_map(|first| holders.iter().map(move |second| (*first, *second)));
-            let links = pairs.map(|(first, second)| {
-                let code = compiler.pair(first, second, link);
-                tabulator.tabulated(slice::folded(code, values, rules.width))
-            });
-            let links = links.collect();
+            let mut links = Vec::new();
+            for first in &holders {
+                compiler.check(Unfit::TooLarge)?;
+                links.extend(holders.iter().map(|second| {
+                    let code = compiler.pair(*first, *second, link);
+                    tabulator.tabulated(slice::folded(code, values, rules.width))
+                }));
+            }
             let ranks = copies.first().map_or(0, |copy| copy.rank);
             tuples.push(Tuple::new(copies, ranks, links));
         }
@@ -241,6 +249,7 @@ impl<'a> Machine<'a> {
         let turn = add(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
         let scope = add(scope);
         for (id, kind) in system.agents.enumerate() {
+            compiler.check(Unfit::TooLarge)?;
             prepare(
                 &mut agents[id.index()],
                 system,
@@ -261,18 +270,33 @@ impl<'a> Machine<'a> {
         if compiler.has_foreign {
             return Err(Unfit::Foreign);
         }
-        if compiler.is_too_large() {
-            return Err(Unfit::TooLarge);
-        }
+        compiler.check(Unfit::TooLarge)?;
+        let formulas = system.properties.iter().map(|one| &one.formula);
+        let mut formulas = formulas.chain(system.assumptions.iter().map(|one| &one.formula));
+        let is_large = scope > MAX_QUICK_FIELDS
+            || compiler.parts > MAX_QUICK_CODE
+            || formulas.any(|formula| system.size(formula) > MAX_QUICK_FORMULA as u64);
         let layout = Layout::new(&fields).ok_or(Unfit::TooLarge)?;
         let kept = kept.map(<[bool]>::to_vec);
-        Ok(Machine { system, rules, layout, agents, tuples, turn, counters, scope, assumptions, kept })
+        Ok(Machine {
+            system,
+            rules,
+            layout,
+            agents,
+            tuples,
+            turn,
+            counters,
+            scope,
+            assumptions,
+            kept,
+            is_large,
+        })
     }
 
     /// Whether limits are to be looked at for each step and each formula, not once in many.
     #[inline]
     pub(crate) fn is_large(&self) -> bool {
-        self.scope > MAX_QUICK_FIELDS
+        self.is_large
     }
 
     pub(crate) fn width(&self) -> Width {

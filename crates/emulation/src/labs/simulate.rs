@@ -18,9 +18,10 @@ use super::Unfit;
 use super::code::Code;
 use super::engine::Engine;
 use super::engine::evidence::{Evidence, Step, store_of};
-use super::machine::Machine;
+use super::machine::{MAX_QUICK_FORMULA, Machine};
 use super::scope::{Monitor, OUTSIDE, OWING, VIOLATED, WITHOUT_VALUE};
 use super::step::Scratch;
+use super::tabulate::size;
 use super::word::{fault, is_true};
 use begin::Beginnings;
 use walk::{Moved, Walker};
@@ -63,6 +64,8 @@ pub enum End {
 pub struct Simulator<'e, 'a> {
     machine: &'e Machine<'a>,
     judges: Vec<Judge>,
+    /// Whether the budget is checked at every step.
+    is_large: bool,
     beginnings: Beginnings,
     steps: u64,
     seed: u64,
@@ -106,12 +109,18 @@ impl<'a> Engine<'a> {
         budget: &Budget,
     ) -> Result<Simulator<'e, 'a>, Unfit> {
         let judges = properties.iter().map(|property| self.judge(property));
-        let judges = judges.collect::<Result<_, _>>()?;
+        let judges: Vec<Judge> = judges.collect::<Result<_, _>>()?;
         let machine = self.machine();
+        let parts = judges.iter().map(|judge| match judge {
+            Judge::Always(code) | Judge::Finally(code) | Judge::Eventually(code) => size(code),
+            Judge::Scope(monitor) => monitor.formulas().map(size).sum(),
+        });
+        let is_large = machine.is_large() || parts.sum::<usize>() > MAX_QUICK_FORMULA;
         let beginnings = Beginnings::new(machine, budget)?;
         Ok(Simulator {
             machine,
             judges,
+            is_large,
             beginnings,
             steps,
             seed,
@@ -299,7 +308,7 @@ impl Simulator<'_, '_> {
         self.beginnings.choose(self.machine, &mut walker.scratch, &mut chance, budget)?;
         each(Event::State(0, None), &mut walker.scratch);
         for step in 1..=steps {
-            if step % PACE == 0 || self.machine.is_large() {
+            if step % PACE == 0 || self.is_large {
                 budget.check().map_err(Unfit::Stopped)?;
             }
             let end = match walker.step(&mut chance)? {

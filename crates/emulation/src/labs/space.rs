@@ -254,7 +254,7 @@ impl<S: State> Successors<'_, '_, S> {
                     if !self.goes_on {
                         return;
                     }
-                    let made = machine.act(self.scratch, number, triple);
+                    let made = machine.act(self.scratch, number, triple, &mut || self.space.must_end());
                     let next = match made {
                         Ok(true) => self.packed(),
                         Ok(false) => None,

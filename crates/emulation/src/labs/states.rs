@@ -35,9 +35,11 @@ enum Node {
 /// There is no initial state, or which ones there are is not known.
 pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget) -> Result<Lts, Unfit> {
     budget.progress.enter(Phase::Exploring);
-    let mut stepper = Stepper::limited(system, rules, max_states);
+    let mut stepper = Stepper::limited(system, rules, max_states).within(budget);
     let initial = initial_values(system, &rules, max_states, budget).map_err(unfit)?;
-    let initial: Vec<State> = initial.into_iter().map(|cells| stepper.initial(cells)).collect();
+    let mut pace = budget.pace();
+    let initial = initial.into_iter().map(|cells| pace().map(|()| stepper.initial(cells)));
+    let initial: Vec<State> = initial.collect::<Result<_, _>>().map_err(Unfit::Stopped)?;
     let mut growing = Growing {
         labels: [("tau".to_owned(), LabelId::new(0))].into_iter().collect(),
         lts: Lts::new(
@@ -61,11 +63,15 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
             limit = Some(Incomplete::Stopped(stop));
             break;
         }
-        let mut transitions = Vec::new();
+        let (mut transitions, mut stop) = (Vec::new(), None);
+        let mut goes_on = || {
+            stop = stop.or_else(|| pace().err());
+            stop.is_none()
+        };
         match &node {
             Node::Fault => {}
             Node::Begin => {
-                for state in &initial {
+                for state in initial.iter().take_while(|_| goes_on()) {
                     let label = chosen(system, &state.store.cells);
                     transitions.extend(growing.transition(
                         system,
@@ -77,7 +83,7 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
                 }
             }
             Node::At(state) => {
-                for (label, outcome) in stepper.successors(state) {
+                for (label, outcome) in stepper.successors(state).into_iter().take_while(|_| goes_on()) {
                     let agent = actor(&label).index() as u32;
                     let words = words(system, state, &label, &outcome);
                     let after = outcome.map_or(Node::Fault, Node::At);
@@ -85,8 +91,9 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
                 }
             }
         }
-        if growing.is_full || stepper.is_cut() {
-            limit = Some(Incomplete::States(max_states));
+        let stop = stop.or(stepper.stop());
+        if stop.is_some() || growing.is_full || stepper.is_cut() {
+            limit = Some(stop.map_or(Incomplete::States(max_states), Incomplete::Stopped));
             growing.lts.expand_partly(transitions);
             break;
         }

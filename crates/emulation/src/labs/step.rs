@@ -119,8 +119,15 @@ impl Machine<'_> {
         fields[agent.confirm] | fields[agent.propagate] != 0
     }
 
-    /// An agent does what a triple says.
-    pub(crate) fn act(&self, scratch: &mut Scratch, number: usize, triple: &Prepared) -> Made {
+    /// An agent does what a triple says. `must_end` is polled while many messages are delivered. Once it returns
+    /// true, the step is abandoned and reported as impossible: the caller has to discard its result.
+    pub(crate) fn act(
+        &self,
+        scratch: &mut Scratch,
+        number: usize,
+        triple: &Prepared,
+        must_end: &mut dyn FnMut() -> bool,
+    ) -> Made {
         let agent = &self.agents[number];
         for (guard, is_positive) in &triple.guards {
             let word = scratch.word(guard, self.width());
@@ -154,7 +161,7 @@ impl Machine<'_> {
             self.join(scratch, agent, operand);
         }
         if self.rules.is_sync {
-            self.deliver(scratch)?;
+            return self.deliver(scratch, must_end);
         }
         Ok(true)
     }
@@ -396,10 +403,15 @@ impl Machine<'_> {
     }
 
     /// Sends messages until none is pending: of the lowest agent first, its questions before what it propagates.
-    fn deliver(&self, scratch: &mut Scratch) -> Result<(), Fault> {
+    fn deliver(&self, scratch: &mut Scratch, must_end: &mut dyn FnMut() -> bool) -> Made {
+        let mut sent: u8 = 0;
         loop {
+            sent = sent.wrapping_add(1);
+            if sent == 0 && must_end() {
+                return Ok(false);
+            }
             let pending = self.agents.iter().position(|agent| self.is_pending(&scratch.fields, agent));
-            let Some(number) = pending else { return Ok(()) };
+            let Some(number) = pending else { return Ok(true) };
             let agent = &self.agents[number];
             let (confirm, propagate) = (scratch.fields[agent.confirm], scratch.fields[agent.propagate]);
             let is_confirm = confirm != 0;

@@ -14,6 +14,8 @@ use super::word::UNDEFINED;
 const MAX_WORDS: u64 = 1 << 12;
 /// The most words of all tables together.
 const MAX_ALL: u64 = 1 << 22;
+/// The maximum number of parts that are evaluated for all tables together.
+const MAX_EVALUATED: u64 = 1 << 26;
 /// Expressions with fewer parts are as quick themselves.
 const WORTH: usize = 4;
 
@@ -60,11 +62,18 @@ pub(crate) struct Tabulator<'a> {
     width: Width,
     cells: Vec<i64>,
     left: u64,
+    work_left: u64,
 }
 
 impl<'a> Tabulator<'a> {
     pub(crate) fn new(values: &'a [Values], width: Width) -> Self {
-        Tabulator { values, width, cells: vec![UNDEFINED; values.len()], left: MAX_ALL }
+        Tabulator {
+            values,
+            width,
+            cells: vec![UNDEFINED; values.len()],
+            left: MAX_ALL,
+            work_left: MAX_EVALUATED,
+        }
     }
 
     /// The same expression, with tables where they help.
@@ -98,7 +107,8 @@ impl<'a> Tabulator<'a> {
             let is_undefined = values.is_undefined;
             places.push(TableCell { cell: *cell, low, size, is_undefined });
         }
-        self.left = self.left.checked_sub(count)?;
+        let work = count * size(code) as u64;
+        (self.left, self.work_left) = (self.left.checked_sub(count)?, self.work_left.checked_sub(work)?);
         let mut words = Vec::new();
         for number in 0..count {
             let mut rest = number;
@@ -124,7 +134,8 @@ impl<'a> Tabulator<'a> {
     }
 }
 
-fn size(code: &Code) -> usize {
+/// Returns the number of parts of an expression.
+pub(crate) fn size(code: &Code) -> usize {
     1 + code.parts().iter().map(size).sum::<usize>()
 }
 

@@ -13,6 +13,7 @@
 //! `docs/labs.md` says which rules of the papers are changed. Messages have no program counter and are not here.
 
 use paramcheck_labs::model::{ActionId, GuardId, KindId, Process, ProcessId, System};
+use paramcheck_labs::semantics::control::MAX_DEPTH;
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -36,6 +37,12 @@ define_index! {
 
 /// The most triples of all kinds together, and the most locations.
 pub const MAX_TRIPLES: usize = 1 << 18;
+
+/// The maximum work for one kind: processes visited, and entries of guards and exits. Triples alone do not bound it,
+/// since `Nil` has none.
+const MAX_WORK: usize = 1 << 25;
+/// The work between two checks of the budget.
+const WORK_PER_CHECK: usize = 1 << 12;
 
 /// The triples of an agent of some kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -116,9 +123,11 @@ pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Struc
             open: Vec::new(),
             drafts: 0,
             left,
+            budget,
+            work: 0,
         };
         let body = system.definitions[kind.behavior].body;
-        let structure = encoder.run(body, budget)?;
+        let structure = encoder.run(body)?;
         left -= encoder.drafts;
         all.push(smallest::smallest(structure, budget).map_err(NotEncoded::Stopped)?);
     }
@@ -151,19 +160,31 @@ struct Encoder<'a> {
     open: Vec<(ComponentId, LocationId, ProcessId, RestId)>,
     drafts: usize,
     left: usize,
+    budget: &'a Budget,
+    work: usize,
 }
 
 const DONE: RestId = RestId(0);
 
 impl Encoder<'_> {
-    fn run(&mut self, body: ProcessId, budget: &Budget) -> Result<Structure, NotEncoded> {
+    fn spend(&mut self, work: usize) -> Result<(), NotEncoded> {
+        let before = self.work;
+        self.work += work;
+        if before / WORK_PER_CHECK != self.work / WORK_PER_CHECK {
+            self.budget.check().map_err(NotEncoded::Stopped)?;
+        }
+        if self.work > MAX_WORK { Err(NotEncoded::TooMany) } else { Ok(()) }
+    }
+
+    fn run(&mut self, body: ProcessId) -> Result<Structure, NotEncoded> {
+        let budget = self.budget;
         let root = self.component(None);
         self.structure.initial = self.begin(root, body, DONE);
         while let Some((component, location, process, rest)) = self.open.pop() {
             let mut pace = budget.pace();
             let (mut offers, mut offered) = (Vec::new(), FxHashSet::default());
             pace().map_err(NotEncoded::Stopped)?;
-            for triple in self.first(component, process, rest)? {
+            for triple in self.first(component, process, rest, 0)? {
                 pace().map_err(NotEncoded::Stopped)?;
                 let id = match self.known_triples.get(&triple) {
                     Some(id) => *id,
@@ -256,36 +277,38 @@ impl Encoder<'_> {
     fn first(
         &mut self,
         component: ComponentId,
-        process: ProcessId,
-        rest: RestId,
+        mut process: ProcessId,
+        mut rest: RestId,
+        depth: usize,
     ) -> Result<Vec<Triple>, NotEncoded> {
-        let triples = match &self.system.processes[process] {
-            Process::Nil => Vec::new(),
-            Process::Act(action) => vec![self.step(component, Some(*action), rest)],
-            Process::Call(definition) => {
-                let body = self.system.definitions[*definition].body;
-                return self.first(component, body, rest);
+        if depth > MAX_DEPTH {
+            return Err(NotEncoded::TooMany);
+        }
+        let system = self.system;
+        loop {
+            self.spend(1)?;
+            match &system.processes[process] {
+                Process::Call(definition) => process = system.definitions[*definition].body,
+                Process::Sequence(parts) if !parts.is_empty() => {
+                    (process, rest) = (parts[0], self.then(process, 1, rest));
+                }
+                Process::Parallel(parts) if parts.len() == 1 => process = parts[0],
+                _ => break,
             }
+        }
+        let triples = match &system.processes[process] {
+            Process::Nil | Process::Call(_) | Process::Sequence(_) => Vec::new(),
+            Process::Act(action) => vec![self.step(component, Some(*action), rest)],
             Process::Choice(parts) => {
                 let mut all = Vec::new();
                 for part in parts {
-                    all.extend(self.first(component, *part, rest)?);
+                    all.extend(self.first(component, *part, rest, depth + 1)?);
                 }
                 all
             }
-            Process::Sequence(parts) => match parts.first() {
-                Some(part) => {
-                    let rest = self.then(process, 1, rest);
-                    return self.first(component, *part, rest);
-                }
-                None => Vec::new(),
-            },
-            Process::Parallel(parts) => match parts.as_slice() {
-                [only] => return self.first(component, *only, rest),
-                parts => self.started(component, parts, rest)?,
-            },
+            Process::Parallel(parts) => self.started(component, parts, rest, depth + 2)?,
             Process::Guarded { guard, is_conditional, body } => {
-                let mut all = self.first(component, *body, rest)?;
+                let mut all = self.first(component, *body, rest, depth + 1)?;
                 for triple in &mut all {
                     triple.guards.insert(0, (*guard, true));
                 }
@@ -312,7 +335,10 @@ impl Encoder<'_> {
         component: ComponentId,
         parts: &[ProcessId],
         rest: RestId,
+        depth: usize,
     ) -> Result<Vec<Triple>, NotEncoded> {
+        // A component takes much more memory than an entry of an exit.
+        self.spend(parts.len() * 32)?;
         while self.structure.components[component].children.len() < parts.len() {
             self.component(Some(component));
         }
@@ -326,7 +352,8 @@ impl Encoder<'_> {
             .collect();
         let mut all = Vec::new();
         for (position, part) in parts.iter().enumerate() {
-            for mut triple in self.first(children[position], *part, DONE)? {
+            for mut triple in self.first(children[position], *part, DONE, depth)? {
+                self.spend(parts.len() * 4)?;
                 triple.component = component;
                 let others = starts.iter().enumerate().filter(|(other, _)| *other != position);
                 triple.exit.extend(others.map(|(_, start)| *start));

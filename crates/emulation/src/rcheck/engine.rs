@@ -4,9 +4,10 @@
 //! What was found of a state is kept as long as there is room, so that all properties of a system share it.
 
 use paramcheck_rcheck::model::System;
-use paramcheck_rcheck::semantics::initial::{Initial, initial_states};
+use paramcheck_rcheck::semantics::initial::initial_states;
 use paramcheck_rcheck::semantics::step::{Executed, State};
 use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::Unfit;
 use super::pool::Pool;
@@ -26,6 +27,8 @@ pub enum Halt {
     TooMany,
     /// There are too many states to be numbered.
     Full,
+    /// The engine's budget is exhausted.
+    Stopped(Stop),
 }
 
 /// A step: the number of its move, and of the state that it leads to.
@@ -47,6 +50,8 @@ pub struct Engine<'a> {
     pub(super) program: Program,
     /// The instances that are kept sorted: none, unless this is a quotient.
     pub(super) classes: Classes,
+    /// The instances that could be kept sorted.
+    pub(super) alike: Classes,
     pub(super) states: Pool,
     /// Per move the commands that are executed: of the producer first.
     moves: Pool,
@@ -58,10 +63,16 @@ pub struct Engine<'a> {
     /// Steps that were not kept.
     made: Vec<Step>,
     scratch: Scratch,
+    /// Checked in states with very many steps; callers check between states.
+    budget: Budget,
+    stop: Option<Stop>,
 }
 
 /// The most bytes of kept steps, if there is no limit on memory.
 const MAX_KEPT: usize = 1 << 30;
+
+/// The number of fields of initial states that are packed between two checks of the limits.
+const FIELDS_PER_CHECK: usize = 1 << 15;
 
 /// How many states and moves a forgetful engine keeps, about: they should stay in the cache.
 const MAX_REMEMBERED: usize = 1 << 11;
@@ -72,20 +83,47 @@ impl<'a> Engine<'a> {
     /// # Errors
     /// The initial states are not known.
     pub fn new(system: &'a System, memory: Option<usize>) -> Result<Engine<'a>, Unfit> {
+        Engine::within(system, memory, &Budget::unlimited())
+    }
+
+    /// Like [`Engine::new`], but the initial states, and the steps of each state, are listed within `budget`.
+    ///
+    /// # Errors
+    /// The initial states are not known.
+    pub fn within(system: &'a System, memory: Option<usize>, budget: &Budget) -> Result<Engine<'a>, Unfit> {
         let program = Program::new(system);
-        let states = match initial_states(system) {
-            Initial::Values(states) => states,
-            Initial::TooMany => return Err(Unfit::TooManyInitial),
-            Initial::NoValue(id, why) => return Err(Unfit::NoValue(id, why)),
-        };
+        let states = initial_states(system, budget)?;
         let room = memory.map_or(MAX_KEPT, |memory| memory / 4);
         let mut engine = Engine::without_states(system, program, Classes::default(), room);
-        for state in &states {
-            let packed = engine.packed(state);
+        engine.alike = Classes::new(system, &engine.program, &states);
+        engine.set_budget(budget);
+        for state in states.iter() {
+            let packed = engine.packed(&state);
             let number = engine.states.number(&packed).ok_or(Unfit::TooManyInitial)?;
             engine.initial.push(number);
+            if engine.is_check_due(engine.initial.len()) {
+                budget.check().map_err(Unfit::Stopped)?;
+                if memory.is_some_and(|memory| engine.bytes() > memory) {
+                    return Err(Unfit::Stopped(Stop::Memory));
+                }
+            }
         }
         Ok(engine)
+    }
+
+    /// Whether limits are checked after this many initial states.
+    fn is_check_due(&self, states: usize) -> bool {
+        states.is_multiple_of(FIELDS_PER_CHECK.div_ceil(self.program.layout.fields().max(1)))
+    }
+
+    /// Replaces the budget, and forgets that the previous one was exhausted.
+    pub fn set_budget(&mut self, budget: &Budget) {
+        (self.budget, self.stop) = (budget.clone(), None);
+    }
+
+    /// Returns the limit that ended a call of [`Engine::steps`] since the budget was set.
+    pub fn stop(&self) -> Option<Stop> {
+        self.stop
     }
 
     fn without_states(system: &'a System, program: Program, classes: Classes, room: usize) -> Engine<'a> {
@@ -95,6 +133,9 @@ impl<'a> Engine<'a> {
             scratch: Scratch::new(&program),
             program,
             classes,
+            alike: Classes::default(),
+            budget: Budget::unlimited(),
+            stop: None,
             moves: Pool::new(None),
             initial: Vec::new(),
             known: Vec::new(),
@@ -104,10 +145,15 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// An engine of the same system that keeps these instances sorted; none, if states can't be numbered.
+    /// An engine of the same system that keeps these instances sorted; none, if states can't be numbered or
+    /// the budget is exhausted.
     pub(super) fn quotient(&self, classes: Classes) -> Option<Engine<'a>> {
         let mut quotient = Engine::without_states(self.system, self.program.clone(), classes, self.room);
-        for state in &self.initial {
+        quotient.set_budget(&self.budget);
+        for (count, state) in (1..).zip(&self.initial) {
+            if self.is_check_due(count) {
+                self.budget.check().ok()?;
+            }
             let mut words = self.states.get(*state).to_vec();
             quotient.classes.sort(&self.program, &mut words, &mut Vec::new());
             quotient.states.number(&words)?;
@@ -220,7 +266,10 @@ impl<'a> Engine<'a> {
         }
         self.made.clear();
         if let Err(halt) = self.make(state) {
-            self.known[at] = Known::Halts(halt);
+            match halt {
+                Halt::Stopped(stop) => self.stop = Some(stop),
+                Halt::Fault | Halt::TooMany | Halt::Full => self.known[at] = Known::Halts(halt),
+            }
             return Err(halt);
         }
         let begin = self.kept.len();
@@ -242,6 +291,8 @@ impl<'a> Engine<'a> {
             states: &mut self.states,
             moves: &mut self.moves,
             made: &mut self.made,
+            budget: &self.budget,
+            work: 0,
         };
         maker.make(state, &mut self.scratch)
     }

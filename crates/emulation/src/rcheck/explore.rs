@@ -128,6 +128,10 @@ impl Engine<'_> {
                     explored.incomplete = Some(Incomplete::TooMany);
                     break;
                 }
+                Err(Halt::Stopped(stop)) => {
+                    explored.incomplete = Some(Incomplete::Stopped(stop));
+                    break;
+                }
                 Err(Halt::Full) => {
                     explored.incomplete = Some(Incomplete::States);
                     break;

@@ -48,7 +48,7 @@ pub struct Reducer<'a> {
 impl<'a> Reducer<'a> {
     /// For a system; it reduces nothing unless [`LEAST_ALIKE`] instances can change places.
     pub fn new(engine: &Engine<'a>) -> Reducer<'a> {
-        let classes = Classes::new(engine.system, &engine.program);
+        let classes = engine.alike.clone();
         let pays = classes.members.iter().any(|class| class.len() >= LEAST_ALIKE);
         Reducer {
             classes: if pays { classes } else { Classes::default() },

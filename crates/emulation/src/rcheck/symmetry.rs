@@ -9,7 +9,7 @@
 use std::ops::Range;
 
 use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, System};
-use paramcheck_rcheck::semantics::initial::{MAX_INITIAL, initial_values};
+use paramcheck_rcheck::semantics::initial::InitialStates;
 use paramcheck_text::index::Idx;
 
 use super::program::{Program, Unit};
@@ -24,13 +24,13 @@ pub(super) struct Classes {
 
 impl Classes {
     /// Instances of one agent with the same initial values, whose identity the model does not use.
-    pub(super) fn new(system: &System, program: &Program) -> Classes {
+    pub(super) fn new(system: &System, program: &Program, initial: &InitialStates) -> Classes {
         let mut classes: Vec<(_, Vec<usize>)> = Vec::new();
         for ((id, instance), unit) in system.instances.enumerate().zip(&program.units) {
             if has_identity(system, system.agent_of(id)) || program.layout.width(fields(unit)) > u128::BITS {
                 continue;
             }
-            let key = (instance.agent, &instance.bounds, initial_values(system, id, usize::MAX, MAX_INITIAL));
+            let key = (instance.agent, &instance.bounds, initial.of(id));
             match classes.iter_mut().find(|(other, _)| *other == key) {
                 Some((_, members)) => members.push(id.index()),
                 None => classes.push((key, vec![id.index()])),

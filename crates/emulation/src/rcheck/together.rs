@@ -71,7 +71,7 @@ impl<'a, S: State> TransitionSystem for Graph<'_, 'a, S> {
         match engine.enter(state.words()).and_then(|state| engine.steps(state)) {
             Ok(steps) => targets.extend(steps.iter().map(|(_, target)| *target).zip(0..)),
             Err(Halt::Fault) => {}
-            Err(Halt::TooMany | Halt::Full) => self.is_cut.store(true, Ordering::Relaxed),
+            Err(Halt::TooMany | Halt::Full | Halt::Stopped(_)) => self.is_cut.store(true, Ordering::Relaxed),
         }
         // A transition is a pair of states.
         targets.sort_unstable();

@@ -9,7 +9,7 @@ use paramcheck_text::source::Span;
 
 use super::constant::constant;
 use super::names::{duplicates, unknown};
-use super::{MAX_AGENTS, MAX_CELLS, empty};
+use super::{MAX_AGENTS, MAX_CELLS, Work, empty};
 use crate::Parameters;
 use crate::ast::{self, AgentSection, File, Section, StigmergySection, SystemSection};
 use crate::model::{
@@ -19,6 +19,9 @@ use crate::model::{
 
 /// The most elements of an array.
 const MAX_ELEMENTS: i64 = 100_000;
+
+/// The words of memory for the place of a name in a kind.
+const PLACE_WORDS: usize = 6;
 
 /// The sections of a file by what they are.
 struct Sections<'a> {
@@ -40,7 +43,7 @@ pub(super) fn layout(
     if diagnostics.iter().any(Diagnostic::is_error) {
         return None;
     }
-    let mut layout = Layout { system, diagnostics };
+    let mut layout = Layout { system, diagnostics, names: BTreeMap::new(), work: Work::default() };
     layout.environment(sections.system);
     layout.stigmergies(&sections.stigmergies);
     layout.kinds(&sections)?;
@@ -124,10 +127,14 @@ fn parameters(
 struct Layout<'d> {
     system: System,
     diagnostics: &'d mut Vec<Diagnostic>,
+    names: BTreeMap<String, NameId>,
+    work: Work,
 }
 
 impl Layout<'_> {
     fn constant(&mut self, expr: &ast::Expr, id: Option<usize>) -> Option<i64> {
+        // A literal costs nothing beyond its cell.
+        self.work.spend(expr.span.end.saturating_sub(expr.span.start) / 8, expr.span, self.diagnostics)?;
         constant(expr, &self.system.parameters, id)
             .map_err(|diagnostic| self.diagnostics.push(*diagnostic))
             .ok()
@@ -156,11 +163,11 @@ impl Layout<'_> {
             section.environment.iter().map(|one| &one.variable.name),
             self.diagnostics,
         );
-        let mut offset = 0;
+        let mut offset: usize = 0;
         for declaration in &section.environment {
             let extents = self.extents(&declaration.variable);
             let variable = Variable { name: declaration.variable.name.text.clone(), offset, extents };
-            offset += variable.size();
+            offset = offset.saturating_add(variable.size());
             self.system.environment.push(variable);
         }
     }
@@ -194,11 +201,9 @@ impl Layout<'_> {
 
     /// The name, known or new.
     fn name(&mut self, text: &str) -> NameId {
-        let known = self.system.names.enumerate().find(|(_, name)| name.text == text).map(|(id, _)| id);
-        match known {
-            Some(id) => id,
-            None => self.system.names.push(Name { text: text.to_owned(), places: IndexVec::new() }),
-        }
+        let names = &mut self.system.names;
+        let new = || names.push(Name { text: text.to_owned(), places: IndexVec::new() });
+        *self.names.entry(text.to_owned()).or_insert_with(new)
     }
 
     fn kinds(&mut self, sections: &Sections) -> Option<()> {
@@ -217,15 +222,21 @@ impl Layout<'_> {
             };
             first += count;
             let kind = self.system.kinds.push(kind);
+            // Every name gets a place in every kind.
+            let System { names, environment, stigmergies, .. } = &self.system;
+            let places = names.len() + section.interface.len() * (kind.index() + 1);
+            let work = places * PLACE_WORDS + environment.len() + stigmergies.len();
+            self.work.spend(work, section.name.span, self.diagnostics)?;
             self.variables(kind, section, sections);
         }
-        let mut cell: usize = self.system.environment.iter().map(Variable::size).sum();
+        let mut cell: usize =
+            self.system.environment.iter().map(Variable::size).fold(0, usize::saturating_add);
         let system = &mut self.system;
         for (id, kind) in system.kinds.enumerate() {
             for _ in kind.agents.clone() {
                 system.agents.push(id);
                 system.first_cells.push(cell);
-                cell += kind.cells;
+                cell = cell.saturating_add(kind.cells);
             }
         }
         let (agents, cells) = (self.system.agents.len(), cell);
@@ -315,7 +326,7 @@ impl Layout<'_> {
         let environment = sections.system.environment.iter().map(|one| &one.variable.name);
         let own = all.iter().map(|(variable, _)| &variable.name);
         duplicates("the variable", environment.chain(own), self.diagnostics);
-        let mut offset = 0;
+        let mut offset: usize = 0;
         for (variable, tuple) in all {
             let extents = self.extents(variable);
             let place = Place { offset, extents: extents.clone(), tuple };
@@ -328,7 +339,7 @@ impl Layout<'_> {
                 places[kind] = Some(place.clone());
             }
             let laid_out = Variable { name: variable.name.text.clone(), offset, extents };
-            offset += laid_out.size();
+            offset = offset.saturating_add(laid_out.size());
             self.system.kinds[kind].variables.push(laid_out);
         }
         self.system.kinds[kind].cells = offset;
@@ -351,6 +362,9 @@ impl Layout<'_> {
         }
         let agents: Vec<AgentId> = self.system.agents.indices().collect();
         for agent in agents {
+            if self.work.is_spent() {
+                return None;
+            }
             let kind = self.system.agents[agent];
             let section = sections.agents.get(kind.index())?;
             for declaration in &section.interface {
@@ -382,6 +396,13 @@ impl Layout<'_> {
             ast::Initial::Undefined(_) => Some(Initial::Undefined),
             ast::Initial::Value(expr) => self.constant(expr, id).map(|value| Initial::OneOf(vec![value])),
             ast::Initial::OneOf(exprs) => {
+                let work = exprs.len().saturating_mul(size);
+                if exprs
+                    .first()
+                    .is_some_and(|first| self.work.spend(work, first.span, self.diagnostics).is_none())
+                {
+                    return;
+                }
                 let values: Option<Vec<i64>> = exprs.iter().map(|expr| self.constant(expr, id)).collect();
                 values.map(|mut values| {
                     values.sort_unstable();

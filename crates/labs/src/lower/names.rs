@@ -4,6 +4,7 @@ use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
+use rustc_hash::FxHashMap;
 
 /// An unknown name, the one it is probably a slip of, or else those that are there.
 pub(super) fn unknown<'n>(
@@ -38,9 +39,9 @@ pub(super) fn duplicates<'n>(
     names: impl IntoIterator<Item = &'n Ident>,
     diagnostics: &mut Vec<Diagnostic>,
 ) {
-    let mut seen: Vec<&Ident> = Vec::new();
+    let mut seen: FxHashMap<&str, &Ident> = FxHashMap::default();
     for name in names {
-        match seen.iter().find(|one| one.text == name.text) {
+        match seen.get(name.text.as_str()) {
             Some(first) => diagnostics.push(
                 Diagnostic::new(
                     &codes::DUPLICATE,
@@ -50,7 +51,9 @@ pub(super) fn duplicates<'n>(
                 )
                 .label(first.span, "first here"),
             ),
-            None => seen.push(name),
+            None => {
+                seen.insert(&name.text, name);
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::Work;
 use super::constant::constant;
 use super::expression::{Local, Resolver, Setting};
 use super::names::{duplicates, unknown};
@@ -19,9 +20,6 @@ use crate::model::{
 
 /// The process that runs.
 pub(super) const BEHAVIOR: &str = "Behavior";
-
-/// The most nodes of all processes: a definition of the system is there once per kind that calls it.
-const MAX_NODES: usize = 1_000_000;
 
 /// All processes of a system.
 pub(super) struct Behaviors {
@@ -72,11 +70,15 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
         definitions: IndexVec::new(),
         guards: IndexVec::new(),
         actions: IndexVec::new(),
-        behavior: Vec::new(),
+        // An error is reported for a kind that keeps this.
+        behavior: vec![DefinitionId::new(0); system.kinds.len()],
     };
+    let kinds: BTreeMap<&str, KindId> =
+        system.kinds.enumerate().map(|(id, kind)| (&*kind.name, id)).collect();
+    let (common, mut work) = (by_name(&all.common), Work::default());
     for section in &file.sections {
         if let Section::Agent(section) = section
-            && let Some((kind, _)) = system.kinds.enumerate().find(|(_, kind)| kind.name == section.name.text)
+            && let Some(&kind) = kinds.get(section.name.text.as_str())
         {
             let own = all.own.get(section.name.text.as_str()).map_or(&[][..], Vec::as_slice);
             let mut maker = Maker {
@@ -84,21 +86,28 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
                 kind,
                 own,
                 common: &all.common,
+                named: [&by_name(own), &common],
                 known: Vec::new(),
+                ids: BTreeMap::new(),
+                work: &mut work,
                 made: &mut made,
                 diagnostics,
             };
             maker.kind(&section.name);
         }
     }
-    // Kinds are in alphabetical order, sections in that of the file.
-    let of_kind = |kind: KindId| {
-        let is_behavior = |one: &Definition| one.kind == kind && one.name == BEHAVIOR;
-        made.definitions.enumerate().find(|(_, one)| is_behavior(one)).map(|(id, _)| id)
-    };
-    made.behavior =
-        system.kinds.indices().map(|kind| of_kind(kind).unwrap_or(DefinitionId::new(0))).collect();
+    for (id, definition) in made.definitions.enumerate().filter(|(_, one)| one.name == BEHAVIOR) {
+        made.behavior[definition.kind.index()] = id;
+    }
     made
+}
+
+/// Definitions by name.
+type Named<'a> = BTreeMap<&'a str, &'a ast::Definition>;
+
+/// Of two definitions with one name, the first is kept.
+fn by_name<'a>(definitions: &[&'a ast::Definition]) -> Named<'a> {
+    definitions.iter().rev().map(|one| (one.name.text.as_str(), *one)).collect()
 }
 
 /// Makes the processes of a kind.
@@ -107,8 +116,13 @@ struct Maker<'a> {
     kind: KindId,
     own: &'a [&'a ast::Definition],
     common: &'a [&'a ast::Definition],
+    /// The kind's own definitions, then those of the system.
+    named: [&'a Named<'a>; 2],
     /// The definitions made or to be made, with their trees.
     known: Vec<(DefinitionId, &'a ast::Definition)>,
+    /// The same, by the address of their trees.
+    ids: BTreeMap<*const ast::Definition, DefinitionId>,
+    work: &'a mut Work,
     made: &'a mut Behaviors,
     diagnostics: &'a mut Vec<Diagnostic>,
 }
@@ -128,6 +142,10 @@ impl<'a> Maker<'a> {
         }
         let mut next = 0;
         while let Some((id, definition)) = self.known.get(next).copied() {
+            let Span { start, end } = definition.body.span;
+            if self.work.spend(end.saturating_sub(start), definition.name.span, self.diagnostics).is_none() {
+                return;
+            }
             let body = self.process(&definition.body);
             self.made.definitions[id].body = body;
             next += 1;
@@ -136,13 +154,14 @@ impl<'a> Maker<'a> {
 
     /// The definition, known or to be made.
     fn definition(&mut self, definition: &'a ast::Definition) -> DefinitionId {
-        if let Some((id, _)) = self.known.iter().find(|(_, known)| std::ptr::eq(*known, definition)) {
+        if let Some(id) = self.ids.get(&std::ptr::from_ref(definition)) {
             return *id;
         }
         let name = definition.name.text.clone();
         // The body is made later.
         let id = self.made.definitions.push(Definition { name, kind: self.kind, body: ProcessId::new(0) });
         self.known.push((id, definition));
+        self.ids.insert(std::ptr::from_ref(definition), id);
         id
     }
 
@@ -173,22 +192,15 @@ impl<'a> Maker<'a> {
             },
             ProcessKind::Parenthesised(inner) => return self.process(inner),
         };
-        if self.made.processes.len() == MAX_NODES {
-            let message = "the processes are too large";
-            self.diagnostics.push(Diagnostic::new(&codes::TOO_LARGE, message, process.span, "").help(
-                format!(
-                    "all processes together can have {MAX_NODES} parts, those of the system once per kind"
-                ),
-            ));
-        }
         self.made.processes.push(made)
     }
 
     fn called(&mut self, name: &Ident) -> Option<DefinitionId> {
-        let definition = self.own.iter().chain(self.common).find(|one| one.name.text == name.text);
-        if let Some(definition) = definition {
+        if let Some(definition) = self.named.iter().find_map(|named| named.get(name.text.as_str()).copied()) {
             return Some(self.definition(definition));
         }
+        // Looking for a similar name compares it with all others.
+        self.work.spend(self.own.len() + self.common.len(), name.span, self.diagnostics)?;
         let known: Vec<&str> = self.own.iter().chain(self.common).map(|one| one.name.text.as_str()).collect();
         self.diagnostics.push(unknown(&codes::UNKNOWN_PROCESS, "process", name, known.into_iter()));
         None

@@ -2,9 +2,12 @@
 //!
 //! A [`Term`] is what is left to do. Guards and calls are gone with the first step, so terms are few, and each has
 //! its steps made once. A choice is decided by its first step, not before.
+//!
+//! A term can have exponentially many first steps, so listing them is bounded ([`Cut`]).
 
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::model::{ActionId, GuardId, KindId, Process, ProcessId, System};
@@ -38,6 +41,23 @@ pub struct Edge {
     pub next: TermId,
 }
 
+/// The maximum work for the first steps of one term: processes visited, and edges created or changed.
+const MAX_WORK: u64 = 1 << 20;
+/// The work between two checks of the budget.
+const WORK_PER_CHECK: u64 = 32;
+/// The maximum nesting of operators in front of a step, with calls replaced by their definitions. It bounds the
+/// depth of recursion.
+pub const MAX_DEPTH: usize = 12_000;
+
+/// The reason why a list of steps is incomplete.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cut {
+    /// There are too many steps, or they are nested too deeply.
+    TooMany,
+    /// The budget is exhausted.
+    Stopped(Stop),
+}
+
 /// The terms met so far, and their steps.
 #[derive(Debug)]
 pub struct Control<'a> {
@@ -45,12 +65,22 @@ pub struct Control<'a> {
     terms: IndexVec<TermId, Term>,
     known: FxHashMap<Term, TermId>,
     edges: FxHashMap<TermId, Vec<Edge>>,
+    pub(super) budget: Budget,
+    /// The work done so far, and the value at which the current listing gives up.
+    work: u64,
+    max_work: u64,
 }
 
 impl<'a> Control<'a> {
-    /// No term is met yet.
-    pub fn new(system: &'a System) -> Self {
-        Control { system, terms: IndexVec::new(), known: FxHashMap::default(), edges: FxHashMap::default() }
+    /// Creates an empty set of terms. Steps are listed within `budget`.
+    pub fn new(system: &'a System, budget: &Budget) -> Self {
+        let (terms, known, edges) = (IndexVec::new(), FxHashMap::default(), FxHashMap::default());
+        Control { system, terms, known, edges, budget: budget.clone(), work: 0, max_work: 0 }
+    }
+
+    /// Returns the work done so far: processes visited, and edges created or changed.
+    pub(super) fn work(&self) -> u64 {
+        self.work
     }
 
     /// What an agent of a kind has to do in the beginning.
@@ -69,14 +99,11 @@ impl<'a> Control<'a> {
     }
 
     /// A process as a term; a call is what it calls.
-    fn process(&mut self, process: ProcessId) -> TermId {
-        match &self.system.processes[process] {
-            Process::Call(definition) => {
-                let body = self.system.definitions[*definition].body;
-                self.process(body)
-            }
-            _ => self.term(Term::Process(process)),
+    fn process(&mut self, mut process: ProcessId) -> TermId {
+        while let Process::Call(definition) = self.system.processes[process] {
+            process = self.system.definitions[definition].body;
         }
+        self.term(Term::Process(process))
     }
 
     /// Whether nothing is left to do.
@@ -89,60 +116,98 @@ impl<'a> Control<'a> {
         &self.terms[term]
     }
 
-    /// The first steps of a term.
-    pub fn edges(&mut self, term: TermId) -> Vec<Edge> {
-        if let Some(edges) = self.edges.get(&term) {
-            return edges.clone();
-        }
-        let edges = match self.terms[term].clone() {
-            Term::Done => Vec::new(),
-            Term::Process(process) => self.first(process),
-            Term::Then(first, sequence, from) => {
-                let edges = self.edges(first);
-                self.followed(edges, sequence, from)
-            }
-            Term::Parallel(parts) => self.interleaved(&parts),
-        };
-        self.edges.insert(term, edges.clone());
-        edges
+    /// Lists the first steps of a term.
+    ///
+    /// # Errors
+    /// There are too many, or the budget is exhausted.
+    pub fn edges(&mut self, term: TermId) -> Result<Vec<Edge>, Cut> {
+        self.max_work = self.work + MAX_WORK;
+        self.cached(term, 0)
     }
 
-    fn first(&mut self, process: ProcessId) -> Vec<Edge> {
-        match &self.system.processes[process] {
-            Process::Nil => Vec::new(),
-            Process::Act(action) => {
-                vec![Edge { guards: Vec::new(), action: Some(*action), next: self.term(Term::Done) }]
+    fn spend(&mut self, work: usize, depth: usize) -> Result<(), Cut> {
+        let before = self.work;
+        self.work += work as u64;
+        if self.work > self.max_work || depth > MAX_DEPTH {
+            return Err(Cut::TooMany);
+        }
+        if before / WORK_PER_CHECK != self.work / WORK_PER_CHECK {
+            self.budget.check().map_err(Cut::Stopped)?;
+        }
+        Ok(())
+    }
+
+    fn cached(&mut self, term: TermId, depth: usize) -> Result<Vec<Edge>, Cut> {
+        if let Some(edges) = self.edges.get(&term) {
+            return Ok(edges.clone());
+        }
+        self.spend(1, depth)?;
+        let edges = match self.terms[term].clone() {
+            Term::Done => Vec::new(),
+            Term::Process(process) => self.first(process, depth)?,
+            Term::Then(first, sequence, from) => {
+                let edges = self.cached(first, depth + 1)?;
+                self.followed(edges, sequence, from)?
             }
-            Process::Call(definition) => self.first(self.system.definitions[*definition].body),
-            Process::Choice(parts) => parts.iter().flat_map(|part| self.first(*part)).collect(),
-            Process::Sequence(parts) => {
-                let edges = parts.first().map_or(Vec::new(), |part| self.first(*part));
-                self.followed(edges, process, 1)
-            }
-            Process::Parallel(parts) => {
-                let parts: Vec<TermId> = parts.iter().map(|part| self.process(*part)).collect();
-                self.interleaved(&parts)
-            }
-            Process::Guarded { guard, is_conditional, body } => {
-                let mut edges = self.first(*body);
-                for edge in &mut edges {
-                    edge.guards.insert(0, (*guard, true));
+            Term::Parallel(parts) => self.interleaved(&parts, depth + 1)?,
+        };
+        self.edges.insert(term, edges.clone());
+        Ok(edges)
+    }
+
+    fn first(&mut self, mut process: ProcessId, depth: usize) -> Result<Vec<Edge>, Cut> {
+        self.spend(1, depth)?;
+        let system = self.system;
+        loop {
+            return Ok(match &system.processes[process] {
+                Process::Nil => Vec::new(),
+                Process::Act(action) => {
+                    vec![Edge { guards: Vec::new(), action: Some(*action), next: self.term(Term::Done) }]
                 }
-                if *is_conditional {
-                    let next = self.term(Term::Done);
-                    edges.push(Edge { guards: vec![(*guard, false)], action: None, next });
+                Process::Call(definition) => {
+                    self.spend(1, depth)?;
+                    process = system.definitions[*definition].body;
+                    continue;
                 }
-                edges
-            }
+                Process::Choice(parts) => {
+                    let mut edges = Vec::new();
+                    for part in parts {
+                        edges.extend(self.first(*part, depth + 1)?);
+                    }
+                    edges
+                }
+                Process::Sequence(parts) => {
+                    let Some(part) = parts.first() else { return Ok(Vec::new()) };
+                    let edges = self.first(*part, depth + 1)?;
+                    self.followed(edges, process, 1)?
+                }
+                Process::Parallel(parts) => {
+                    let parts: Vec<TermId> = parts.iter().map(|part| self.process(*part)).collect();
+                    self.interleaved(&parts, depth + 2)?
+                }
+                Process::Guarded { guard, is_conditional, body } => {
+                    let mut edges = self.first(*body, depth + 1)?;
+                    self.spend(edges.len(), depth)?;
+                    for edge in &mut edges {
+                        edge.guards.insert(0, (*guard, true));
+                    }
+                    if *is_conditional {
+                        let next = self.term(Term::Done);
+                        edges.push(Edge { guards: vec![(*guard, false)], action: None, next });
+                    }
+                    edges
+                }
+            });
         }
     }
 
     /// Steps after which the parts of a sequence come, from a position on.
-    fn followed(&mut self, mut edges: Vec<Edge>, sequence: ProcessId, from: usize) -> Vec<Edge> {
+    fn followed(&mut self, mut edges: Vec<Edge>, sequence: ProcessId, from: usize) -> Result<Vec<Edge>, Cut> {
         for edge in &mut edges {
+            self.spend(1 + edge.guards.len() / 8, 0)?;
             edge.next = self.then(edge.next, sequence, from);
         }
-        edges
+        Ok(edges)
     }
 
     fn then(&mut self, first: TermId, sequence: ProcessId, from: usize) -> TermId {
@@ -157,10 +222,11 @@ impl<'a> Control<'a> {
         }
     }
 
-    fn interleaved(&mut self, parts: &[TermId]) -> Vec<Edge> {
+    fn interleaved(&mut self, parts: &[TermId], depth: usize) -> Result<Vec<Edge>, Cut> {
         let mut all = Vec::new();
         for (position, part) in parts.iter().enumerate() {
-            for mut edge in self.edges(*part) {
+            for mut edge in self.cached(*part, depth)? {
+                self.spend(1 + (parts.len() + edge.guards.len()) / 8, depth)?;
                 let mut left = parts.to_vec();
                 left[position] = edge.next;
                 left.retain(|one| !self.is_done(*one));
@@ -172,6 +238,6 @@ impl<'a> Control<'a> {
                 all.push(edge);
             }
         }
-        all
+        Ok(all)
     }
 }

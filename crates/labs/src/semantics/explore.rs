@@ -49,9 +49,6 @@ impl Space {
     }
 }
 
-/// So many outcomes that are tried are as much work as a transition.
-const TRIES_OF_A_LOOK: u64 = 16;
-
 /// Why there is no space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoSpace {
@@ -145,6 +142,7 @@ pub fn explore_by(
     budget: &Budget,
     ends: impl Fn(&Store) -> bool,
 ) -> Result<Space, NoSpace> {
+    stepper.set_budget(budget);
     let (system, rules) = (stepper.system(), stepper.rules());
     let mut growing = Growing {
         space: Space {
@@ -158,7 +156,9 @@ pub fn explore_by(
         known: FxHashMap::default(),
         max_states,
     };
+    let mut pace = budget.pace();
     for cells in initial_values(system, &rules, max_states, budget)? {
+        pace().map_err(NoSpace::Stopped)?;
         growing.add(stepper.initial(cells), None)?;
     }
     growing.space.initial = growing.space.states.len();
@@ -198,13 +198,9 @@ impl Growing {
         let mut at = 0;
         while let Some(state) = self.space.states.get(at).cloned() {
             budget.check().map_err(NoSpace::Stopped)?;
-            let tried = stepper.tried();
             let successors = if ends(&state.store) { Vec::new() } else { stepper.successors(&state) };
-            for _ in 0..(stepper.tried() - tried) / TRIES_OF_A_LOOK {
-                budget.check().map_err(NoSpace::Stopped)?;
-            }
             if stepper.is_cut() {
-                return Err(NoSpace::TooMany);
+                return Err(stepper.stop().map_or(NoSpace::TooMany, NoSpace::Stopped));
             }
             for (label, outcome) in successors {
                 budget.check().map_err(NoSpace::Stopped)?;

@@ -12,7 +12,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::control::{Edge, TermId};
+use super::control::{Control, Cut, Edge, TermId};
 use super::domain::Domain;
 use super::evaluate::{Choices, Evaluator, Halt, Value};
 use super::explore::initial_values;
@@ -29,6 +29,9 @@ const MAX_PARTS: u64 = 1 << 24;
 
 /// The most terms of a kind.
 const MAX_TERMS: usize = 10_000;
+
+/// The maximum work for listing the steps of a kind, in the units of [`Control::work`].
+const MAX_CONTROL_WORK: u64 = 1 << 19;
 
 /// Why it is not shown that sets are inductive, or that a formula is true of all values in them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -166,7 +169,7 @@ impl<'a> Check<'a> {
         let mut stepper = Stepper::new(system, self.rules);
         let state = stepper.initial(vec![None; system.initial.len()]);
         for (kind, _) in system.kinds.enumerate() {
-            let edges = edges(&mut stepper, kind)?;
+            let edges = edges(Control::new(system, self.budget), kind)?;
             let mut known = FxHashSet::default();
             for agent in system.agents_of(kind) {
                 let is_known = !known.insert(self.classes[agent.index()]);
@@ -280,14 +283,17 @@ fn size_of(system: &System, edge: &Edge) -> u64 {
 }
 
 /// The steps of agents of a kind, wherever they are; those that differ in what comes after are one.
-fn edges(stepper: &mut Stepper<'_>, kind: KindId) -> Result<Vec<Edge>, Refusal> {
-    let control = stepper.control();
+fn edges(mut control: Control<'_>, kind: KindId) -> Result<Vec<Edge>, Refusal> {
     let mut open: Vec<TermId> = vec![control.initial(kind)];
     let mut known: FxHashSet<TermId> = open.iter().copied().collect();
     let mut all: Vec<Edge> = Vec::new();
     let mut steps = FxHashSet::default();
     while let Some(term) = open.pop() {
-        for edge in control.edges(term) {
+        let edges = control.edges(term).map_err(|cut| match cut {
+            Cut::TooMany => Refusal::TooMuch,
+            Cut::Stopped(stop) => Refusal::Stopped(stop),
+        })?;
+        for edge in edges {
             if known.insert(edge.next) {
                 open.push(edge.next);
             }
@@ -295,7 +301,7 @@ fn edges(stepper: &mut Stepper<'_>, kind: KindId) -> Result<Vec<Edge>, Refusal> 
                 all.push(edge);
             }
         }
-        if known.len() > MAX_TERMS {
+        if known.len() > MAX_TERMS || control.work() > MAX_CONTROL_WORK {
             return Err(Refusal::TooMuch);
         }
     }

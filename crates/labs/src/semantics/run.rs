@@ -5,7 +5,7 @@
 //! first step that they do not make. A store may belong to several states, which differ in what is left to
 //! do; of these the ways to the last state are kept.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
@@ -60,6 +60,8 @@ pub enum NoRun {
     Ending,
     /// A step has too many outcomes: whether it is a run is not known.
     TooMuch,
+    /// The budget is exhausted: whether it is a run is not known.
+    Stopped(Stop),
 }
 
 /// The most outcomes of an agent's choices in a state that a replay looks at.
@@ -67,6 +69,9 @@ pub const MAX_OUTCOMES: usize = 1 << 20;
 
 /// The most values that are made for all outcomes of a replay together: some seconds of work.
 const MAX_MADE: u64 = 1 << 30;
+
+/// The cost of one unit of work on terms, in values created. Terms are kept until the end of a replay.
+const TERM_COST: u64 = 1 << 9;
 
 /// A run that the rules have gone through.
 #[derive(Debug)]
@@ -112,16 +117,20 @@ impl Replayed<'_> {
     pub fn behind(&mut self, most: usize, budget: &Budget, is_such: impl Fn(&Store) -> bool) -> Behind {
         let ends: Vec<State> = self.layers.last().into_iter().flatten().map(|(end, _)| end.clone()).collect();
         let mut found = Behind::Other;
+        let own = self.stepper.control().budget.clone();
+        self.stepper.set_budget(budget);
         for (number, end) in ends.into_iter().enumerate() {
             match closed(&mut self.stepper, end, most, budget, &is_such) {
                 Behind::Other => {}
                 Behind::TooMuch => found = Behind::TooMuch,
                 Behind::Closed(states) => {
                     self.states = way(&self.layers, number);
-                    return Behind::Closed(states);
+                    found = Behind::Closed(states);
+                    break;
                 }
             }
         }
+        self.stepper.set_budget(&own);
         found
     }
 }
@@ -166,18 +175,19 @@ fn closed(
 /// # Errors
 /// It is no run.
 pub fn replay(system: &System, rules: Rules, run: &Run, ending: &Ending) -> Result<Vec<State>, NoRun> {
-    replay_all(system, rules, run, ending).map(|replayed| replayed.states)
+    replay_all(system, rules, run, ending, &Budget::unlimited()).map(|replayed| replayed.states)
 }
 
-/// The same, for who wants to know more about the run.
+/// Like [`replay`], but stops when `budget` is exhausted, and returns more than the states.
 ///
 /// # Errors
-/// It is no run.
+/// It is no run, or that is not known.
 pub fn replay_all<'a>(
     system: &'a System,
     rules: Rules,
     run: &Run,
     ending: &Ending,
+    budget: &Budget,
 ) -> Result<Replayed<'a>, NoRun> {
     let allowed = |(value, initial): (&Value, &crate::model::Initial)| initial.has(*value);
     let assumed = |formula| holds_in(system, formula, &run.initial, &rules) == Ok(true);
@@ -187,12 +197,14 @@ pub fn replay_all<'a>(
     if !has_values {
         return Err(NoRun::Initial);
     }
-    let mut stepper = Stepper::limited(system, rules, MAX_OUTCOMES);
+    let mut stepper = Stepper::limited(system, rules, MAX_OUTCOMES).within(budget);
+    let undecided = |stepper: &Stepper<'_>| stepper.stop().map_or(NoRun::TooMuch, NoRun::Stopped);
     // Per position the states that are possible there, and which state before each came from.
     let mut layers: Vec<Vec<(State, usize)>> = vec![vec![(stepper.initial(run.initial.clone()), 0)]];
     for (number, (label, store)) in run.steps.iter().enumerate() {
         let mut next: Vec<(State, usize)> = Vec::new();
         for (from, (state, _)) in layers[number].iter().enumerate() {
+            budget.check().map_err(NoRun::Stopped)?;
             if is_overworked(&stepper) {
                 return Err(NoRun::TooMuch);
             }
@@ -207,7 +219,7 @@ pub fn replay_all<'a>(
             }
         }
         if next.is_empty() {
-            return Err(if stepper.is_cut() { NoRun::TooMuch } else { NoRun::Step(number) });
+            return Err(if stepper.is_cut() { undecided(&stepper) } else { NoRun::Step(number) });
         }
         layers.push(next);
     }
@@ -217,14 +229,15 @@ pub fn replay_all<'a>(
     let found = all.find(|states| ends_so(&mut stepper, rules.fairness, (states, &labels), ending));
     match found {
         Some(states) => Ok(Replayed { states, layers, stepper }),
-        None if stepper.is_cut() || is_overworked(&stepper) => Err(NoRun::TooMuch),
+        None if is_overworked(&stepper) || stepper.is_cut() => Err(undecided(&stepper)),
         None => Err(NoRun::Ending),
     }
 }
 
 /// Whether a replay has taken all the work that it may.
 fn is_overworked(stepper: &Stepper<'_>) -> bool {
-    stepper.tried().saturating_mul(stepper.cost() as u64) > MAX_MADE
+    let outcomes = stepper.tried().saturating_mul(stepper.cost() as u64);
+    outcomes.saturating_add(stepper.control_work().saturating_mul(TERM_COST)) > MAX_MADE
 }
 
 /// The states on the way to one of the last.

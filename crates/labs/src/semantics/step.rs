@@ -1,11 +1,13 @@
 //! The steps of a system: agents act, and messages are sent (thesis, Tables 3.7 and 3.8).
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
-use super::control::{Control, Edge, TermId};
+use super::control::{Control, Cut, Edge, TermId};
 use super::evaluate::{Choices, Evaluator, Halt, Value};
 use super::store::Store;
 use crate::model::{Action, AgentId, Expr, NameId, Statement, System, Target, TupleId};
@@ -100,6 +102,11 @@ const MAX_KEPT: usize = 1 << 24;
 /// The most values that are made for them, those of outcomes that are dropped included.
 const MAX_MADE: usize = 1 << 28;
 
+/// The number of outcomes that are tried between two checks of the budget.
+const TRIES_PER_CHECK: u64 = 16;
+/// With more values in a state, the budget is checked for every outcome and every message.
+const MAX_SMALL_SIZE: usize = 1 << 10;
+
 /// Which outcome of a step is looked for.
 type Wanted<'w> = &'w dyn Fn(&Outcome) -> bool;
 
@@ -111,8 +118,14 @@ pub struct Stepper<'a> {
     control: Control<'a>,
     /// So many outcomes of what an agent can do are tried.
     max_outcomes: usize,
+    /// Whether outcomes were left out in the current state, and in an earlier one.
     is_cut: bool,
+    was_cut: bool,
+    /// The limit that ended a listing. No step is listed afterwards.
+    stop: Cell<Option<Stop>>,
     tried: u64,
+    /// The outcomes tried in this state since the last check of the budget.
+    unchecked: u64,
     /// How many more outcomes may be tried in this state, and how many more kept.
     tries_left: usize,
     room_left: usize,
@@ -129,13 +142,29 @@ impl<'a> Stepper<'a> {
         Stepper {
             system,
             rules,
-            control: Control::new(system),
+            control: Control::new(system, &Budget::unlimited()),
             max_outcomes,
             is_cut: false,
+            was_cut: false,
+            stop: Cell::new(None),
             tried: 0,
+            unchecked: 0,
             tries_left: 0,
             room_left: 0,
         }
+    }
+
+    /// Makes it stop listing steps when `budget` is exhausted; see [`Stepper::stop`].
+    #[must_use]
+    pub fn within(mut self, budget: &Budget) -> Self {
+        self.set_budget(budget);
+        self
+    }
+
+    /// Replaces the budget, and forgets that the previous one was exhausted.
+    pub fn set_budget(&mut self, budget: &Budget) {
+        self.control.budget = budget.clone();
+        self.was_cut |= self.stop.take().is_some();
     }
 
     /// The system.
@@ -150,12 +179,27 @@ impl<'a> Stepper<'a> {
 
     /// Whether outcomes were left out, in any state so far.
     pub fn is_cut(&self) -> bool {
-        self.is_cut
+        self.was_cut || self.is_last_cut()
+    }
+
+    /// Whether outcomes were left out of the latest listing. If so, an empty list is no deadlock.
+    pub fn is_last_cut(&self) -> bool {
+        self.is_cut || self.stop().is_some()
+    }
+
+    /// Returns the limit that ended a listing, if the budget is exhausted. Then [`Stepper::is_cut`] holds.
+    pub fn stop(&self) -> Option<Stop> {
+        self.stop.get()
     }
 
     /// How many outcomes were tried, in all states so far.
     pub fn tried(&self) -> u64 {
         self.tried
+    }
+
+    /// Returns the work spent on terms so far; see [`Control::work`].
+    pub(super) fn control_work(&self) -> u64 {
+        self.control.work()
     }
 
     /// What is left to do, and the steps of it.
@@ -182,22 +226,57 @@ impl<'a> Stepper<'a> {
 
     /// Grants the work and the memory for one state.
     fn begin(&mut self) {
+        self.was_cut |= std::mem::take(&mut self.is_cut);
+        self.unchecked = 0;
         (self.tries_left, self.room_left) = (MAX_MADE / self.cost(), MAX_KEPT / self.size());
     }
 
     /// Whether they are used up; asked where more is wanted, which is left out then.
     fn is_spent(&mut self) -> bool {
-        let is_spent = self.tries_left == 0 || self.room_left == 0;
+        let is_spent = self.tries_left == 0 || self.room_left == 0 || self.is_out_of_budget();
         self.is_cut |= is_spent;
         is_spent
     }
 
-    /// All steps of a state.
+    /// Whether the budget is exhausted. Called before each outcome.
+    fn is_out_of_budget(&mut self) -> bool {
+        self.unchecked += 1;
+        self.is_stopped(self.unchecked.is_multiple_of(TRIES_PER_CHECK))
+    }
+
+    /// Whether the budget is exhausted. For a small system it is checked only if that `is_due`.
+    fn is_stopped(&self, is_due: bool) -> bool {
+        if self.stop().is_none() && (is_due || self.size() > MAX_SMALL_SIZE) {
+            self.stop.set(self.control.budget.check().err());
+        }
+        self.stop().is_some()
+    }
+
+    /// Returns the first steps of an agent; none, if they are cut.
+    fn edges(&mut self, state: &State, agent: AgentId) -> Vec<Edge> {
+        if self.stop().is_some() {
+            return Vec::new();
+        }
+        self.control.edges(state.terms[agent.index()]).unwrap_or_else(|cut| {
+            match cut {
+                // Other agents would repeat the work.
+                Cut::TooMany => (self.is_cut, self.tries_left) = (true, 0),
+                Cut::Stopped(stop) => self.stop.set(Some(stop)),
+            }
+            Vec::new()
+        })
+    }
+
+    /// All steps of a state, unless [`Stepper::is_last_cut`] holds afterwards.
     pub fn successors(&mut self, state: &State) -> Vec<(Label, Outcome)> {
         self.begin();
         let mut all = Vec::new();
         for agent in self.scheduled(state) {
-            all.extend(self.acts_of(state, agent, None).into_iter().map(|one| (Label::Act(agent), one)));
+            let outcomes = self.acts_of(state, agent, None);
+            if self.stop().is_some() {
+                return all;
+            }
+            all.extend(outcomes.into_iter().map(|one| (Label::Act(agent), one)));
         }
         for label in self.messages(state) {
             if self.is_spent() {
@@ -241,7 +320,7 @@ impl<'a> Stepper<'a> {
         let (was_cut, tried) = (std::mem::take(&mut self.is_cut), self.tried);
         let keeps = state.store.is_pending(self.system, agent)
             || !self.acts_of(state, agent, Some(&|_| true)).is_empty()
-            || self.is_cut;
+            || self.is_last_cut();
         self.is_cut |= was_cut;
         if keeps {
             self.tried = tried;
@@ -255,9 +334,12 @@ impl<'a> Stepper<'a> {
         if state.store.is_pending(self.system, agent) {
             return Vec::new();
         }
+        if self.is_cut && self.tries_left == 0 {
+            return Vec::new();
+        }
         let mut all = Vec::new();
         let mut left = self.max_outcomes;
-        for edge in self.control.edges(state.terms[agent.index()]) {
+        for edge in self.edges(state, agent) {
             let mut choices = Choices::default();
             loop {
                 if left == 0 || self.is_spent() {
@@ -282,14 +364,14 @@ impl<'a> Stepper<'a> {
         all
     }
 
-    /// What an action leads to with these choices, if it is possible.
+    /// What an action leads to with these choices, if it is possible and the budget is not exhausted.
     fn outcome(&self, state: &State, agent: AgentId, edge: &Edge, choices: &mut Choices) -> Option<Outcome> {
         match self.act(state, agent, edge, choices) {
             Ok(Some(store)) => {
                 let mut terms = state.terms.clone();
                 terms[agent.index()] = edge.next;
                 let state = State { store, terms };
-                Some(if self.rules.is_sync { self.delivered(state) } else { Ok(state) })
+                if self.rules.is_sync { self.delivered(state) } else { Some(Ok(state)) }
             }
             Err(Halt::Fault(fault)) => Some(Err(fault)),
             // Not possible, or a function that is not here; the latter is refused beforehand.
@@ -301,10 +383,10 @@ impl<'a> Stepper<'a> {
     /// of the language is: the action, or the guard that leaves one out.
     pub fn place_of(&mut self, before: &State, agent: AgentId, after: &Outcome) -> Option<Span> {
         let mut left = self.max_outcomes;
-        for edge in self.control.edges(before.terms[agent.index()]) {
+        for edge in self.control.edges(before.terms[agent.index()]).ok()? {
             let mut choices = Choices::default();
             loop {
-                left = left.checked_sub(1)?;
+                left = left.checked_sub(1).filter(|_| !self.is_out_of_budget())?;
                 if self.outcome(before, agent, &edge, &mut choices).as_ref() == Some(after) {
                     let left_out = edge.guards.iter().rev().find(|(_, is_positive)| !is_positive);
                     let action = edge.action.map(|action| self.system.actions[action].span);

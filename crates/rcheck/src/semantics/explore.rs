@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use rustc_hash::FxHashMap;
 
 use super::evaluate::NoValue;
-use super::initial::{Initial, initial_states};
-use super::step::{Fault, Halt, Message, State, steps};
+use super::initial::{Unfit, initial_states};
+use super::step::{Fault, Halt, MAX_FEW_VALUES, Message, State, steps_within};
 use crate::model::{InstanceId, System};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -47,11 +47,15 @@ pub enum Incomplete {
 /// # Errors
 /// Why it could not be explored completely.
 pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Space, Incomplete> {
-    let states = match initial_states(system) {
-        Initial::Values(states) => states,
-        Initial::TooMany => return Err(Incomplete::TooManyInitial),
-        Initial::NoValue(id, why) => return Err(Incomplete::NoValue(id, why)),
-    };
+    let initial = initial_states(system, budget).map_err(|why| match why {
+        Unfit::TooManyInitial => Incomplete::TooManyInitial,
+        Unfit::NoValue(id, why) => Incomplete::NoValue(id, why),
+        Unfit::Stopped(stop) => Incomplete::Stopped(stop),
+    })?;
+    if initial.len() > max_states {
+        return Err(Incomplete::TooManyStates);
+    }
+    let states: Vec<State> = initial.iter().collect();
     let mut numbers: FxHashMap<State, usize> = FxHashMap::default();
     for (number, state) in states.iter().enumerate() {
         numbers.insert(state.clone(), number);
@@ -67,7 +71,7 @@ pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Sp
     while let Some(state) = space.states.get(space.steps.len()) {
         budget.check().map_err(Incomplete::Stopped)?;
         let number = space.steps.len();
-        let found = match steps(system, state) {
+        let found = match steps_within(system, state, MAX_FEW_VALUES) {
             Ok(found) => found,
             Err(Halt::TooMany) => return Err(Incomplete::TooManySteps),
             Err(Halt::Fault(fault)) => {

@@ -2,12 +2,29 @@
 //!
 //! Per instance, variable by variable; a conjunct is looked at as soon as all that it mentions has a value.
 
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Stop};
+
 use super::evaluate::{NoValue, evaluate};
 use super::step::State;
 use crate::model::{Atom, Expr, InstanceId, System, Term};
 
 /// The most values of the locals of one instance that are tried, and the most initial states.
 pub const MAX_INITIAL: usize = 1_000_000;
+
+/// The number of values that are tried between two checks of the budget.
+const TRIES_PER_CHECK: usize = 1 << 10;
+
+/// The reason why the initial states of a system are not known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unfit {
+    /// There are too many, or too many values to try for them.
+    TooManyInitial,
+    /// A condition on them has no value.
+    NoValue(InstanceId, NoValue),
+    /// The budget is exhausted.
+    Stopped(Stop),
+}
 
 /// What is found.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +39,21 @@ pub enum Initial<T> {
 
 /// At most `wanted` of the initial values of the locals of an instance, for which at most `most` are tried.
 pub fn initial_values(system: &System, id: InstanceId, wanted: usize, most: usize) -> Initial<Vec<i64>> {
+    match search(system, id, &system.instances[id].bounds, (wanted, most), &Budget::unlimited()) {
+        Ok(values) => Initial::Values(values),
+        Err(Unfit::NoValue(id, why)) => Initial::NoValue(id, why),
+        Err(Unfit::TooManyInitial | Unfit::Stopped(_)) => Initial::TooMany,
+    }
+}
+
+/// Like [`initial_values`], but within `bounds` and `budget`.
+fn search(
+    system: &System,
+    id: InstanceId,
+    bounds: &[(i64, i64)],
+    (wanted, most): (usize, usize),
+    budget: &Budget,
+) -> Result<Vec<Vec<i64>>, Unfit> {
     let instance = &system.instances[id];
     let mut conjuncts = Vec::new();
     conjuncts_of(&system.agents[instance.agent].init, &mut conjuncts);
@@ -41,19 +73,16 @@ pub fn initial_values(system: &System, id: InstanceId, wanted: usize, most: usiz
     }
     let mut search = Search {
         ready: &ready,
-        bounds: &instance.bounds,
-        myself: i64::from(id.number()),
+        bounds,
+        id,
+        budget,
         wanted,
         most,
         tried: 0,
         values: Vec::new(),
         found: Vec::new(),
     };
-    match search.run() {
-        Ok(true) => Initial::Values(search.found),
-        Ok(false) => Initial::TooMany,
-        Err(why) => Initial::NoValue(id, why),
-    }
+    search.run().map(|()| search.found)
 }
 
 fn conjuncts_of<'a>(expr: &'a Expr, found: &mut Vec<&'a Expr>) {
@@ -66,7 +95,8 @@ fn conjuncts_of<'a>(expr: &'a Expr, found: &mut Vec<&'a Expr>) {
 struct Search<'a> {
     ready: &'a [Vec<&'a Expr>],
     bounds: &'a [(i64, i64)],
-    myself: i64,
+    id: InstanceId,
+    budget: &'a Budget,
     wanted: usize,
     most: usize,
     tried: usize,
@@ -75,10 +105,10 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Whether all were found that are wanted. Without recursion: there may be very many variables.
-    fn run(&mut self) -> Result<bool, NoValue> {
+    /// Finds all that are wanted. Without recursion: there may be very many variables.
+    fn run(&mut self) -> Result<(), Unfit> {
         if !self.holds()? {
-            return Ok(true);
+            return Ok(());
         }
         loop {
             // Down, by the least value of the next variable.
@@ -87,7 +117,7 @@ impl Search<'_> {
                 None => {
                     self.found.push(self.values.clone());
                     if self.found.len() >= self.wanted {
-                        return Ok(true);
+                        return Ok(());
                     }
                     None
                 }
@@ -95,7 +125,7 @@ impl Search<'_> {
             // Forward, by the next value of the last variable that has one.
             loop {
                 let Some(value) = candidate else {
-                    let Some(last) = self.values.pop() else { return Ok(true) };
+                    let Some(last) = self.values.pop() else { return Ok(()) };
                     candidate = Some(last.saturating_add(1));
                     continue;
                 };
@@ -106,7 +136,10 @@ impl Search<'_> {
                 }
                 self.tried += 1;
                 if self.tried > self.most {
-                    return Ok(false);
+                    return Err(Unfit::TooManyInitial);
+                }
+                if self.tried.is_multiple_of(TRIES_PER_CHECK) {
+                    self.budget.check().map_err(Unfit::Stopped)?;
                 }
                 self.values.push(value);
                 if self.holds()? {
@@ -119,15 +152,15 @@ impl Search<'_> {
     }
 
     /// Whether what can be looked at now holds.
-    fn holds(&self) -> Result<bool, NoValue> {
+    fn holds(&self) -> Result<bool, Unfit> {
         let Some(conjuncts) = self.ready.get(self.values.len()) else { return Ok(true) };
         for conjunct in conjuncts {
             let mut atom = |atom| match atom {
                 Atom::Local(local) => self.values.get(local).copied().ok_or(NoValue::Missing),
-                Atom::Myself => Ok(self.myself),
+                Atom::Myself => Ok(i64::from(self.id.number())),
                 Atom::Message(_) | Atom::Property(_) | Atom::Channel => Err(NoValue::Missing),
             };
-            if evaluate(conjunct, &mut atom)? == 0 {
+            if evaluate(conjunct, &mut atom).map_err(|why| Unfit::NoValue(self.id, why))? == 0 {
                 return Ok(false);
             }
         }
@@ -135,24 +168,83 @@ impl Search<'_> {
     }
 }
 
-/// All initial states.
-pub fn initial_states(system: &System) -> Initial<State> {
-    let mut states = vec![State { locations: vec![0; system.instances.len()], locals: Vec::new() }];
-    for id in system.instances.indices() {
-        let values = match initial_values(system, id, usize::MAX, MAX_INITIAL) {
-            Initial::Values(values) => values,
-            Initial::TooMany => return Initial::TooMany,
-            Initial::NoValue(id, why) => return Initial::NoValue(id, why),
-        };
-        if states.len().saturating_mul(values.len()) > MAX_INITIAL {
-            return Initial::TooMany;
-        }
-        let with = |state: &State, value: &Vec<i64>| {
-            let mut next = state.clone();
-            next.locals.push(value.clone());
-            next
-        };
-        states = states.iter().flat_map(|state| values.iter().map(move |value| with(state, value))).collect();
+/// Whether a state is initial.
+pub fn is_initial(system: &System, state: &State) -> bool {
+    let count = system.instances.len();
+    let begins = |(id, locals): (InstanceId, &Vec<i64>)| {
+        let bounds = &system.instances[id].bounds;
+        let only: Vec<_> = locals
+            .iter()
+            .zip(bounds)
+            .map(|(value, (low, high))| (*value.max(low), *value.min(high)))
+            .collect();
+        locals.len() == bounds.len()
+            && search(system, id, &only, (1, usize::MAX), &Budget::unlimited())
+                .is_ok_and(|found| !found.is_empty())
+    };
+    state.locations == vec![0; count]
+        && state.locals.len() == count
+        && system.instances.indices().zip(&state.locals).all(begins)
+}
+
+/// The initial states of a system: all combinations of the initial values of its instances. A state is built only
+/// when it is asked for.
+#[derive(Clone, Debug)]
+pub struct InitialStates {
+    values: IndexVec<InstanceId, Vec<Vec<i64>>>,
+    len: usize,
+}
+
+impl InitialStates {
+    /// Returns their number, which is at most [`MAX_INITIAL`].
+    pub fn len(&self) -> usize {
+        self.len
     }
-    Initial::Values(states)
+
+    /// Whether there is none.
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    /// Returns the initial values of the locals of an instance.
+    pub fn of(&self, id: InstanceId) -> &[Vec<i64>] {
+        &self.values[id]
+    }
+
+    /// Returns the state of this number, from 0. The last instance varies fastest.
+    pub fn get(&self, number: usize) -> Option<State> {
+        (number < self.len).then(|| self.nth(number))
+    }
+
+    /// Returns all states, in the order of their numbers.
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = State> + '_ {
+        (0..self.len).map(|number| self.nth(number))
+    }
+
+    fn nth(&self, mut number: usize) -> State {
+        let mut locals = vec![Vec::new(); self.values.len()];
+        for (at, own) in locals.iter_mut().enumerate().rev() {
+            let values = &self.values[InstanceId::new(at)];
+            own.clone_from(&values[number % values.len()]);
+            number /= values.len();
+        }
+        State { locations: vec![0; locals.len()], locals }
+    }
+}
+
+/// Computes the initial states.
+///
+/// # Errors
+/// There are more than [`MAX_INITIAL`], a condition has no value, or the budget is exhausted.
+pub fn initial_states(system: &System, budget: &Budget) -> Result<InitialStates, Unfit> {
+    let mut states = InitialStates { values: IndexVec::new(), len: 1 };
+    for (id, instance) in system.instances.enumerate() {
+        let values = search(system, id, &instance.bounds, (usize::MAX, MAX_INITIAL), budget)?;
+        states.len = states.len.saturating_mul(values.len());
+        if states.len > MAX_INITIAL {
+            return Err(Unfit::TooManyInitial);
+        }
+        states.values.push(values);
+    }
+    Ok(states)
 }

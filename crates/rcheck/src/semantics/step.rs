@@ -90,7 +90,7 @@ pub struct Fault {
 pub enum Halt {
     /// The state shows an error of the model.
     Fault(Fault),
-    /// There are more than [`MAX_STEPS`].
+    /// A message has more than [`MAX_STEPS`], or all steps together are too large to be kept.
     TooMany,
 }
 
@@ -98,7 +98,7 @@ impl std::fmt::Display for Halt {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Halt::Fault(fault) => write!(out, "the model has an error here: {}", fault.message),
-            Halt::TooMany => write!(out, "a message can be received in more than {MAX_STEPS} ways"),
+            Halt::TooMany => write!(out, "this state has too many steps to list them"),
         }
     }
 }
@@ -111,6 +111,12 @@ impl From<Fault> for Halt {
 
 /// The most steps by one message: receivers with several commands multiply them.
 pub const MAX_STEPS: usize = 100_000;
+/// The maximum number of values in all steps from one state: 256 MiB.
+const MAX_VALUES: usize = 1 << 25;
+/// The same for a check that may be skipped: 32 MiB.
+pub const MAX_FEW_VALUES: usize = 1 << 22;
+/// The memory that an instance takes in a step beside its locals, in values.
+const INSTANCE_VALUES: usize = 8;
 
 /// What an agent does about a message on a channel: a cell of the table of the rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -370,15 +376,21 @@ impl<'a> Now<'a> {
     }
 
     /// The steps that an offer makes possible: all choices of the receivers.
-    fn steps_of(self, offer: &Offer, steps: &mut Vec<Step>) -> Result<(), Halt> {
+    fn steps_of(self, offer: &Offer, steps: &mut Vec<Step>, most: usize) -> Result<(), Halt> {
         if !offer.is_possible() {
             return Ok(());
+        }
+        let ways =
+            offer.roles.iter().map(|(_, role)| if let Role::Receives(all) = role { all.len() } else { 1 });
+        if ways.fold(1, usize::saturating_mul) > MAX_STEPS.min(most.saturating_sub(steps.len())) {
+            return Err(Halt::TooMany);
         }
         let mut choices: Vec<Vec<Executed>> = vec![Vec::new()];
         for (id, role) in &offer.roles {
             let Role::Receives(commands) = role else { continue };
-            if choices.len().saturating_mul(commands.len()) > MAX_STEPS {
-                return Err(Halt::TooMany);
+            if let [only] = commands[..] {
+                choices.iter_mut().for_each(|choice| choice.push((*id, only)));
+                continue;
             }
             let with = |choice: &Vec<Executed>, command: usize| {
                 let mut longer = choice.clone();
@@ -444,13 +456,48 @@ pub fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
 /// # Errors
 /// An error of the model, or too many steps.
 pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
+    steps_within(system, state, MAX_VALUES)
+}
+
+/// Like [`steps`], but all steps together may have at most `max_values` values of 8 bytes.
+///
+/// # Errors
+/// An error of the model, or too many steps.
+pub fn steps_within(system: &System, state: &State, max_values: usize) -> Result<Vec<Step>, Halt> {
     let now = Now { system, state };
-    let mut steps = Vec::new();
+    let size: usize = state.locals.iter().map(|locals| locals.len() + INSTANCE_VALUES).sum();
+    let (mut steps, most) = (Vec::new(), max_values / size.max(1));
     for id in system.instances.indices() {
         for offer in now.offers_of(id)? {
-            now.steps_of(&offer, &mut steps)?;
+            now.steps_of(&offer, &mut steps, most)?;
         }
         steps.extend(exchanges(system, state, id)?.into_iter().filter_map(|pair| pair.step.ok()));
+        if steps.len() > most {
+            return Err(Halt::TooMany);
+        }
     }
     Ok(steps)
+}
+
+/// Returns the step that executes exactly these commands, that of the producer first, if there is one. Other steps
+/// are not listed, so this works where [`steps`] has too many.
+///
+/// # Errors
+/// An error of the model.
+pub fn step_by(system: &System, state: &State, executed: &[Executed]) -> Result<Option<Step>, Halt> {
+    let now = Now { system, state };
+    let Some((producer, receivers)) = executed.split_first() else { return Ok(None) };
+    let mut steps = Vec::new();
+    for mut offer in now.offers_of(producer.0)?.into_iter().filter(|offer| offer.sender == *producer) {
+        for (id, role) in &mut offer.roles {
+            if let Role::Receives(commands) = role {
+                commands.retain(|command| receivers.contains(&(*id, *command)));
+            }
+        }
+        now.steps_of(&offer, &mut steps, usize::MAX)?;
+    }
+    steps.extend(exchanges(system, state, producer.0)?.into_iter().filter_map(|pair| pair.step.ok()));
+    Ok(steps
+        .into_iter()
+        .find(|step| step.message.producer == *producer && step.message.receivers == receivers))
 }

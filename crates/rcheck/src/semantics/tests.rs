@@ -6,7 +6,7 @@ use pretty_assertions::assert_eq;
 
 use super::check::{Answer, Fairness, Position, Runs, check};
 use super::explore::{Space, explore};
-use super::initial::{Initial, initial_states};
+use super::initial::initial_states;
 use super::lasso::{Lasso, is_run, satisfies};
 use super::step::{NotReady, Reason, Role, offers, steps};
 use crate::load;
@@ -34,7 +34,7 @@ fn role(channel: &str, to: &str, data: &str, hearer: &str) -> (Role, usize) {
          system = S(s, true) || H(h, true)"
     );
     let system = system(&text);
-    let Initial::Values(initial) = initial_states(&system) else { panic!("it has initial states") };
+    let initial: Vec<_> = initial_states(&system, &Budget::unlimited()).unwrap().iter().collect();
     let offers = offers(&system, &initial[0]).unwrap();
     assert_eq!(offers.len(), 1);
     (offers[0].roles[0].1.clone(), steps(&system, &initial[0]).unwrap().len())
@@ -83,10 +83,7 @@ fn initial_values_are_found_whatever_the_order() {
             "message-structure: M : bool\nagent A local: {locals} init: {init} repeat: ( {{true}} *! (true)()[] )\n\
              system = A(one, true)"
         );
-        match initial_states(&system(&text)) {
-            Initial::Values(states) => states.len(),
-            other => panic!("{other:?}"),
-        }
+        initial_states(&system(&text), &Budget::unlimited()).unwrap().len()
     };
     assert_eq!(count("n : int, m : int", "n > 0 & n < 4 & m = n + n"), 3);
     assert_eq!(count("n : int, m : 0..9", "m = 3 & n = m | n = 7 & m < 2"), 3);

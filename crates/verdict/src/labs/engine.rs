@@ -10,14 +10,14 @@ use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::{Engine, Evidence, Options as SearchOptions, Outcome, Reason};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
-use paramcheck_labs::semantics::run::{Ending, Run, Violation, replay_all};
+use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 
 use super::recheck::proof::is_implied;
-use super::recheck::{gone_round, recheck};
+use super::recheck::{for_replay, gone_round, recheck};
 use super::{NoAnswer, NoStart, Options, is_shared};
 
 /// What was explored.
@@ -314,7 +314,7 @@ impl Search<'_> {
         let cycle = evidence.cycle;
         let run = run(evidence);
         if let Some(step) = cycle {
-            let (run, ending) = gone_round(self.system, self.rules, run, step);
+            let (run, ending) = gone_round(self.system, self.rules, run, step, &self.options.budget);
             return Violation { run, ending, searched };
         }
         // That nothing can happen at the end is claimed where it matters.
@@ -323,11 +323,14 @@ impl Search<'_> {
             return open;
         }
         let (system, rules, Options { max_steps, budget, .. }) = (self.system, self.rules, self.options);
-        let is_enough = recheck(system, rules, property, &open, *max_steps, budget).is_ok();
-        if is_enough || replay_all(system, rules, &open.run, &Ending::Stuck).is_err() {
+        if recheck(system, rules, property, &open, *max_steps, budget, budget).is_ok() {
             return open;
         }
-        Violation { ending: Ending::Stuck, ..open }
+        match replay_all(system, rules, &open.run, &Ending::Stuck, &for_replay(budget)) {
+            // The final recheck is stopped too. With an open ending it would report a bug instead.
+            Ok(_) | Err(NoRun::Stopped(_)) => Violation { ending: Ending::Stuck, ..open },
+            Err(_) => open,
+        }
     }
 }
 

@@ -18,7 +18,7 @@ use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::engine::{no_answer, run};
-use super::recheck::{Refusal, recheck};
+use super::recheck::{Refusal, for_replay, recheck};
 use super::{FaultyRun, NoAnswer, NoStart, ReplayedRun, Violation, fitted};
 
 /// What to simulate.
@@ -106,7 +106,7 @@ pub fn simulate(
     }
     simulated.count = judged.len();
     simulated.steps = judged.iter().map(|run| length(run.steps)).sum();
-    let again = Again { system, rules, steps, simulator: simulator.as_ref() };
+    let again = Again { system, rules, steps, simulator: simulator.as_ref(), budget };
     for (at, property) in properties.iter().enumerate() {
         // In a run that leaves the language a property is neither true nor false, if it was not violated before.
         let is_held = |run: &Judged| run.violated[at].is_none() && !matches!(run.end, End::Leaves(..));
@@ -115,8 +115,7 @@ pub fn simulate(
         let (violation, bug) = match first.map(|(number, length)| again.violation(property, number, length)) {
             Some(Ok(violation)) => (Some(violation), None),
             Some(Err(Refusal::Bug(reason))) => (None, Some(reason)),
-            Some(Err(Refusal::TooMuch)) => (None, None),
-            None => (None, None),
+            Some(Err(Refusal::TooMuch | Refusal::Stopped(_))) | None => (None, None),
         };
         simulated.properties.push(Frequency { held, violation, bug });
     }
@@ -186,6 +185,7 @@ struct Again<'a> {
     rules: Rules,
     steps: usize,
     simulator: Option<&'a Simulator<'a, 'a>>,
+    budget: &'a Budget,
 }
 
 impl Again<'_> {
@@ -205,9 +205,9 @@ impl Again<'_> {
         let (evidence, end) = recorded.ok_or(Refusal::TooMuch)?;
         let (run, ending) = (run(evidence), if end == End::Stuck { Ending::Stuck } else { Ending::Open });
         let claimed = Claimed { run, ending, searched: None };
-        let budget = Budget::unlimited();
+        let judging = for_replay(self.budget);
         let (replayed, closed) =
-            recheck(self.system, self.rules, property, &claimed, Some(self.steps), &budget)?;
+            recheck(self.system, self.rules, property, &claimed, Some(self.steps), self.budget, &judging)?;
         Ok(Violation { run: ReplayedRun::new(&claimed.run, replayed, claimed.ending), closed })
     }
 
@@ -216,7 +216,8 @@ impl Again<'_> {
         if let Some((length, property, fault)) = judged.without_value {
             let (mut run, _) = self.run(number)?;
             run.steps.truncate(self::length(length));
-            let replayed = replay_all(self.system, self.rules, &run, &Ending::Open).ok()?;
+            let replayed =
+                replay_all(self.system, self.rules, &run, &Ending::Open, &for_replay(self.budget)).ok()?;
             let run = ReplayedRun::new(&run, replayed, Ending::Open);
             return Some(FaultyRun {
                 run,
@@ -232,7 +233,8 @@ impl Again<'_> {
 
     fn faulty(&self, run: Run, label: &Label, fault: Fault) -> Option<FaultyRun> {
         let ending = Ending::Fault(label.clone(), fault);
-        let mut replayed = replay_all(self.system, self.rules, &run, &ending).ok()?;
+        let mut replayed =
+            replay_all(self.system, self.rules, &run, &ending, &for_replay(self.budget)).ok()?;
         let place = replayed.fault_place(label, fault);
         let run = ReplayedRun::new(&run, replayed, ending);
         Some(FaultyRun { run, fault, place, property: None })
@@ -246,7 +248,7 @@ impl Again<'_> {
             End::Stuck => Ending::Stuck,
             End::Leaves(label, fault) => Ending::Fault(label, fault),
         };
-        let replayed = replay_all(self.system, self.rules, &run, &ending).ok()?;
+        let replayed = replay_all(self.system, self.rules, &run, &ending, &for_replay(self.budget)).ok()?;
         Some(ReplayedRun::new(&run, replayed, ending))
     }
 }

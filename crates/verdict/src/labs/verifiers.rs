@@ -18,7 +18,7 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::engine::share;
-use super::recheck::{gone_round, recheck};
+use super::recheck::{for_replay, gone_round, recheck};
 use super::{FaultyRun, NoStart, ReplayedRun, Violation};
 use crate::Status;
 use crate::process::{NoAnswer, Verifier, verifiers};
@@ -185,7 +185,7 @@ impl Poser<'_> {
             Ok(None) => Faults::None,
             Err(why) => Faults::Unknown(why),
             Ok(Some(claimed)) => match claimed.fault {
-                Some(label) => match faulty(system, rules, &claimed.run, &label) {
+                Some(label) => match faulty(system, rules, &claimed.run, &label, &self.options.budget) {
                     Some(fault) => Faults::Found(Box::new(fault)),
                     None => not_replayed("the rules do not lead out of the language there"),
                 },
@@ -264,7 +264,7 @@ impl Poser<'_> {
         }
         let open = |ending| (claimed.run.clone(), ending);
         let runs = match (claimed.loop_start, &property.modality) {
-            (Some(start), _) => vec![gone_round(system, rules, claimed.run, start)],
+            (Some(start), _) => vec![gone_round(system, rules, claimed.run, start, &self.options.budget)],
             (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => {
                 vec![open(Ending::Open)]
             }
@@ -276,7 +276,7 @@ impl Poser<'_> {
         for (run, ending) in runs {
             let found = Found { run, ending, searched: None };
             let Options { max_steps, budget, .. } = self.options;
-            match recheck(system, rules, property, &found, *max_steps, budget) {
+            match recheck(system, rules, property, &found, *max_steps, budget, budget) {
                 Ok((replayed, closed)) => {
                     let run = ReplayedRun::new(&found.run, replayed, found.ending);
                     return Ok(Violation { run, closed });
@@ -289,11 +289,11 @@ impl Poser<'_> {
 }
 
 /// The run to a fault by the rules: which fault it is, is theirs to tell.
-fn faulty(system: &System, rules: Rules, run: &Run, label: &Label) -> Option<FaultyRun> {
+fn faulty(system: &System, rules: Rules, run: &Run, label: &Label, budget: &Budget) -> Option<FaultyRun> {
     let all = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
     all.into_iter().find_map(|fault| {
         let ending = Ending::Fault(label.clone(), fault);
-        let mut replayed = replay_all(system, rules, run, &ending).ok()?;
+        let mut replayed = replay_all(system, rules, run, &ending, &for_replay(budget)).ok()?;
         let place = replayed.fault_place(label, fault);
         Some(FaultyRun { run: ReplayedRun::new(run, replayed, ending), fault, place, property: None })
     })

@@ -9,10 +9,13 @@ use paramcheck_emulation::rcheck::Engine;
 use paramcheck_rcheck::model::{Spec, StateAtom, System};
 use paramcheck_rcheck::semantics::check::Position;
 use paramcheck_rcheck::semantics::explore::Space;
-use paramcheck_rcheck::semantics::initial::{Initial, initial_states};
+use paramcheck_rcheck::semantics::initial::is_initial;
 use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
-use paramcheck_rcheck::semantics::step::{Executed, Fault, Halt, Message, State, Step, steps};
+use paramcheck_rcheck::semantics::step::{
+    Executed, Fault, Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
+};
 use paramcheck_temporal::system::{End, Run as FoundRun};
+use paramcheck_text::limits::Budget;
 
 /// The most steps by which a run is continued whose continuation does not matter.
 const MAX_CONTINUED: usize = 1_000;
@@ -53,7 +56,7 @@ pub(super) fn replayed(
     Ok(run)
 }
 
-/// The run to an error of the model, and the error.
+/// The run to an error of the model, and the error; `None` if the last state has too many steps to find it.
 ///
 /// # Errors
 /// Where it leaves the rules, or that there is no error.
@@ -61,20 +64,20 @@ pub(super) fn faulty(
     system: &System,
     engine: &Engine<'_>,
     found: &FoundRun<u32, u32>,
-) -> Result<(Run, Fault), String> {
+) -> Result<Option<(Run, Fault)>, String> {
     let run = walked(system, engine, found)?;
     match steps(system, &run.last) {
-        Err(Halt::Fault(fault)) => Ok((run, fault)),
-        _ => Err("by the rules there is no error of the model at the end of the run".to_owned()),
+        Err(Halt::Fault(fault)) => Ok(Some((run, fault))),
+        Err(Halt::TooMany) => Ok(None),
+        Ok(_) => Err("by the rules there is no error of the model at the end of the run".to_owned()),
     }
 }
 
 fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> Result<Run, String> {
     let states: Vec<State> = found.positions.iter().map(|(state, _)| engine.state(*state)).collect();
     let first = states.first().ok_or("the run is empty")?;
-    match initial_states(system) {
-        Initial::Values(initial) if initial.contains(first) => {}
-        _ => return Err("the run does not begin in an initial state".to_owned()),
+    if !is_initial(system, first) {
+        return Err("the run does not begin in an initial state".to_owned());
     }
     let mut taken = Vec::new();
     for (at, (state, (_, executed))) in states.iter().zip(&found.positions).enumerate() {
@@ -84,14 +87,10 @@ fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> R
             _ => states.get(at + 1),
         };
         let executed = engine.executed(*executed);
-        let Ok(possible) = steps(system, state) else {
+        let Ok(possible) = step_by(system, state, &executed) else {
             return Err(format!("step {} is an error of the model", at + 1));
         };
-        let is_it = |step: &Step| {
-            let by = std::iter::once(&step.message.producer).chain(&step.message.receivers);
-            Some(&step.target) == next && by.eq(executed.iter())
-        };
-        let Some(step) = possible.into_iter().find(is_it) else {
+        let Some(step) = possible.filter(|step| Some(&step.target) == next) else {
             return Err(format!("step {} is none by the rules", at + 1));
         };
         taken.push(RunStep { state: state.clone(), message: step.message });
@@ -104,8 +103,8 @@ fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> R
 }
 
 /// The run with its end, whatever that is: one that is open goes on by the first steps that are no error of
-/// the model. None, if that leads nowhere.
-pub(super) fn continued(system: &System, run: &Run) -> Option<Run> {
+/// the model. None, if that leads nowhere or is too much work.
+pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<Run> {
     let mut run = run.clone();
     if run.end != End::Open {
         return Some(run);
@@ -116,12 +115,15 @@ pub(super) fn continued(system: &System, run: &Run) -> Option<Run> {
             run.end = End::Loop(begin);
             return Some(run);
         }
-        let possible = steps(system, &run.last).ok()?;
+        budget.check().ok()?;
+        let possible = steps_within(system, &run.last, MAX_FEW_VALUES).ok()?;
         if possible.is_empty() {
             run.end = End::Stops;
             return Some(run);
         }
-        let goes_on = |step: &Step| steps(system, &step.target).is_ok();
+        let goes_on = |step: &Step| {
+            budget.check().is_ok() && steps_within(system, &step.target, MAX_FEW_VALUES).is_ok()
+        };
         let step = possible.into_iter().find(goes_on)?;
         let state = std::mem::replace(&mut run.last, step.target);
         run.steps.push(RunStep { state, message: step.message });

@@ -52,16 +52,17 @@ pub fn compare(system: &System, asked: Asked<'_>, options: &Options) -> Result<D
     let (native, others) =
         side_by_side(asked.verifiers, query, || asked.is_native.then(|| super::decide(system, options)));
     let none = Answer::new(Status::Unknown(NoAnswer::NotAsked), Duration::ZERO, None);
-    let mut decision = native.transpose()?.unwrap_or_else(|| Decision {
-        alone: Vec::new(),
-        states: 0,
-        answers: vec![none.clone(); system.specs.len()],
-        deadlock: options.deadlock.then(|| none.clone()),
-        fault: goals.is_empty().then(|| none.clone()),
-    });
+    let mut decision =
+        native.transpose()?.unwrap_or_else(|| super::undecided(system, options, NoAnswer::NotAsked));
     let mut faults = Vec::new();
     for answered in others {
-        let (fault, answers) = answered?;
+        let (fault, answers) = match answered {
+            Err(NoStart::Unfit(super::Unfit::Stopped(_))) if asked.is_native => continue,
+            Err(NoStart::Unfit(super::Unfit::Stopped(stop))) => {
+                return Ok(super::undecided(system, options, NoAnswer::Stopped(stop)));
+            }
+            answered => answered?,
+        };
         faults.push(fault);
         let own = decision.answers.iter_mut().chain(&mut decision.deadlock);
         own.zip(answers).for_each(|(own, other)| own.others.push(other));
@@ -173,7 +174,8 @@ impl Poser<'_> {
                 return Ok(Violation { run, fault: None });
             }
             Goal::Fault => {
-                let (run, fault) = evidence::faulty(self.system, &self.engine, &run)?;
+                let (run, fault) = evidence::faulty(self.system, &self.engine, &run)?
+                    .ok_or("its last state has too many steps")?;
                 return Ok(Violation { run, fault: Some(fault) });
             }
         };

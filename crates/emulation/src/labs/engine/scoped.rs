@@ -46,11 +46,9 @@ impl Engine<'_> {
 
     /// What writes down where a run stands with respect to the scopes of a property, if it is about scopes.
     pub(crate) fn monitor(&self, property: &Property) -> Result<Option<Monitor>, Unfit> {
-        let mut compiler = Compiler::new(self.system, self.rules.width);
+        let mut compiler = Compiler::new(self.system, self.rules.width).within(&self.budget);
         let Some(monitor) = Monitor::new(property, &mut compiler) else { return Ok(None) };
-        if compiler.is_too_large() {
-            return Err(Unfit::Formula);
-        }
+        compiler.check(Unfit::Formula)?;
         if compiler.has_foreign || monitor.formulas().any(Code::chooses) {
             return Err(Unfit::Foreign);
         }

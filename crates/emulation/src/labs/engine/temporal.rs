@@ -34,12 +34,10 @@ impl Engine<'_> {
         options: &Options,
         budget: &Budget,
     ) -> Result<Outcome, Unfit> {
-        let mut compiler = Compiler::new(self.system, self.rules.width);
+        let mut compiler = Compiler::new(self.system, self.rules.width).within(&self.budget);
         let atoms: Vec<Code> =
             temporal.atoms().map(|(one, bound)| compiler.bound_formula(one, bound)).collect();
-        if compiler.is_too_large() {
-            return Err(Unfit::Formula);
-        }
+        compiler.check(Unfit::Formula)?;
         if compiler.has_foreign {
             return Err(Unfit::Foreign);
         }

@@ -167,7 +167,8 @@ fn listed(
     let mut numbers = vec![0u64; group.cells.len()];
     let (mut listed, mut is_there) = (Vec::new(), false);
     loop {
-        pace().map_err(Unfit::Stopped)?;
+        let checked = if machine.is_large() { budget.check() } else { pace() };
+        checked.map_err(Unfit::Stopped)?;
         for (cell, number) in group.cells.iter().zip(&numbers) {
             scratch.fields[*cell] = initial[*cell].value(*number).unwrap_or(UNDEFINED);
         }

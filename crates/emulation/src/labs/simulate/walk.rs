@@ -151,7 +151,7 @@ impl<'e, 'a> Walker<'e, 'a> {
                 if chooses {
                     self.scratch.choices.by_chance(chance.number());
                 }
-                let tried = self.act(agent, triple);
+                let tried = self.act(agent, triple)?;
                 if !chooses || !matches!(tried, Tried::Impossible) {
                     return Ok(tried);
                 }
@@ -164,16 +164,22 @@ impl<'e, 'a> Walker<'e, 'a> {
         }
     }
 
-    fn act(&mut self, agent: usize, triple: usize) -> Tried {
+    fn act(&mut self, agent: usize, triple: usize) -> Result<Tried, Unfit> {
         let triple = &self.machine.agents[agent].triples[triple];
-        match self.machine.act(&mut self.scratch, agent, triple) {
+        let mut checked = Ok(());
+        let made = self.machine.act(&mut self.scratch, agent, triple, &mut || {
+            checked = self.budget.check();
+            checked.is_err()
+        });
+        checked.map_err(Unfit::Stopped)?;
+        Ok(match made {
             Ok(true) => Tried::Made,
             Ok(false) => {
                 self.scratch.undo();
                 Tried::Impossible
             }
             Err(fault) => Tried::Fault(fault),
-        }
+        })
     }
 
     /// The number of one of the combinations of choices that are possible.
@@ -181,10 +187,10 @@ impl<'e, 'a> Walker<'e, 'a> {
         let (mut chosen, mut count) = (None, 0);
         self.scratch.choices.in_order();
         for number in 0u64.. {
-            if number % CHOICES_PER_CHECK as u64 == 0 {
+            if number % CHOICES_PER_CHECK as u64 == 0 || self.machine.is_large() {
                 self.budget.check().map_err(Unfit::Stopped)?;
             }
-            let tried = self.act(agent, triple);
+            let tried = self.act(agent, triple)?;
             self.scratch.undo();
             if !matches!(tried, Tried::Impossible) {
                 count += 1;
@@ -203,14 +209,14 @@ impl<'e, 'a> Walker<'e, 'a> {
     fn choice(&mut self, agent: usize, triple: usize, number: u64) -> Result<Tried, Unfit> {
         self.scratch.choices.in_order();
         for before in 0..number {
-            if before % CHOICES_PER_CHECK as u64 == 0 {
+            if before % CHOICES_PER_CHECK as u64 == 0 || self.machine.is_large() {
                 self.budget.check().map_err(Unfit::Stopped)?;
             }
-            self.act(agent, triple);
+            self.act(agent, triple)?;
             self.scratch.undo();
             self.scratch.choices.next();
         }
-        Ok(self.act(agent, triple))
+        self.act(agent, triple)
     }
 
     fn label(&self, candidate: Candidate) -> Label {

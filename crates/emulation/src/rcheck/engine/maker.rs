@@ -4,12 +4,16 @@
 
 use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
+use paramcheck_text::limits::Budget;
 
 use super::{Halt, Step};
 use crate::rcheck::code::Code;
 use crate::rcheck::pool::Pool;
 use crate::rcheck::program::{Assign, Edge, Get, Place, Program, Receive, Supply, Unit, Whom, number};
 use crate::rcheck::symmetry::Classes;
+
+/// The work on one state between two checks of the budget, in instances visited.
+const WORK_PER_CHECK: usize = 1 << 14;
 
 /// What is made for one state.
 #[derive(Debug, Default)]
@@ -71,6 +75,9 @@ pub(super) struct Maker<'e> {
     pub(super) states: &'e mut Pool,
     pub(super) moves: &'e mut Pool,
     pub(super) made: &'e mut Vec<Step>,
+    pub(super) budget: &'e Budget,
+    /// The work since the last check.
+    pub(super) work: usize,
 }
 
 /// The values of the locals of an instance.
@@ -115,6 +122,17 @@ impl Maker<'_> {
         outcome
     }
 
+    /// Accounts for one pass over all instances.
+    #[inline]
+    fn spend(&mut self) -> Result<(), Halt> {
+        self.work += self.program.units.len();
+        if self.work >= WORK_PER_CHECK {
+            self.work = 0;
+            self.budget.check().map_err(Halt::Stopped)?;
+        }
+        Ok(())
+    }
+
     fn sends(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
         let program = self.program;
         let unit = &program.units[myself];
@@ -124,6 +142,7 @@ impl Maker<'_> {
             if own.value(&send.edge.guard)? == 0 {
                 continue;
             }
+            self.spend()?;
             let channel = own.value(&send.channel)?;
             give(&send.edge.data, own, &mut scratch.sent)?;
             let is_broadcast = channel == BROADCAST;
@@ -234,6 +253,7 @@ impl Maker<'_> {
 
     #[inline]
     fn add(&mut self, next: &mut [u64], executed: &[u64], keys: &mut Vec<u128>) -> Result<(), Halt> {
+        self.spend()?;
         self.classes.sort(self.program, next, keys);
         let executed = self.moves.number(executed).ok_or(Halt::Full)?;
         let target = self.states.number(next).ok_or(Halt::Full)?;
@@ -245,6 +265,7 @@ impl Maker<'_> {
         let program = self.program;
         let unit = &program.units[myself];
         for supply in &program.kinds[unit.kind].at[values[unit.base] as usize].supplies {
+            self.spend()?;
             for (yourself, other) in program.units.iter().enumerate() {
                 if yourself == myself {
                     continue;

@@ -75,9 +75,10 @@ impl Stepper<'_> {
     }
 
     /// The state when all messages are delivered: of the lowest agent first, its questions before what it
-    /// propagates, tuples in order.
-    pub(super) fn delivered(&self, mut state: State) -> Outcome {
+    /// propagates, tuples in order. `None` if the budget is exhausted.
+    pub(super) fn delivered(&self, mut state: State) -> Option<Outcome> {
         let tuples = || self.system.tuples.indices();
+        let mut sent: u8 = 0;
         loop {
             let pending = self.system.agents.indices().find_map(|agent| {
                 let confirm = tuples().find(|tuple| state.store.confirms(self.system, agent, *tuple));
@@ -86,8 +87,15 @@ impl Stepper<'_> {
                     .map(|tuple| (agent, tuple, true))
                     .or_else(|| propagate().map(|tuple| (agent, tuple, false)))
             });
-            let Some((agent, tuple, is_confirm)) = pending else { return Ok(state) };
-            state = self.message(&state, agent, tuple, is_confirm)?;
+            let Some((agent, tuple, is_confirm)) = pending else { return Some(Ok(state)) };
+            sent = sent.wrapping_add(1);
+            if self.is_stopped(sent == 0) {
+                return None;
+            }
+            match self.message(&state, agent, tuple, is_confirm) {
+                Ok(next) => state = next,
+                fault => return Some(fault),
+            }
         }
     }
 }

@@ -1,0 +1,197 @@
+//! Budget checks inside the library, on inputs that once overran their limits.
+//!
+//! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
+
+use paramcheck::simulate::World;
+use paramcheck::simulate::agents::Agents;
+use paramcheck_emulation::labs::triples::{NotEncoded, encode};
+use paramcheck_emulation::labs::{self as packed, states::states};
+use paramcheck_emulation::rcheck::{Engine, Halt, Unfit};
+use paramcheck_labs::Parameters;
+use paramcheck_labs::model::System;
+use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
+use paramcheck_labs::semantics::step::{Rules, Stepper};
+use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
+use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_within};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::Status;
+use paramcheck_verdict::rcheck::{NoAnswer, Options, count, decide};
+
+fn text(name: &str) -> String {
+    std::fs::read_to_string(format!("{}/tests/cases/found-3/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn labs_of(text: &str) -> System {
+    let lowered = paramcheck_labs::load(text, &Parameters::new());
+    lowered.system.unwrap_or_else(|| panic!("{:?}", lowered.diagnostics))
+}
+
+fn labs(name: &str) -> System {
+    labs_of(&text(name))
+}
+
+fn rcheck(name: &str) -> paramcheck_rcheck::model::System {
+    paramcheck_rcheck::load(&text(name), Default::default()).system.unwrap()
+}
+
+/// A budget that allows this many checks.
+fn work(checks: u64) -> Budget {
+    Budget::unlimited().with_work(checks)
+}
+
+fn first_values(system: &System) -> Vec<Option<i64>> {
+    system.initial.iter().map(|initial| initial.value(0)).collect()
+}
+
+const MANY_STEPS: [&str; 6] = [
+    "attack-choices.labs",
+    "attack-ranges.labs",
+    "attack-pick.labs",
+    "hostile-no-steps.labs",
+    "hostile-operands.labs",
+    "hostile-pick-two.labs",
+];
+
+#[test]
+fn listing_the_steps_of_one_state_stops() {
+    for name in MANY_STEPS {
+        let system = labs(name);
+        let mut stepper = Stepper::new(&system, Rules::default()).within(&work(20));
+        let state = stepper.initial(first_values(&system));
+        stepper.successors(&state);
+        assert_eq!(stepper.stop(), Some(Stop::Work), "{name}");
+        assert!(stepper.is_cut() && stepper.tried() < 1_000, "{name}");
+        let lts = states(&system, Rules::default(), usize::MAX, &work(20)).unwrap();
+        assert_eq!(lts.incomplete, Some(Incomplete::Stopped(Stop::Work)), "{name}");
+    }
+}
+
+#[test]
+fn a_stopped_replay_confirms_no_deadlock() {
+    for name in MANY_STEPS {
+        let system = labs(name);
+        let run = Run { initial: first_values(&system), steps: Vec::new() };
+        let replayed = replay_all(&system, Rules::default(), &run, &Ending::Stuck, &work(0));
+        assert_eq!(replayed.err(), Some(NoRun::Stopped(Stop::Work)), "{name}");
+    }
+}
+
+#[test]
+fn the_simulator_takes_no_incomplete_list_for_a_deadlock() {
+    for name in ["attack-choices.labs", "hostile-operands.labs", "hostile-rare-step.labs"] {
+        let (system, source) = (labs(name), SourceFile::new(name, text(name)));
+        let world = Agents::new(&system, &source, Rules::default(), &Budget::unlimited());
+        assert!(world.enabled() == 0 && world.is_cut(), "{name}");
+        assert_eq!(world.document(&[]).run.end, Some(paramcheck::report::labs::End::Open), "{name}");
+        assert!(!world.walk(Vec::new(), 1).greeting().contains("nothing is enabled"), "{name}");
+    }
+}
+
+#[test]
+fn triples_are_bounded_even_where_there_are_none() {
+    for name in ["hostile-no-steps.labs", "hostile-operands.labs"] {
+        assert_eq!(encode(&labs(name), &work(3)).err(), Some(NotEncoded::Stopped(Stop::Work)), "{name}");
+        assert_eq!(encode(&labs(name), &Budget::unlimited()).err(), Some(NotEncoded::TooMany), "{name}");
+    }
+}
+
+#[test]
+fn deeply_nested_calls_overflow_no_stack() {
+    let calls = itertools::join((0..100_000).map(|at| format!("P{at} = x = 0 -> P{}", at + 1)), "\n");
+    let system = labs_of(&format!(
+        "system {{ spawn = A: 1 }} agent A {{ interface = x: 0 Behavior = P0 {calls} P100000 = Skip }}"
+    ));
+    let check = || {
+        assert_eq!(encode(&system, &Budget::unlimited()).err(), Some(NotEncoded::TooMany));
+        let mut stepper = Stepper::new(&system, Rules::default());
+        let state = stepper.initial(first_values(&system));
+        assert!(stepper.successors(&state).is_empty() && stepper.is_cut());
+    };
+    // The stack of a main thread.
+    let thread = std::thread::Builder::new().stack_size(8 << 20);
+    std::thread::scope(|scope| thread.spawn_scoped(scope, check).unwrap().join().unwrap());
+}
+
+#[test]
+fn lowering_is_bounded_without_a_budget() {
+    let kinds = itertools::join((0..2_000).map(|at| format!("agent K{at} {{ Behavior = P }}")), "\n");
+    let shared = format!("system {{ spawn = K0: 1 P = {} Skip }} {kinds}", "Skip; ".repeat(5_000));
+    let kinds = (0..5_000).map(|at| format!("agent K{at} {{ interface = x{at}: 0 Behavior = Skip }}"));
+    let names = format!("system {{ spawn = K0: 1 }} {}", itertools::join(kinds, "\n"));
+    let array = "system { spawn = A: 1 } agent A { interface = x[65536, 65536, 65536, 65536]: 0 Behavior = Skip }";
+    for text in [&text("hostile-values.labs"), &shared, &names, array] {
+        let diagnostics = paramcheck_labs::load(text, &Parameters::new()).diagnostics;
+        assert_eq!(diagnostics.iter().map(|one| one.code.id).collect::<Vec<_>>(), ["E0724"], "{text:.80}");
+    }
+}
+
+#[test]
+fn preparing_a_thousand_agents_stops() {
+    for name in ["hostile-pick-two.labs", "hostile-stigmergy.labs", "hostile-all-pairs.labs"] {
+        let system = labs(name);
+        // What comes before the compiler needs this many checks.
+        let before = (0..).map(|log| 1 << log).find(|checks| {
+            let budget = work(*checks);
+            let analyse = |triples| packed::analysis::analyse(&system, &triples, Default::default(), &budget);
+            encode(&system, &budget).is_ok_and(|triples| analyse(triples).is_ok())
+        });
+        let engine = packed::Engine::new(&system, Rules::default(), &work(before.unwrap()));
+        let simulator = |engine: packed::Engine<'_>| {
+            engine.simulator(&system.properties, 1, 1, &Budget::unlimited()).map(drop)
+        };
+        assert_eq!(engine.and_then(simulator), Err(packed::Unfit::Stopped(Stop::Work)), "{name}");
+    }
+}
+
+#[test]
+fn a_simulation_stops_within_a_step_and_between_large_formulas() {
+    let stigmergy = text("hostile-stigmergy.labs").replace("A: 1000", "A: 200");
+    let quantifiers = text("hostile-quantifiers.labs").replace("A: 24", "A: 8");
+    for (text, is_sync, steps) in [(stigmergy, true, 1), (quantifiers, false, 100)] {
+        let (system, rules) = (labs_of(&text), Rules { is_sync, ..Rules::default() });
+        let engine = packed::Engine::new(&system, rules, &Budget::unlimited()).unwrap();
+        let simulator = engine.simulator(&system.properties, steps, 1, &work(5)).unwrap();
+        assert_eq!(simulator.judge(0), Err(packed::Unfit::Stopped(Stop::Work)), "{text}");
+    }
+}
+
+#[test]
+fn initial_states_of_rcheck_are_listed_within_the_limits() {
+    for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
+        let (system, stopped) = (rcheck(name), NoAnswer::Stopped(Stop::Work));
+        assert_eq!(Engine::within(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
+        let options = Options { budget: work(3), deadlock: true, ..Options::default() };
+        let decision = decide(&system, &options).unwrap();
+        for answer in decision.answers.iter().chain([&decision.deadlock.unwrap()]) {
+            assert!(matches!(answer.status, Status::Unknown(reason) if reason == stopped), "{name}");
+        }
+        assert_eq!(count(&system, &options).unwrap().incomplete, Some(stopped), "{name}");
+    }
+    let system = rcheck("attack-many-starts.rcp");
+    assert_eq!(Engine::new(&system, Some(1 << 20)).err(), Some(Unfit::Stopped(Stop::Memory)));
+    let mut last = initial_states(&system, &Budget::unlimited()).unwrap().get(809_999).unwrap();
+    assert_eq!(last.locals, [[0, 29]; 4]);
+    assert!(is_initial(&system, &last));
+    for other in [[1, 29], [0, 30]] {
+        last.locals[2] = other.to_vec();
+        assert!(!is_initial(&system, &last));
+    }
+}
+
+#[test]
+fn a_message_with_many_receivers_stops_and_is_not_cached_as_a_halt() {
+    let system = rcheck("hostile-receivers.rcp");
+    let mut engine = Engine::within(&system, None, &work(3)).unwrap();
+    assert_eq!(engine.steps(0).err(), Some(Halt::Stopped(Stop::Work)));
+    engine.set_budget(&Budget::for_duration(std::time::Duration::ZERO));
+    assert_eq!(engine.steps(0).err(), Some(Halt::Stopped(Stop::Time)));
+    // One step can be replayed although all of them are too many.
+    let state = engine.state(0);
+    assert_eq!(steps_within(&system, &state, MAX_FEW_VALUES), Err(step::Halt::TooMany));
+    let mut executed = engine.executed(0);
+    assert_eq!(step_by(&system, &state, &executed).unwrap().unwrap().message.receivers.len(), 16);
+    executed.pop();
+    assert_eq!(step_by(&system, &state, &executed), Ok(None));
+}
