@@ -6,6 +6,7 @@ mod suite {
     mod advice;
     mod agree;
     mod backends;
+    mod budgets;
     mod certificate;
     mod choices;
     #[cfg(feature = "cli")]

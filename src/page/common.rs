@@ -13,9 +13,21 @@ use paramcheck_text::limits::Stop;
 /// A value as `--json`, `--trace` or `--certificate` write it.
 pub type Document = serde_json::Value;
 
+/// The maximum size of a `result` as JSON text. A [`Document`] takes about 15 times as much memory.
+const MAX_RESULT_BYTES: usize = 1 << 20;
+
 /// A report as a document.
 pub(super) fn document(report: &impl Serialize) -> Result<Document, Refusal> {
     serde_json::to_value(report).map_err(Refusal::bug)
+}
+
+/// Like [`document`], but returns an empty object for a report of more than [`MAX_RESULT_BYTES`].
+pub(super) fn result(report: &impl Serialize) -> Result<Document, Refusal> {
+    // Writing to a slice fails when it is full.
+    match serde_json::to_writer(vec![0; MAX_RESULT_BYTES].as_mut_slice(), report) {
+        Err(error) if error.is_io() => Ok(serde_json::json!({})),
+        _ => document(report),
+    }
 }
 
 /// A phrase of a report as a sentence, with a capital and a full stop.

@@ -10,7 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::live::{self, FairnessChoice, LiveVerdict};
 use paramcheck_verdict::{Options, Verdict as ErrorVerdict};
 
-use super::common::document;
+use super::common::result;
 use super::{Document, Refusal, Subject, Verdict, question};
 use crate::report::alone::{self, NoVerdict, OfLabs, OfProcess, OfRcheck, STYLE, Words};
 use crate::report::live::LiveQuestion;
@@ -29,7 +29,7 @@ pub struct Answer {
     pub text: String,
     /// Wall-clock time in milliseconds.
     pub time_ms: f64,
-    /// As in `--json`.
+    /// As in `--json`; an empty object if that would exceed 1 MiB.
     pub result: Document,
 }
 
@@ -81,23 +81,17 @@ impl<'a> Decided<'a> {
             Decided::Error(system, verdict) => {
                 let report = build::question(system, verdict);
                 let (summary, text) = (text::summary(&report), text::question(&report, "", &STYLE));
-                (
-                    Words { verdict: report.verdict, summary, text, time_ms: report.time_ms },
-                    document(&report)?,
-                )
+                (Words { verdict: report.verdict, summary, text, time_ms: report.time_ms }, result(&report)?)
             }
             Decided::Live(system, verdict) => {
                 let report = LiveQuestion::new(system, verdict);
                 let (summary, text) =
                     (text::live::summary(&report), text::live::question(&report, "", &STYLE));
-                (
-                    Words { verdict: report.verdict, summary, text, time_ms: report.time_ms },
-                    document(&report)?,
-                )
+                (Words { verdict: report.verdict, summary, text, time_ms: report.time_ms }, result(&report)?)
             }
-            Decided::Process(one) => (one.words(), document(&one.result)?),
-            Decided::Labs(one) => (one.words(), document(&one.result)?),
-            Decided::Rcheck(one) => (one.words(), document(&one.result)?),
+            Decided::Process(one) => (one.words(), result(&one.result)?),
+            Decided::Labs(one) => (one.words(), result(&one.result)?),
+            Decided::Rcheck(one) => (one.words(), result(&one.result)?),
         };
         Ok(Answer { id: id.to_owned(), verdict, summary, text, time_ms, result })
     }

@@ -59,6 +59,12 @@ pub(super) fn of(subject: &Subject, decided: &Decided<'_>, budget: &Budget) -> R
             checked: argument.checked().to_owned(),
         });
     }
+    if let Decided::Error(_, verdict) = decided
+        && let Status::Violated(violated) = &verdict.status
+        && violated.net.components().len() > run::MAX_CELLS
+    {
+        return Ok(Evidence::Violated { run: None });
+    }
     let shown = |trace: Document| run::of_trace(subject, &trace, budget).ok();
     if let Some(trace) = trace(subject, decided) {
         return Ok(Evidence::Violated { run: shown(trace?) });
@@ -111,6 +117,7 @@ fn certificate(decided: &Decided<'_>) -> Option<serde_json::Result<String>> {
 fn trace(subject: &Subject, decided: &Decided<'_>) -> Option<Result<Document, Refusal>> {
     match decided {
         Decided::Error(system, verdict) => {
+            let Status::Violated(_) = verdict.status else { return None };
             TraceDocument::of(system.name(), &build::question(system, verdict)).as_ref().map(document)
         }
         Decided::Live(system, verdict) => LiveQuestion::new(system, verdict).lasso.as_ref().map(document),

@@ -12,6 +12,7 @@ mod rewriting;
 
 use serde::{Deserialize, Serialize};
 
+pub(super) use self::play::MAX_CELLS;
 use super::{Document, Model, Picture, Refusal, Selection, Subject, drawing};
 use paramcheck_text::limits::Budget;
 use play::Script;

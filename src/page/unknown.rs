@@ -84,7 +84,7 @@ pub(super) fn of_error(file: &str, system: &System, verdict: &Verdict, budget: &
 /// The candidate of an open error, at once: advice may take many times as long as the verdict.
 pub(super) fn early_candidate(decided: &Decided<'_>, budget: &Budget) -> Option<Candidate> {
     let Decided::Error(system, verdict) = decided else { return None };
-    let Status::Unknown(_) = verdict.status else { return None };
+    let Status::Unknown(verdict::Unknown { candidate: Some(_), .. }) = verdict.status else { return None };
     match of_error("", system, verdict, &budget.with_work(MAX_EARLY_WORK)) {
         Evidence::Unknown { candidate, .. } => candidate,
         _ => None,

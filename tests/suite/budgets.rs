@@ -2,6 +2,10 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
+use std::cell::Cell;
+use std::sync::Mutex;
+
+use paramcheck::page::{AskEvent, AskRequest, Model, ask};
 use paramcheck::simulate::World;
 use paramcheck::simulate::agents::Agents;
 use paramcheck_emulation::labs::triples::{NotEncoded, encode};
@@ -120,7 +124,8 @@ fn lowering_is_bounded_without_a_budget() {
     let shared = format!("system {{ spawn = K0: 1 P = {} Skip }} {kinds}", "Skip; ".repeat(5_000));
     let kinds = (0..5_000).map(|at| format!("agent K{at} {{ interface = x{at}: 0 Behavior = Skip }}"));
     let names = format!("system {{ spawn = K0: 1 }} {}", itertools::join(kinds, "\n"));
-    let array = "system { spawn = A: 1 } agent A { interface = x[65536, 65536, 65536, 65536]: 0 Behavior = Skip }";
+    let array =
+        "system { spawn = A: 1 } agent A { interface = x[65536, 65536, 65536, 65536]: 0 Behavior = Skip }";
     for text in [&text("hostile-values.labs"), &shared, &names, array] {
         let diagnostics = paramcheck_labs::load(text, &Parameters::new()).diagnostics;
         assert_eq!(diagnostics.iter().map(|one| one.code.id).collect::<Vec<_>>(), ["E0724"], "{text:.80}");
@@ -194,4 +199,34 @@ fn a_message_with_many_receivers_stops_and_is_not_cached_as_a_halt() {
     assert_eq!(step_by(&system, &state, &executed).unwrap().unwrap().message.receivers.len(), 16);
     executed.pop();
     assert_eq!(step_by(&system, &state, &executed), Ok(None));
+}
+
+fn request(name: &str, text: &str) -> AskRequest {
+    AskRequest { model: Model::new(name, text), questions: None, evidence: None, time_limit: None }
+}
+
+#[test]
+fn the_page_lists_too_many_initial_states_once() {
+    let budgets = Cell::new(0);
+    let budget = || {
+        budgets.set(budgets.get() + 1);
+        Budget::unlimited()
+    };
+    let refusal = ask(&request("a.rcp", &text("attack-parity-init.rcp")), &budget, &drop).unwrap_err();
+    assert!(refusal.message.contains("too many initial states"), "{refusal}");
+    // One to read the model, one for the initial states, and none for a property.
+    assert_eq!(budgets.get(), 2);
+}
+
+#[test]
+fn the_page_builds_no_document_of_a_huge_instance() {
+    let smaller = text("attack-doubling.rs").replace("M() <- P0();", "M() <- P2();");
+    let results = Mutex::new(Vec::new());
+    let emit = |event| {
+        if let AskEvent::Verdict { answer } = event {
+            results.lock().unwrap().push(answer.result.to_string());
+        }
+    };
+    ask(&request("a.rs", &smaller), &|| work(0), &emit).unwrap();
+    assert_eq!(results.into_inner().unwrap(), ["{}", "{}"]);
 }

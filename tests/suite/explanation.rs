@@ -336,7 +336,7 @@ fn what_is_said_of_the_examples_is_true() {
         if support::scale::count(0, 1) == 0 { &["examples"] } else { &["examples", "tests/cases"] };
     for folder in folders {
         for path in models(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)) {
-            if path.iter().any(|name| name == "found") {
+            if path.iter().any(|name| name == "found" || name == "found-3") {
                 continue;
             }
             // Bad input that is not even text is no model.

@@ -15,7 +15,7 @@ use paramcheck_text::source::SourceFile;
 /// The most steps of a run. Every call takes all of them again.
 const MAX_FRAMES: usize = 2_000;
 /// The most cells of a state.
-const MAX_CELLS: usize = 2_000;
+pub(in crate::page) const MAX_CELLS: usize = 2_000;
 /// The most enabled steps that are listed.
 const MAX_LISTED: usize = 200;
 /// A step of a trace is looked for among so many enabled ones.

@@ -122,10 +122,10 @@ impl Maker<'_> {
         outcome
     }
 
-    /// Accounts for one pass over all instances.
+    /// Accounts for this many passes over all instances.
     #[inline]
-    fn spend(&mut self) -> Result<(), Halt> {
-        self.work += self.program.units.len();
+    fn spend(&mut self, passes: usize) -> Result<(), Halt> {
+        self.work += passes * self.program.units.len();
         if self.work >= WORK_PER_CHECK {
             self.work = 0;
             self.budget.check().map_err(Halt::Stopped)?;
@@ -137,12 +137,12 @@ impl Maker<'_> {
         let program = self.program;
         let unit = &program.units[myself];
         let commands = &program.kinds[unit.kind].at[values[unit.base] as usize];
+        self.spend(commands.sends.len() + commands.supplies.len())?;
         for send in &commands.sends {
             let own = sight(values, unit, myself, &[]);
             if own.value(&send.edge.guard)? == 0 {
                 continue;
             }
-            self.spend()?;
             let channel = own.value(&send.channel)?;
             give(&send.edge.data, own, &mut scratch.sent)?;
             let is_broadcast = channel == BROADCAST;
@@ -253,7 +253,7 @@ impl Maker<'_> {
 
     #[inline]
     fn add(&mut self, next: &mut [u64], executed: &[u64], keys: &mut Vec<u128>) -> Result<(), Halt> {
-        self.spend()?;
+        self.spend(1)?;
         self.classes.sort(self.program, next, keys);
         let executed = self.moves.number(executed).ok_or(Halt::Full)?;
         let target = self.states.number(next).ok_or(Halt::Full)?;
@@ -265,7 +265,6 @@ impl Maker<'_> {
         let program = self.program;
         let unit = &program.units[myself];
         for supply in &program.kinds[unit.kind].at[values[unit.base] as usize].supplies {
-            self.spend()?;
             for (yourself, other) in program.units.iter().enumerate() {
                 if yourself == myself {
                     continue;
