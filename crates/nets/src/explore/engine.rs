@@ -131,6 +131,8 @@ const MAX_JUDGED: u64 = 16;
 const MIN_JUDGED: u64 = 1 << 20;
 /// How much work lies between two checks of the budget.
 const WORK_PER_CHECK: usize = 1 << 12;
+/// The maximum number of successors that are inserted without a check of the budget.
+const MAX_UNCHECKED: usize = 1 << 18;
 /// How many words of successors of one state are kept between two looks at the budget: some milliseconds.
 const WORDS_PER_CHECK: usize = 1 << 17;
 
@@ -463,6 +465,10 @@ where
             lists.fold((0, 0), |(length, bytes), list| (length + list.states.len(), bytes + list.bytes()));
         self.expanded += self.lanes[..used].iter().flat_map(|lane| &lane.parts).map(Part::len).sum::<usize>();
         self.made += length;
+        // One state may have had successors until the budget ended; inserting them takes longer than listing them.
+        if length > MAX_UNCHECKED {
+            self.budget.check().map_err(End::Stopped)?;
+        }
         let visited = &mut self.found.visited;
         if let Some(limit) = self.options.memory
             && visited.bytes_with(&buckets) + waiting > limit
