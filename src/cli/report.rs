@@ -4,7 +4,7 @@ pub(super) mod html;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{fs, io};
 
 use itertools::Itertools;
@@ -12,6 +12,7 @@ use itertools::Itertools;
 use paramcheck::page::{self, Example, Language, Report, Reported, Subject};
 use paramcheck::report::text::plural;
 use paramcheck_files::Mode;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::args::page::{ReportArguments, ReportFormat};
@@ -32,6 +33,8 @@ struct Writer<'a> {
     console: &'a mut Console,
     format: ReportFormat,
     exit: Exit,
+    /// The number of models that share the remaining time.
+    open: usize,
 }
 
 /// Runs the command.
@@ -39,8 +42,9 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
     files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let format = arguments.format();
-    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved };
+    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved, open: 0 };
     let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
+    writer.open = examples.len();
     let count = plural(examples.len(), "model");
     let Some(path) = output else {
         let text = writer.document(title, examples)?;
@@ -123,6 +127,7 @@ impl Writer<'_> {
 
     /// The answers about a model; what is wrong with it is reported.
     fn answer(&mut self, example: Example) -> Option<Reported> {
+        self.open = self.open.saturating_sub(1);
         let source = SourceFile::new(self.file_of(&example), &example.model.text);
         let (subject, diagnostics) =
             Subject::load(&example.model).map_err(|refusal| self.problem(&refusal.message)).ok()?;
@@ -130,9 +135,13 @@ impl Writer<'_> {
         if subject.is_none() {
             self.exit = Exit::InputError;
         }
-        let time = if self.arguments.limits.time_limit.is_some() { Duration::MAX } else { TIME_PER_PROPERTY };
-        let budget = || supervisor::budget().within(time);
-        let reported = Watch::new(self.console.shows_progress(false)).run(&source.name, |_| {
+        let watch = Watch::new(self.console.shows_progress(false));
+        let deadline = watch.share(self.open + 1).map(|share| Instant::now() + share);
+        let budget = || match deadline {
+            Some(_) => Budget { deadline, ..supervisor::budget() },
+            None => supervisor::budget().within(TIME_PER_PROPERTY),
+        };
+        let reported = watch.run(&source.name, |_| {
             Reported::of(example, &budget).map(|reported| match self.format {
                 ReportFormat::Html => reported.illustrated(&budget),
                 ReportFormat::Markdown => reported,

@@ -38,9 +38,9 @@ mod live;
 mod long_names;
 mod mistakes;
 mod new;
-mod precedence;
 #[cfg(target_os = "linux")]
 mod outputs;
+mod precedence;
 mod processes;
 mod rcheck;
 mod rcheck_backends;

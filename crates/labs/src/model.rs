@@ -182,7 +182,7 @@ pub struct Variable {
 impl Variable {
     /// How many cells it has.
     pub fn size(&self) -> usize {
-        self.extents.iter().product()
+        self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
 
     fn has(&self, cell: usize) -> bool {
@@ -239,7 +239,7 @@ pub struct Place {
 impl Place {
     /// How many cells it has.
     pub fn size(&self) -> usize {
-        self.extents.iter().product()
+        self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
 }
 

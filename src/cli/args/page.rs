@@ -55,6 +55,7 @@ pub(crate) struct ServeArguments {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The exit code is 0 whatever the verdicts are, and 2 where a model has errors.
+Without --time-limit, each property may take 20 seconds.
 
 Examples:
   paramcheck report ring.rs --output ring.html       one file to send

@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 
 use crate::ast::{Expr, ExprKind, Level, Operator};
 use crate::vocabulary::Rcheck;
-use paramcheck_text::reading::excerpt;
 use paramcheck_text::comment::brief_line;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
+use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 /// The levels of the binary operators in standard LTL, the loosest first.

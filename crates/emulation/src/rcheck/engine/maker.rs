@@ -4,6 +4,7 @@
 
 use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
+use paramcheck_text::limits::Budget;
 
 use super::{Halt, Step};
 use crate::rcheck::code::Code;
@@ -12,6 +13,9 @@ use crate::rcheck::program::{
     Assign, Edge, Get, Limit, Place, Program, Receive, Send, Supply, Unit, Whom, number,
 };
 use crate::rcheck::symmetry::Classes;
+
+/// The work on one state between two checks of the budget, in instances visited.
+const WORK_PER_CHECK: usize = 1 << 14;
 
 /// What is made for one state.
 #[derive(Debug, Default)]
@@ -87,6 +91,9 @@ pub(super) struct Maker<'e> {
     pub(super) states: &'e mut Pool,
     pub(super) moves: &'e mut Pool,
     pub(super) made: &'e mut Vec<Step>,
+    pub(super) budget: &'e Budget,
+    /// The work since the last check.
+    pub(super) work: usize,
 }
 
 /// The values of the locals of an instance.
@@ -198,10 +205,22 @@ impl Maker<'_> {
         outcome
     }
 
+    /// Accounts for this many passes over all instances.
+    #[inline]
+    fn spend(&mut self, passes: usize) -> Result<(), Halt> {
+        self.work += passes * self.program.units.len();
+        if self.work >= WORK_PER_CHECK {
+            self.work = 0;
+            self.budget.check().map_err(Halt::Stopped)?;
+        }
+        Ok(())
+    }
+
     fn sends(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
         let program = self.program;
         let unit = &program.units[myself];
         let commands = &program.kinds[unit.kind].at[values[unit.base] as usize];
+        self.spend(commands.sends.len() + commands.supplies.len())?;
         for send in &commands.sends {
             if offer(program, values, (myself, send), scratch)? {
                 self.all_choices(values, (myself, &send.edge), scratch)?;
@@ -275,6 +294,7 @@ impl Maker<'_> {
 
     #[inline]
     fn add(&mut self, next: &mut [u64], executed: &[u64], keys: &mut Vec<u128>) -> Result<(), Halt> {
+        self.spend(1)?;
         self.classes.sort(self.program, next, keys);
         let executed = self.moves.number(executed).ok_or(Halt::Full)?;
         let target = self.states.number(next).ok_or(Halt::Full)?;
