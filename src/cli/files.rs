@@ -16,7 +16,6 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::Failure;
 use super::command::{self, Meant};
-use super::supervisor;
 
 #[cfg(test)]
 mod tests;

@@ -16,7 +16,6 @@ use paramcheck_process::Language;
 use super::args::{NewArguments, Shape};
 use super::console::Console;
 use super::exit::Exit;
-use super::supervisor;
 use super::{Failure, files, labs, process, rcheck};
 
 const LABS: &str = include_str!("../../templates/agents.labs");

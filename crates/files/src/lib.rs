@@ -8,7 +8,8 @@
 
 mod input;
 mod output;
-#[cfg(all(test, unix))]
+#[cfg(test)]
+#[cfg(unix)]
 mod tests;
 
 pub use input::{IsInput, check_output, forget_inputs, open, open_within, protect, protect_stdin};

@@ -29,8 +29,8 @@ impl Lasso {
     /// A random lasso in which every atom holds somewhere.
     fn random(random: &mut Random) -> Lasso {
         let mut states = (0..5).map(|_| ATOMS.map(|_| random.below(2) == 0)).collect_vec();
-        for atom in 0..ATOMS.len() {
-            states[random.below(5) as usize][atom] = true;
+        for (atom, state) in ATOMS.map(|_| random.below(5) as usize).into_iter().enumerate() {
+            states[state][atom] = true;
         }
         Lasso { states, cycle: random.below(5) as usize }
     }
@@ -358,7 +358,9 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
     let article = "channels: c\nmessage-structure: M : bool\ncommunication-variables: v : bool\n\
                    agent A local: x : bool, y : bool init: x & !y relabel: v <- x receive-guard: TRUE\n\
                    repeat: ( <TRUE> *! (TRUE)(M := x)[x := x] )\nsystem = A(i, TRUE)\n";
-    let cases: [(&str, &[&str], &str, Option<[&str; 2]>); 12] = [
+    /// A model, options, a formula, and its two readings if they differ.
+    type Case<'a> = (&'a str, &'a [&'a str], &'a str, Option<[&'a str; 2]>);
+    let cases: [Case<'_>; 12] = [
         (today, &[], "G F i-x -> G F i-y", Some(["G F (i-x -> G F i-y)", "(G F i-x) -> G F i-y"])),
         (today, &[], "!X i-x U i-y", Some(["!X (i-x U i-y)", "(!X i-x) U i-y"])),
         (

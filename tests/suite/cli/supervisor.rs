@@ -4,27 +4,31 @@
 //! are still far below what any of these inputs takes without supervision.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
+use itertools::iproduct;
 use pretty_assertions::assert_eq;
 use serde_json::Value;
 
 use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
+use crate::suite::support::scale::LONG;
 
 /// Inputs that take minutes or gigabytes in some phase of some command.
-const HOSTILE: &[&str] = &[
-    "found-3/attack-choices.labs",
-    "found-3/attack-doubling.rs",
-    "found-3/attack-many-starts.rcp",
-    "found-3/attack-nested-calls.labs",
-    "found-3/attack-parity-init.rcp",
-    "found-3/attack-pick.labs",
-    "found-3/attack-ranges.labs",
-    "found/limit-count.rs",
-    "found/wide-new-10000.rs",
-];
+fn hostile_inputs() -> Vec<PathBuf> {
+    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases");
+    let is_hostile = |path: &PathBuf| {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        name.starts_with("attack-") || name.starts_with("hostile-")
+    };
+    let found = fs::read_dir(cases.join("found-3")).unwrap().map(|entry| entry.unwrap().path());
+    let mut inputs: Vec<PathBuf> = found.filter(is_hostile).collect();
+    assert!(inputs.len() >= 20);
+    inputs.sort();
+    inputs.extend(["limit-count.rs", "wide-new-10000.rs"].map(|name| cases.join("found").join(name)));
+    inputs
+}
 
 /// Every command that processes a model, which is named `MODEL` here.
 const CALLS: &[&str] = &[
@@ -119,21 +123,17 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
     }
 }
 
-fn each_call(mut check: impl FnMut(&str, &Path)) {
-    for (model, call) in itertools::iproduct!(HOSTILE, CALLS) {
-        check(call, &Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(model));
+#[test]
+fn every_command_keeps_its_limits_on_every_hostile_input() {
+    let limits = ["--time-limit", "0.15", "--memory-limit", &MEMORY_MIB.to_string()];
+    for (model, call) in iproduct!(&hostile_inputs(), CALLS) {
+        check_call(call, model, &limits, |_| (), "hostile-limits");
     }
 }
 
 #[test]
-fn every_command_keeps_its_limits_on_every_hostile_input() {
-    let limits = ["--time-limit", "0.15", "--memory-limit", &MEMORY_MIB.to_string()];
-    each_call(|call, model| check_call(call, model, &limits, |_| (), "hostile-limits"));
-}
-
-#[test]
-fn every_command_obeys_sigterm_on_every_hostile_input() {
-    each_call(|call, model| {
+fn every_command_obeys_sigterm_on_hostile_input() {
+    for (model, call) in iproduct!(hostile_inputs().iter().step_by(if LONG { 1 } else { 5 }), CALLS) {
         let mut polls = 0;
         let terminate = |child: &Child| {
             polls += usize::from(super::signals::catches_signals(child));
@@ -142,7 +142,7 @@ fn every_command_obeys_sigterm_on_every_hostile_input() {
             }
         };
         check_call(call, model, &["--memory-limit", &MEMORY_MIB.to_string()], terminate, "hostile-signal");
-    });
+    }
 }
 
 /// A named pipe. Opening it blocks forever, where no budget can be checked.

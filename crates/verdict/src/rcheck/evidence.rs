@@ -12,7 +12,7 @@ use paramcheck_rcheck::semantics::explore::Space;
 use paramcheck_rcheck::semantics::initial::is_initial;
 use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
 use paramcheck_rcheck::semantics::step::{
-    Executed, Fault, Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
+    Fault, Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
 };
 use paramcheck_temporal::system::{End, Run as FoundRun};
 use paramcheck_text::limits::Budget;
