@@ -90,8 +90,8 @@ fn answer(arguments: &ApiArguments, request: &str, open: &OpenProperties) -> Res
         Call::Report => {
             let ModelRequest { model } = parsed(request)?;
             let title = model.name.clone();
-            let reported =
-                Reported::of(Example::of(model), &supervisor::budget)?.illustrated(&supervisor::budget);
+            let reported = Reported::of(Example::of(model), &supervisor::budget, &|_| ())?
+                .illustrated(&supervisor::budget);
             let html = html::of(&Report::new(title, vec![reported])).map_err(Refusal::bug)?;
             print(&json!({ "html": html }));
             Ok(())

@@ -2,14 +2,16 @@
 
 pub(super) mod html;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
 use itertools::Itertools;
 
-use paramcheck::page::{self, Example, Language, Report, Reported, Subject};
+use paramcheck::page::{self, AskEvent, Example, Language, Report, Reported, Subject, Verdict};
 use paramcheck::report::text::plural;
 use paramcheck_files::Mode;
 use paramcheck_text::limits::Budget;
@@ -18,7 +20,7 @@ use paramcheck_text::source::SourceFile;
 use super::args::page::{ReportArguments, ReportFormat};
 use super::console::Console;
 use super::exit::Exit;
-use super::supervisor::{self, Watch};
+use super::supervisor::{self, Overrun, Watch};
 use super::{Failure, files, gallery, outputs};
 
 /// The first page of a site.
@@ -35,6 +37,37 @@ struct Writer<'a> {
     exit: Exit,
     /// The number of models that share the remaining time.
     open: usize,
+    verdicts: Verdicts,
+}
+
+/// The verdicts so far, by file and property. They are printed if the supervisor ends the process before the report
+/// is written.
+#[derive(Clone, Default)]
+struct Verdicts(Arc<Mutex<BTreeMap<(String, String), Verdict>>>);
+
+impl Verdicts {
+    fn observe(&self, file: &str, event: &AskEvent) {
+        let mut verdicts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut set = |id: &str, verdict| {
+            verdicts.insert((file.to_owned(), id.to_owned()), verdict);
+        };
+        match event {
+            AskEvent::Model { model } => {
+                model.questions.iter().for_each(|open| set(&open.id, Verdict::Unknown))
+            }
+            AskEvent::Verdict { answer } => set(&answer.id, answer.verdict),
+            _ => {}
+        }
+    }
+
+    /// Prints them to standard error, since standard output may be meant for the report.
+    fn print(&self, overrun: &Overrun) -> io::Result<Exit> {
+        for ((file, id), verdict) in &*self.0.lock().unwrap_or_else(PoisonError::into_inner) {
+            writeln!(io::stderr(), "{file}: {:<8}  {id}", verdict.word())?;
+        }
+        overrun.explain();
+        Ok(overrun.exit())
+    }
 }
 
 /// Runs the command.
@@ -42,7 +75,10 @@ pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<
     files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
     let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
     let format = arguments.format();
-    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved, open: 0 };
+    let verdicts = Verdicts::default();
+    let shared = verdicts.clone();
+    supervisor::on_overrun(move |overrun| shared.print(overrun));
+    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved, open: 0, verdicts };
     let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
     writer.open = examples.len();
     let count = plural(examples.len(), "model");
@@ -142,10 +178,12 @@ impl Writer<'_> {
             None => supervisor::budget().within(TIME_PER_PROPERTY),
         };
         let reported = watch.run(&source.name, |_| {
-            Reported::of(example, &budget).map(|reported| match self.format {
-                ReportFormat::Html => reported.illustrated(&budget),
-                ReportFormat::Markdown => reported,
-            })
+            Reported::of(example, &budget, &|event| self.verdicts.observe(&source.name, event)).map(
+                |reported| match self.format {
+                    ReportFormat::Html => reported.illustrated(&budget),
+                    ReportFormat::Markdown => reported,
+                },
+            )
         });
         reported.map_err(|refusal| self.problem(&format!("{}: {refusal}", source.name))).ok()
     }

@@ -83,15 +83,23 @@ impl Report {
 
 impl Reported {
     /// Answers every question, each within a `budget` of its own. A model with errors has its diagnostics alone.
+    /// `observe` sees each event as it happens.
     ///
     /// # Errors
     /// As [`ask`](super::ask()).
-    pub fn of(example: Example, budget: &dyn Fn() -> Budget) -> Result<Self, Refusal> {
+    pub fn of(
+        example: Example,
+        budget: &dyn Fn() -> Budget,
+        observe: &(dyn Fn(&AskEvent) + Sync),
+    ) -> Result<Self, Refusal> {
         let model = example.model.clone();
         let about = super::model(&ModelRequest { model: model.clone() }, &budget())?;
         let (sender, events) = mpsc::channel();
         let request = AskRequest { model, questions: None, evidence: None, time_limit: None };
-        super::ask(&request, budget, &|event| drop(sender.send(event)))?;
+        super::ask(&request, budget, &|event| {
+            observe(&event);
+            drop(sender.send(event));
+        })?;
         let (mut verdicts, mut answers) = (Vec::new(), Vec::new());
         for event in events.try_iter() {
             match event {

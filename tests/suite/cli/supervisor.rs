@@ -172,6 +172,15 @@ fn a_checked_verdict_survives_although_its_report_is_incomplete() {
 }
 
 #[test]
+fn a_report_that_cannot_be_finished_prints_its_verdicts() {
+    let stuck = pipe(&folder("supervisor-report"), "report.md");
+    let call = |limit: &str| run(&["report", MUX, "--output", &stuck, "--time-limit", limit]);
+    let line = format!("{MUX}: proved    deadlock\n");
+    let errors = with_enough_time(call, |run| run.errors.contains(&line)).errors_of(3);
+    assert!(errors.contains(&line) && errors.contains("the time limit was reached"), "{errors}");
+}
+
+#[test]
 fn memory_is_limited_where_no_budget_is_checked() {
     let errors = run(&["certify", MUX, "/dev/zero", "--memory-limit", "50"]).errors_of(3);
     assert!(errors.contains("the memory limit was reached"), "{errors}");
@@ -188,7 +197,7 @@ fn without_a_limit_the_available_memory_is_the_limit() {
 
 #[test]
 fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
-    let call = ["draw", MUX, "--size", "150", "--json", "--time-limit", "0.5"];
+    let call = ["emit", MUX, "--as", "pnml", "--size", "200", "--time-limit", "0.5"];
     let mut child = command(&call).spawn().unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(3));
 }
