@@ -61,6 +61,8 @@ use std::io::{self, Write};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches};
 
+use paramcheck_text::printable;
+
 use args::{Arguments, Command};
 use console::Console;
 use exit::Exit;
@@ -93,7 +95,7 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
     let command = Arguments::command().color(color.for_clap());
     let arguments = order::command_first(arguments, &command);
     let mut called = None;
-    let parsed = command.try_get_matches_from(arguments).and_then(|matches| {
+    let parsed = parse(command, arguments).and_then(|matches| {
         called = matches.subcommand_name().map(str::to_owned);
         Arguments::from_arg_matches(&matches)
     });
@@ -111,6 +113,14 @@ pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
     let exit = finish(result, &mut console);
     supervisor::finished(exit);
     exit
+}
+
+/// Parses the arguments. An error quotes them with their control characters escaped, since they may be file names.
+fn parse(mut command: clap::Command, arguments: Vec<OsString>) -> Result<clap::ArgMatches, clap::Error> {
+    command.try_get_matches_from_mut(&arguments).map_err(|error| {
+        let escaped = arguments.iter().map(|argument| printable::escape(&argument.to_string_lossy()));
+        command.try_get_matches_from(escaped).err().unwrap_or(error)
+    })
 }
 
 /// Runs the command under the supervisor.

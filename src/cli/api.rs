@@ -27,7 +27,7 @@ pub(super) fn run(arguments: &ApiArguments) -> Exit {
     let open = OpenProperties::default();
     let shared = Arc::clone(&open);
     supervisor::on_overrun(move |overrun| {
-        for id in &*shared.lock().unwrap_or_else(PoisonError::into_inner) {
+        for id in overrun.while_printable(&*shared.lock().unwrap_or_else(PoisonError::into_inner)) {
             print(&AskEvent::Verdict { answer: page::Answer::stopped(id, overrun.stop) });
         }
         print(&Refusal::new(overrun.stop).help("`paramcheck serve` takes --time-limit and --memory-limit"));

@@ -8,6 +8,7 @@ mod rcheck;
 
 use std::io::{self, BufReader};
 use std::process::Command;
+use std::time::Duration;
 
 use paramcheck::report::alone::{self, NoVerdict, STYLE, Words};
 use paramcheck::report::live::LiveQuestion;
@@ -36,7 +37,7 @@ pub(super) fn run(arguments: &LspArguments, console: &mut Console) -> Exit {
     let time_limit = arguments.time_limit.unwrap_or(Settings::default().time_limit);
     let memory_limit = arguments.memory_limit;
     let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
-    let job = move || {
+    let job = move |time_limit: Duration| {
         let mut command = Command::new(&program);
         command.arg("lsp-job").arg(format!("--time-limit={}", time_limit.as_secs_f64()));
         command.args(memory_limit.map(|mebibytes| format!("--memory-limit={mebibytes}")));

@@ -62,10 +62,12 @@ impl Verdicts {
 
     /// Prints them to standard error, since standard output may be meant for the report.
     fn print(&self, overrun: &Overrun) -> io::Result<Exit> {
-        for ((file, id), verdict) in &*self.0.lock().unwrap_or_else(PoisonError::into_inner) {
+        for ((file, id), verdict) in
+            overrun.while_printable(&*self.0.lock().unwrap_or_else(PoisonError::into_inner))
+        {
             writeln!(io::stderr(), "{file}: {:<8}  {id}", verdict.word())?;
         }
-        overrun.explain();
+        overrun.explain(None);
         Ok(overrun.exit())
     }
 }

@@ -10,6 +10,7 @@ mod shard;
 
 pub(super) use shard::cut_sizes;
 
+use std::collections::VecDeque;
 use std::fmt::{Debug, Display};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -74,8 +75,13 @@ impl<'a, F: Serializable, R: Serializable> Session<'a, F, R> {
             console.keep_diagnostics();
         }
         let prefix = if is_quiet { "" } else { "  " }.to_owned();
-        let record =
-            Record { document: Document::new(command), pending: Vec::new(), prefix, exit: Exit::AllProved };
+        let record = Record {
+            document: Document::new(command),
+            pending: Vec::new(),
+            later_files: VecDeque::new(),
+            prefix,
+            exit: Exit::AllProved,
+        };
         let record = Arc::new(RwLock::new(record));
         let (shared, color) = (Arc::clone(&record), console.output_color());
         supervisor::on_overrun(move |overrun| {
@@ -155,6 +161,7 @@ impl<'a, F: Serializable, R: Serializable> Session<'a, F, R> {
         self.file_diagnostics();
         let mut record = self.record_mut();
         record.pending.clear();
+        record.later_files.pop_front();
         supervisor::PROGRESS.clear_outcomes();
         record.document.begin(file);
     }
@@ -391,6 +398,7 @@ pub(super) fn each_file<F: Serializable, R: Serializable>(
     if let Some((shard, options)) = call.shard.clone() {
         session.be_shard(shard, call.files.len(), options)?;
     }
+    session.record_mut().later_files = call.files.iter().map(|path| files::name(path)).collect();
     for path in call.files {
         session.begin(files::name(path));
         if call.style.is_quiet && call.files.len() > 1 {

@@ -110,6 +110,8 @@ pub(super) fn restart(limits: LimitArguments) {
 
 fn catch_signals() -> io::Result<()> {
     let Signals { any, ctrl_c, terminate } = &*SIGNALS;
+    // With a handler, exceeding `ulimit -f` is an ordinary write error and leaves no temporary file.
+    signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default())?;
     for (signal, flag) in [(SIGINT, ctrl_c), (SIGHUP, terminate), (SIGTERM, terminate)] {
         if signal != SIGHUP || !is_ignored(SIGHUP) {
             signal_hook::flag::register(signal, Arc::clone(flag))?;
@@ -221,8 +223,8 @@ impl Watch {
 pub(super) struct Overrun {
     /// The limit that was reached.
     pub stop: Stop,
-    /// The time at which long output should be cut short, so that it can still be completed.
-    pub print_until: Instant,
+    /// The time at which long lists are cut short, so that the output can still be completed.
+    print_until: Instant,
 }
 
 impl Overrun {
@@ -231,18 +233,28 @@ impl Overrun {
         if self.stop == Stop::Interrupted { Exit::Interrupted } else { Exit::Unknown }
     }
 
+    /// The first of `items`, as many as there is time to print.
+    pub(super) fn while_printable<T>(&self, items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+        /// This many are printed however late it is.
+        const MIN_ITEMS: usize = 200;
+        let in_time = |(count, _): &(usize, T)| *count < MIN_ITEMS || Instant::now() < self.print_until;
+        items.into_iter().enumerate().take_while(in_time).map(|(_, item)| item)
+    }
+
     /// The diagnostic for a command that has no property to report as unknown.
     pub(super) fn diagnostic(&self) -> Diagnostic {
         let help = paramcheck::report::text::after_limit(self.stop.word());
         files::plain(&TOO_LARGE, format!("{}; the result is unknown", self.stop)).help(help)
     }
 
-    /// Prints [`Overrun::diagnostic`] to standard error. A signal needs no explanation.
-    pub(super) fn explain(&self) {
+    /// Prints [`Overrun::diagnostic`] to standard error, about `file` if there is one. A signal needs no
+    /// explanation.
+    pub(super) fn explain(&self, file: Option<&str>) {
         if self.stop != Stop::Interrupted {
             let Diagnostic { code, message, help, .. } = self.diagnostic();
             let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
-            let _ = write!(io::stderr(), "error[{}]: {message}\n{help}", code.id);
+            let file = file.map(|file| format!("{file}: ")).unwrap_or_default();
+            let _ = write!(io::stderr(), "error[{}]: {file}{message}\n{help}", code.id);
         }
     }
 }
@@ -372,7 +384,7 @@ fn end(overrun: &Overrun) -> ! {
     let printed = match &*lock(&EPILOGUE) {
         Some(epilogue) => epilogue(overrun),
         None => {
-            overrun.explain();
+            overrun.explain(None);
             Ok(without_results)
         }
     };

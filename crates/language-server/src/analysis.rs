@@ -55,13 +55,18 @@ pub(crate) struct Question {
 }
 
 impl Analysis {
+    /// The analysis of a document that is too expensive to analyze: one diagnostic with this `message`.
+    pub(crate) fn skipped(message: String, language: Language) -> Self {
+        let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
+            .help("it is not analyzed in the editor: run `paramcheck` on the file");
+        Analysis { diagnostics: vec![too_large], ..Analysis::new("", language) }
+    }
+
     /// Reads a text.
     pub(crate) fn new(text: &str, language: Language) -> Self {
         if text.len() > MAX_DOCUMENT_BYTES {
             let message = format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20);
-            let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
-                .help("it is not analyzed in the editor: run `paramcheck` on the file");
-            return Analysis { diagnostics: vec![too_large], ..Analysis::new("", language) };
+            return Analysis::skipped(message, language);
         }
         let (words, comments) = words(text, language);
         if language == Language::Labs {

@@ -12,6 +12,7 @@ use paramcheck_text::source::Span;
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::Analysis;
+use crate::job::Jobs;
 use crate::positions::{Encoding, Lines};
 
 /// The language of a document.
@@ -76,14 +77,22 @@ pub(crate) struct Document {
     pub(crate) text: Arc<str>,
     pub(crate) lines: Lines,
     encoding: Encoding,
+    jobs: Jobs,
     analysis: Option<Arc<Analysis>>,
 }
 
 impl Document {
     /// A document as the editor opens it.
-    pub(crate) fn new(uri: String, language: Language, version: i32, text: &str, encoding: Encoding) -> Self {
+    pub(crate) fn new(
+        uri: String,
+        language: Language,
+        version: i32,
+        text: &str,
+        encoding: Encoding,
+        jobs: Jobs,
+    ) -> Self {
         let lines = Lines::new(text, encoding);
-        Document { uri, language, version, text: Arc::from(text), lines, encoding, analysis: None }
+        Document { uri, language, version, text: Arc::from(text), lines, encoding, jobs, analysis: None }
     }
 
     /// Applies changes, one after the other.
@@ -106,8 +115,14 @@ impl Document {
 
     /// What the text means.
     pub(crate) fn analysis(&mut self) -> Arc<Analysis> {
-        let analysis =
-            self.analysis.take().unwrap_or_else(|| Arc::new(Analysis::new(&self.text, self.language)));
+        let analysis = self.analysis.take().unwrap_or_else(|| {
+            Arc::new(match self.jobs.try_analysis(&self.text, self.language) {
+                Ok(()) => Analysis::new(&self.text, self.language),
+                Err(reason) => {
+                    Analysis::skipped(format!("the document is too complex ({reason})"), self.language)
+                }
+            })
+        });
         self.analysis = Some(Arc::clone(&analysis));
         analysis
     }

@@ -4,9 +4,13 @@
 //! `{"stopped":"time"}` (or `"memory"`, `"interrupted"`) if it was stopped from outside. The server keeps the
 //! child's standard input open, and the child must exit when it is closed. So no child outlives the server, even
 //! if the server is killed.
+//!
+//! The server needs the analysis of a document in its own memory. A child tries it first ([`Jobs::try_analysis`]), so
+//! that a document whose analysis exceeds the limits never reaches the server.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -30,17 +34,39 @@ pub struct Job {
     pub(crate) name: String,
     pub(crate) language: Language,
     pub(crate) text: String,
-    /// The index of the property.
-    pub(crate) property: usize,
+    /// The index of the property; `None` to only analyze the document.
+    pub(crate) property: Option<usize>,
 }
 
 impl Job {
-    /// Reads the document and calls `decide` with its system and the index of the property. `None` means a bug.
+    /// Reads the document and calls `decide` with its system and the index of the property. `None` means a bug,
+    /// unless the job has no property.
     pub fn run(&self, decide: impl FnOnce(&Subject<'_>, usize) -> Option<Answer>) -> Option<Answer> {
         let analysis = Analysis::new(&self.text, self.language);
-        let mut answer = analysis.with_subject(&self.name, |subject| decide(subject, self.property))?;
+        let property = self.property?;
+        let mut answer = analysis.with_subject(&self.name, |subject| decide(subject, property))?;
         answer.steps.truncate(MAX_STEPS);
         Some(answer)
+    }
+}
+
+/// The time limit for analyzing a document.
+const ANALYSIS_TIME_LIMIT: Duration = Duration::from_secs(10);
+
+/// Builds the command of a child process with the given time limit.
+#[derive(Clone)]
+pub(crate) struct Jobs(pub(crate) Arc<dyn Fn(Duration) -> Command + Send + Sync>);
+
+impl Jobs {
+    /// Analyzes a document in a child process.
+    ///
+    /// # Errors
+    /// The reason why the analysis did not finish.
+    pub(crate) fn try_analysis(&self, text: &str, language: Language) -> Result<(), String> {
+        let job = Job { name: String::new(), language, text: text.to_owned(), property: None };
+        // If no child can be started, the size limits of the analysis are the only protection.
+        let Ok((_process, pipes)) = Process::start(self.0(ANALYSIS_TIME_LIMIT)) else { return Ok(()) };
+        pipes.decide(&job, ANALYSIS_TIME_LIMIT).map_or(Ok(()), |unknown| Err(unknown.title))
     }
 }
 
@@ -119,8 +145,12 @@ mod tests {
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
         // More than a pipe holds, and no script reads it.
-        let job =
-            Job { name: String::new(), language: Language::Ccs, text: " ".repeat(1 << 20), property: 0 };
+        let job = Job {
+            name: String::new(),
+            language: Language::Ccs,
+            text: " ".repeat(1 << 20),
+            property: Some(0),
+        };
         Some(pipes.decide(&job, time_limit)?.title.split(" (").next()?.to_owned())
     }
 

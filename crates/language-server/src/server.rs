@@ -24,6 +24,7 @@ use serde_json::Value;
 
 use crate::diagnostics::diagnostics;
 use crate::document::{Document, Language};
+use crate::job::Jobs;
 use crate::positions::Encoding;
 use crate::transport::{Incoming, Outgoing, read};
 use crate::worker::Worker;
@@ -64,7 +65,7 @@ type Answered = Result<Value, (ErrorCode, String)>;
 
 /// Serves one editor, until it says `exit` or its stream ends.
 ///
-/// `job_command` builds the command that decides one property; see [`Job`](crate::Job). No such process is left
+/// `job_command` builds the command of a job with a given time limit; see [`Job`](crate::Job). No such process is left
 /// when this function returns.
 ///
 /// # Errors
@@ -72,11 +73,14 @@ type Answered = Result<Value, (ErrorCode, String)>;
 pub fn serve(
     input: impl BufRead + Send + 'static,
     output: impl Write + Send + 'static,
-    job_command: impl Fn() -> Command + Send + 'static,
+    job_command: impl Fn(Duration) -> Command + Send + Sync + 'static,
     settings: Settings,
 ) -> Result<(), String> {
     let outgoing = Arc::new(Outgoing::new(output));
-    let worker = Worker::start(job_command, Arc::clone(&outgoing), settings.time_limit);
+    let jobs = Jobs(Arc::new(job_command));
+    let Jobs(command) = jobs.clone();
+    let worker =
+        Worker::start(move || command(settings.time_limit), Arc::clone(&outgoing), settings.time_limit);
     let (sender, receiver) = mpsc::channel();
     // The end of the program ends its wait for the next message.
     let spawned = thread::Builder::new().spawn(move || {
@@ -99,6 +103,7 @@ pub fn serve(
         waiting: Vec::new(),
         outgoing,
         worker,
+        jobs,
         explain: settings.explain,
     };
     loop {
@@ -139,6 +144,7 @@ struct Server {
     waiting: Vec<Uri>,
     outgoing: Arc<Outgoing>,
     worker: Worker,
+    jobs: Jobs,
     /// What a word of the field means.
     explain: fn(&str) -> Option<String>,
 }
@@ -200,7 +206,14 @@ impl Server {
         let name = opened.uri.as_str().to_owned();
         let Some(language) = Language::of(&opened.language_id, &name) else { return };
         self.worker.cancel(&name);
-        let document = Document::new(name.clone(), language, opened.version, &opened.text, self.encoding);
+        let document = Document::new(
+            name.clone(),
+            language,
+            opened.version,
+            &opened.text,
+            self.encoding,
+            self.jobs.clone(),
+        );
         self.documents.insert(name, document);
         self.waiting.push(opened.uri);
     }

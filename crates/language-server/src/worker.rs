@@ -108,7 +108,7 @@ impl Worker {
                 name: document.name().to_owned(),
                 language: *language,
                 text: text.to_string(),
-                property: 0,
+                property: Some(0),
             };
             state.jobs.push_back((uri.clone(), job));
             self.0.wake.notify_one();
@@ -149,10 +149,11 @@ fn run_next_job(shared: &Shared, command: Command) {
         Err(error) => Some(Answer::unknown(&format!("cannot start a process to decide it: {error}"))),
     };
     let Some(Answers { given, .. }) = state.answers.get_mut(&uri) else { return };
-    let Some([result, later @ ..]) = given.get_mut(job.property..) else { return };
+    let Some(property) = job.property else { return };
+    let Some([result, later @ ..]) = given.get_mut(property..) else { return };
     *result = answer.map_or(Given::Nothing, |answer| Given::Answer(Arc::new(answer)));
     if !later.is_empty() {
-        state.jobs.push_back((uri, Job { property: job.property + 1, ..job }));
+        state.jobs.push_back((uri, Job { property: Some(property + 1), ..job }));
     }
     if state.is_refreshing {
         state.refreshes += 1;

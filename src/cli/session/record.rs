@@ -1,7 +1,7 @@
 //! The results of a session so far, and how they are printed when the supervisor ends the process.
 
+use std::collections::VecDeque;
 use std::io::{self, BufWriter, Write};
-use std::time::Instant;
 
 use itertools::Itertools;
 use serde::ser::SerializeMap;
@@ -45,6 +45,8 @@ pub(super) struct Record<F, R> {
     pub document: Document<F, R>,
     /// The properties of the current file that have no result in `document` yet.
     pub pending: Vec<Pending>,
+    /// The files of the call that have not been begun.
+    pub later_files: VecDeque<String>,
     /// The text before a verdict in a line.
     pub prefix: String,
     /// The most urgent exit code so far.
@@ -58,15 +60,20 @@ impl<F: Serializable, R: Serializable> Record<F, R> {
         let width = columns::width(self.pending.iter().map(|one| one.name.as_str()), columns::NAMES);
         let limit = text::summary_of_reason(overrun.stop.word());
         let mut output = BufWriter::new(io::stdout().lock());
-        for property in &self.pending {
+        for property in overrun.while_printable(&self.pending) {
             let verdict = property.verdict();
             let note =
                 if verdict == Answer::Unknown { limit } else { &format!("({limit} {WITHOUT_DETAILS})") };
             writeln!(output, "{}{}  {:<width$}  {note}", self.prefix, style.verdict(verdict), property.name)?;
         }
         output.flush()?;
-        if self.pending.is_empty() {
-            overrun.explain();
+        if self.document.files.is_empty() {
+            overrun.explain(None);
+        }
+        let current =
+            self.document.files.last().filter(|_| self.pending.is_empty()).map(|report| &report.file);
+        for file in overrun.while_printable(current.into_iter().chain(&self.later_files)) {
+            overrun.explain(Some(file));
         }
         Ok(self.exit_after(overrun))
     }
@@ -76,13 +83,16 @@ impl<F: Serializable, R: Serializable> Record<F, R> {
         let mut output = BufWriter::new(io::stdout().lock());
         let mut serializer = serde_json::Serializer::pretty(&mut output);
         let Document { schema_version, tool, command, files, .. } = &self.document;
-        let mut files = serde_json::to_value(files)?;
-        let current = files.as_array_mut().and_then(|files| files.last_mut());
-        if let Some(Value::Array(diagnostics)) = current.map(|file| &mut file["diagnostics"])
+        let mut files: Vec<Value> = files.iter().map(serde_json::to_value).try_collect()?;
+        let stopped = serde_json::to_value(json::diagnostic(&overrun.diagnostic(), None))?;
+        if let Some(Value::Array(diagnostics)) = files.last_mut().map(|file| &mut file["diagnostics"])
             && self.pending.is_empty()
         {
-            diagnostics.push(serde_json::to_value(json::diagnostic(&overrun.diagnostic(), None))?);
+            diagnostics.push(stopped.clone());
         }
+        let unread =
+            |file| json!({ "file": file, "system": null, "statistics": null, "diagnostics": [stopped] });
+        files.extend(overrun.while_printable(&self.later_files).map(unread));
         let mut document = serializer.serialize_map(None)?;
         document.serialize_entry("schema_version", schema_version)?;
         document.serialize_entry("tool", tool)?;
@@ -106,7 +116,7 @@ fn reason(stop: Stop) -> Value {
     json!({ "code": stop.word(), "text": stop.to_string(), "at": null })
 }
 
-/// The reported results, as many as there is time to print, followed by the pending ones.
+/// The reported results and then the pending ones, as many as there is time to print.
 struct Results<'a, F, R> {
     record: &'a Record<F, R>,
     overrun: &'a Overrun,
@@ -115,18 +125,13 @@ struct Results<'a, F, R> {
 impl<F, R: Serialize> Serialize for Results<'_, F, R> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         use serde::ser::SerializeSeq;
-        /// This many results are printed however late it is.
-        const MIN_RESULTS: usize = 1000;
         let Record { document, pending, .. } = self.record;
         let mut results = serializer.serialize_seq(None)?;
-        for (count, result) in document.results.iter().enumerate() {
-            if count >= MIN_RESULTS && Instant::now() > self.overrun.print_until {
-                break;
-            }
+        for result in self.overrun.while_printable(&document.results) {
             results.serialize_element(result)?;
         }
         let file = document.files.last().map(|report| &report.file);
-        for property in pending {
+        for property in self.overrun.while_printable(pending) {
             let verdict = property.verdict();
             let reason = (verdict == Answer::Unknown).then(|| reason(self.overrun.stop));
             let result =

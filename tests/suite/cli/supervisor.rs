@@ -155,12 +155,13 @@ fn pipe(folder: &Path, name: &str) -> String {
 #[test]
 fn results_of_earlier_files_survive() {
     let stuck = pipe(&folder("supervisor-files"), "stuck.rs");
-    let call = |limit: &str| run(&[MUX, &stuck, "--error", "lost", "--json", "--time-limit", limit]);
+    let call = |limit: &str| run(&[MUX, &stuck, HERMAN, "--error", "lost", "--json", "--time-limit", limit]);
     let run = with_enough_time(call, |run| run.output.contains("\"proved\""));
     let document: Value = serde_json::from_str(&run.output_of(3)).unwrap();
     assert_eq!(document["stopped"]["code"], "time-limit");
     assert_eq!(document["results"][0]["verdict"], "proved");
     assert_eq!(document["files"][1]["diagnostics"][0]["code"], "E0504");
+    assert_eq!(document["files"][2]["file"], HERMAN);
 }
 
 #[test]
@@ -178,6 +179,25 @@ fn a_report_that_cannot_be_finished_prints_its_verdicts() {
     let line = format!("{MUX}: proved    deadlock\n");
     let errors = with_enough_time(call, |run| run.errors.contains(&line)).errors_of(3);
     assert!(errors.contains(&line) && errors.contains("the time limit was reached"), "{errors}");
+}
+
+#[test]
+fn a_document_with_very_many_open_properties_is_well_formed() {
+    let errors: String = (0..60_000).map(|number| format!("error e{number} = #busy >= 2;\n")).collect();
+    let model = file(&folder("supervisor-many"), "many.rs", format!("{}{errors}", super::RING));
+    // `run` checks the document against the schema.
+    let run = run(&[&model, "--json", "--time-limit", "1"]);
+    assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}", run.errors);
+}
+
+#[test]
+fn a_file_size_limit_leaves_no_temporary_file() {
+    let folder = folder("supervisor-file-size");
+    let mut shell = Command::new("sh");
+    shell.args(["-c", r#"ulimit -f 1 && exec "$0" draw "$1" --output "$2/out.svg""#]);
+    shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX]).arg(&folder).current_dir(env!("CARGO_MANIFEST_DIR"));
+    assert!(super::finish(shell).errors_of(2).contains("cannot write"));
+    assert_eq!(fs::read_dir(folder).unwrap().count(), 0);
 }
 
 #[test]

@@ -281,3 +281,12 @@ fn a_formula_on_the_command_line_is_quoted_on_one_line() {
     let output = run(&["verify", &path, "--size", "2", "--ltl", &formula, "--quiet"]).output_of(0);
     assert!(output.lines().count() == 1 && !output.contains("FORGED"), "{output}");
 }
+
+#[test]
+fn a_file_name_that_looks_like_an_option_forges_no_line() {
+    let errors = run(&["--x\u{9b}\nFORGED"]).errors_of(2);
+    assert!(
+        errors.contains("FORGED") && !errors.contains("\nFORGED") && !errors.contains('\u{9b}'),
+        "{errors}"
+    );
+}

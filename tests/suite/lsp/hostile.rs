@@ -38,6 +38,18 @@ fn an_oversized_document_is_not_analyzed() {
     editor.end();
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn a_document_whose_analysis_exceeds_the_memory_limit_is_not_analyzed() {
+    let mut editor = Editor::start(&["--memory-limit", "30"]);
+    let states = itertools::join((0..100_000).map(|number| format!("s{number}")), ", ");
+    let diagnostics =
+        editor.open("m.rws", &format!("component A {{ states {states}; init s0; }}\nM() <- new a . (A(a));"));
+    assert_eq!(Vec::from_iter(diagnostics.iter().map(|one| &one["code"])), ["E0003"]);
+    assert!(diagnostics[0]["message"].as_str().unwrap().contains("memory limit"), "{diagnostics:?}");
+    editor.end();
+}
+
 #[test]
 fn properties_and_diagnostics_are_limited() {
     let mut editor = Editor::start(&[]);

@@ -158,6 +158,20 @@ fn what_is_nested_as_deep_as_may_be_has_a_meaning() {
 }
 
 #[test]
+fn copies_of_guard_arguments_count_towards_the_size_limit() {
+    for (ty, first, doubled) in [("int", "v > 0", "v + v"), ("bool", "v", "v & v"), ("bool", "v", "v <-> !v")]
+    {
+        let guards = (0..50).map(|n| format!("guard g{}(v : {ty}) := g{n}({doubled});\n", n + 1));
+        let text = format!(
+            "message-structure: M : bool\nguard g0(v : {ty}) := {first};\n{}\
+             agent A repeat: ( {{true}} *! (true)()[] )\nsystem = A(one, true)",
+            guards.collect::<String>()
+        );
+        assert_eq!(codes(&text), [paramcheck_text::diagnostic::codes::rcheck::meaning::TOO_LARGE.id]);
+    }
+}
+
+#[test]
 fn an_agent_that_nobody_asks_need_not_relabel() {
     let text = |system: &str| {
         format!(

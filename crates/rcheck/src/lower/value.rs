@@ -124,7 +124,12 @@ impl<'f, S: Scope> Maker<'_, 'f, S> {
             ExprKind::Truth(truth) => Value::new(Term::Constant(i64::from(*truth)), Type::Bool),
             ExprKind::Number(number) => Value::new(Term::Constant(*number), Type::Range(*number, *number)),
             ExprKind::Name(name) => match arguments.and_then(|arguments| arguments.get(name.as_str())) {
-                Some(argument) => argument.clone(),
+                Some(argument) => {
+                    // Every use copies the argument, so nested guards can double its size again and again.
+                    let mut copy = argument.clone();
+                    context.nodes += size(&mut copy.term);
+                    copy
+                }
                 None => self.scope.name(context, name, expr.span, arguments.is_some())?,
             },
             ExprKind::Property(name) => self.scope.property(context, name, expr.span)?,
@@ -345,6 +350,11 @@ fn comparison(operator: Operator) -> Option<Comparison> {
         Operator::AtLeast => Comparison::AtLeast,
         _ => return None,
     })
+}
+
+/// The number of nodes of a term.
+fn size<A>(term: &mut Term<A>) -> usize {
+    1 + term.operands_mut().into_iter().map(size).sum::<usize>()
 }
 
 fn too_large<T>(context: &mut Context<'_>, span: Span) -> Option<T> {
