@@ -32,7 +32,7 @@ use super::exit::Exit;
 use super::{Failure, files};
 
 /// The time that a command gets to end by itself after the time limit or a signal. Checking evidence may take the
-/// first half of it.
+/// first three quarters of it.
 const GRACE: Duration = Duration::from_millis(650);
 /// The time that printing may take after the grace period. Together they stay below one second.
 const PRINTING: Duration = Duration::from_millis(250);
@@ -318,7 +318,8 @@ impl Usage {
         };
         if let Some(stop) = overdue(grace).or(above(memory_ceiling)) {
             Action::End(stop)
-        } else if let Some(stop) = overdue(grace / 2).or(above(|limit| limit.midpoint(memory_ceiling(limit))))
+        } else if let Some(stop) =
+            overdue(grace * 3 / 4).or(above(|limit| limit.midpoint(memory_ceiling(limit))))
         {
             Action::StopEvidence(stop)
         } else {

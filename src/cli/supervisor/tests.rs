@@ -13,7 +13,7 @@ fn the_time_limit_escalates_within_a_second() {
     let action = |since_limit| Usage { since_limit, ..Usage::default() }.action();
     assert_eq!(action(None), Action::Continue);
     assert_eq!(action(after(100)), Action::Continue);
-    assert_eq!(action(after(400)), Action::StopEvidence(Stop::Time));
+    assert_eq!(action(after(550)), Action::StopEvidence(Stop::Time));
     assert_eq!(action(Some(Duration::from_secs(1) - PRINTING - MAX_POLL)), Action::End(Stop::Time));
 }
 

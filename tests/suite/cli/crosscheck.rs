@@ -58,7 +58,7 @@ fn limits_end_it_early() {
 #[cfg(target_os = "linux")]
 #[test]
 fn memory_runs_out() {
-    let text = run(&["crosscheck", HERMAN, "--max-size", "20", "--memory-limit", "1"]).output_of(3);
+    let text = run(&["crosscheck", HERMAN, "--max-size", "20", "--memory-limit", "10"]).output_of(3);
     assert!(text.contains("only: the memory limit was reached"), "{text}");
 }
 

@@ -113,7 +113,7 @@ fn no_time_at_all() {
 #[cfg(target_os = "linux")]
 #[test]
 fn memory_runs_out() {
-    let words = ["instances", "-", "--size", "25", "--memory-limit", "1"];
+    let words = ["instances", "-", "--size", "25", "--memory-limit", "10"];
     let text = run_with(&words, CHOICES).output_of(3);
     assert!(text.contains("ended while counting size 25: the memory limit was reached"), "{text}");
 }

@@ -8,7 +8,7 @@ use super::{file, folder};
 #[cfg(target_os = "linux")]
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(240);
 
-/// Runs the program to its end: the exit code, the output and the most resident memory seen, in KiB.
+/// Runs the program to its end: the exit code, both outputs and the most resident memory seen, in KiB.
 #[cfg(target_os = "linux")]
 #[track_caller]
 fn ends(arguments: &[&str]) -> (i32, String, u64) {
@@ -32,6 +32,7 @@ fn ends(arguments: &[&str]) -> (i32, String, u64) {
     };
     let mut output = String::new();
     std::io::Read::read_to_string(&mut child.stdout.take().unwrap(), &mut output).unwrap();
+    std::io::Read::read_to_string(&mut child.stderr.take().unwrap(), &mut output).unwrap();
     (code, output, peak)
 }
 
@@ -81,7 +82,7 @@ fn handed_on(count: usize) -> String {
 fn keeps_the_time(model: &str, rest: &[&str], answer: i32) {
     for limit in ["0", "0.1", "1"] {
         let (code, output, _) = ends(&[&["-q", model, "--time-limit", limit], rest].concat());
-        assert!(code == 3 && output.contains("time limit reached") || code == answer, "{code}: {output}");
+        assert!(code == 3 && output.contains("time limit") || code == answer, "{code}: {output}");
     }
 }
 

@@ -107,6 +107,8 @@ pub struct Exploration<S> {
 /// A state of a trace, and the action that leads there (none for the first).
 pub(crate) type Step<S> = (Option<u32>, S);
 
+/// The time for visiting the states that were found when a call is stopped.
+const LAST_VISIT: std::time::Duration = std::time::Duration::from_millis(100);
 /// Into how many parts a batch is divided: as many threads can make successors.
 const LANES: usize = 32;
 /// Successors that a batch should have, at least in a search with several shards, at most in one with one.
@@ -373,7 +375,14 @@ where
     /// When the budget ended, or the memory: visits the states found that were not visited, for a moment at
     /// most. Returns why the search ended.
     fn judge_found(&mut self, stop: Stop) -> End {
-        self.budget = self.budget.for_evidence();
+        let evidence = self.budget.for_evidence();
+        // A call ends soon after its limit, and the counterexamples found so far must still be replayed. A time limit
+        // leaves more room the longer it is.
+        self.budget = match (self.budget.begin, stop) {
+            (Some(begin), Stop::Time) => evidence.within(LAST_VISIT + begin.elapsed() / 50),
+            (Some(_), Stop::Interrupted) => evidence.within(LAST_VISIT),
+            _ => evidence,
+        };
         // What was made and not taken in is lost; its memory is not needed any more either.
         for lane in &mut self.lanes {
             lane.buckets = Vec::new();
