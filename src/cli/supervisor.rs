@@ -27,6 +27,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
 
+use self::memory::Resident;
 use super::args::LimitArguments;
 use super::exit::Exit;
 use super::{Failure, files};
@@ -283,6 +284,8 @@ struct Usage {
     is_urgent: bool,
     /// Resident memory, in bytes.
     resident: u64,
+    /// The part of `resident` that is mapped from files, above all the program's code.
+    mapped: u64,
     /// The memory limit, in bytes.
     memory_limit: Option<u64>,
 }
@@ -316,7 +319,9 @@ impl Usage {
         let above = |bound: fn(u64) -> u64| {
             self.memory_limit.filter(|limit| self.resident >= bound(*limit)).map(|_| Stop::Memory)
         };
-        if let Some(stop) = overdue(grace).or(above(memory_ceiling)) {
+        // The program's code alone can exceed a tiny limit. That is no reason to end it abruptly.
+        let is_data = |_: &Stop| Some(self.resident.saturating_sub(self.mapped)) >= self.memory_limit;
+        if let Some(stop) = overdue(grace).or(above(memory_ceiling).filter(is_data)) {
             Action::End(stop)
         } else if let Some(stop) =
             overdue(grace * 3 / 4).or(above(|limit| limit.midpoint(memory_ceiling(limit))))
@@ -345,7 +350,8 @@ fn supervise() {
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));
         // An unknown amount of memory reaches no limit; `start` has rejected `--memory-limit` in that case.
-        let (memory_limit, resident) = (memory_limit(), memory::resident().unwrap_or(0));
+        let (memory_limit, Resident { total: resident, mapped }) =
+            (memory_limit(), Resident::now().unwrap_or_default());
         let run = lock(&RUN);
         let usage = Usage {
             since_limit: run.limits.time_limit.and_then(|limit| (now - run.begin).checked_sub(limit)),
@@ -353,6 +359,7 @@ fn supervise() {
             // Only Ctrl-C counts twice: session and service managers send the other signals in pairs.
             is_urgent: ctrl_c_count > 1 || !run.handles_signals,
             resident,
+            mapped,
             memory_limit,
         };
         let budget = run.budget.clone();

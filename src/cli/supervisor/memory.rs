@@ -4,8 +4,27 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 /// The resident memory of this process, in bytes.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Resident {
+    /// All of it.
+    pub total: u64,
+    /// The part that is mapped from files.
+    pub mapped: u64,
+}
+
+impl Resident {
+    /// Measures it.
+    pub(super) fn now() -> Option<Self> {
+        let status = std::fs::read_to_string("/proc/self/status").ok()?;
+        let bytes = |key| number_in(&status, key).map(|kib| kib * 1024);
+        // Some kernels report only the total.
+        Some(Resident { total: bytes("VmRSS:")?, mapped: bytes("RssFile:").unwrap_or(0) })
+    }
+}
+
+/// The total of [`Resident`].
 pub(super) fn resident() -> Option<u64> {
-    number("/proc/self/status", "VmRSS:")?.checked_mul(1024)
+    Some(Resident::now()?.total)
 }
 
 /// The default memory limit, in bytes: two thirds of what this process has or could still get. It falls when other
@@ -41,6 +60,9 @@ fn control_group_limit() -> Option<u64> {
 
 /// The number after `key`, in the first line of the file that starts with `key`.
 fn number(path: impl AsRef<Path>, key: &str) -> Option<u64> {
-    let text = std::fs::read_to_string(path).ok()?;
+    number_in(&std::fs::read_to_string(path).ok()?, key)
+}
+
+fn number_in(text: &str, key: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
 }

@@ -45,6 +45,14 @@ fn memory_escalates_below_the_promised_peak() {
     }
 }
 
+#[test]
+fn code_alone_does_not_end_the_process() {
+    let usage =
+        |mapped| Usage { resident: 40 * MIB, mapped, memory_limit: Some(10 * MIB), ..Usage::default() };
+    assert_eq!(usage(35 * MIB).action(), Action::StopEvidence(Stop::Memory));
+    assert_eq!(usage(30 * MIB).action(), Action::End(Stop::Memory));
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn there_is_a_default_memory_limit() {

@@ -140,7 +140,7 @@ fn strangers_and_bad_requests_are_refused() {
 
 #[test]
 fn a_limit_leaves_the_question_open() {
-    for (limits, word) in [(["0", "100000"], "time"), (["3600", "1"], "memory")] {
+    for (limits, word) in [(["0", "100000"], "time"), (["3600", "10"], "memory")] {
         let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
         let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
         let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["answer"];

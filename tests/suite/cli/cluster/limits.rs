@@ -133,7 +133,7 @@ fn a_limit_before_the_first_round_is_named_by_all() {
         &["explore", "examples/ring.rs", "--size", "4"],
     ] {
         // No machine is so quick, and no process so small.
-        for limit in [["--time-limit", "0.000001"], ["--memory-limit", "10"]] {
+        for limit in [["--time-limit", "0.000001"], ["--memory-limit", "14"]] {
             let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
             for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
                 let run = checked(&call, run);
