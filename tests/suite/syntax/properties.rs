@@ -3,6 +3,7 @@
 use paramcheck_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
 use paramcheck_model::syntax::{format, parse, parse_error_definition, print, same_tree};
 use paramcheck_text::diagnostic::render::render;
+use paramcheck_text::line::with_ending;
 use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelt, lex};
 use paramcheck_text::source::SourceFile;
 use proptest::collection::vec;
@@ -12,9 +13,13 @@ use proptest::test_runner::FileFailurePersistence;
 
 use super::{corpus, generate};
 
-/// The comments of a text.
-fn comments(text: &str) -> Vec<&str> {
-    lex(Rewriting, text).comments.iter().map(|comment| &text[comment.span.start..comment.span.end]).collect()
+/// The comments of a text, with LF for every line ending: `fmt` unifies mixed ones.
+fn comments(text: &str) -> Vec<String> {
+    lex(Rewriting, text)
+        .comments
+        .iter()
+        .map(|comment| with_ending(&text[comment.span.start..comment.span.end], "\n").into_owned())
+        .collect()
 }
 
 /// Checks that formatting loses nothing and is stable.
@@ -27,7 +32,7 @@ pub(super) fn assert_formatted(text: &str, formatted: &str, context: &str) {
     assert_eq!(again, formatted, "{context}\n{text}");
     // Comments keep what they have at the ends of their lines.
     let is_free = comments(text).is_empty();
-    let is_tidy = formatted.lines().all(|line| line == line.trim_end());
+    let is_tidy = with_ending(formatted, "\n").lines().all(|line| line == line.trim_end());
     assert!(!is_free || is_tidy, "{context}\n{formatted:?}");
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_certificate::check::rejection::Fault;
+use paramcheck_certificate::check::rejection::{Fault, Section};
 use paramcheck_certificate::check::{Rejection, check};
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_model::component::{PortId, StateId, TypeId};
@@ -237,12 +237,19 @@ fn checker_refutes(system: &System, formula: &ErrorFormula) -> Option<bool> {
     let mut certificate = Direct::new(system).prove_by(&never, &[], 5_000, &Budget::unlimited())?;
     assert_eq!(check(system, &never, &certificate, &Budget::unlimited()), Ok(()), "{}", certificate.formula);
     certificate.formula = print_formula(system, &error.formula);
+    for case in &mut certificate.cases {
+        case.formula = format!("{} >= 0", case.formula.strip_suffix(" >= 1").unwrap());
+    }
     loop {
         match check(system, &error, &certificate, &Budget::unlimited()) {
             Ok(()) => return Some(true),
-            Err(Rejection::Proof { fault, .. }) => match *fault {
+            Err(Rejection::Proof { section, fault }) => match *fault {
                 Fault::NotRefuted { configuration } => {
-                    drop(certificate.proof.configurations.remove(configuration))
+                    let proof = match section {
+                        Section::Case(case) => &mut certificate.cases[case].proof,
+                        _ => &mut certificate.proof,
+                    };
+                    proof.configurations.remove(configuration);
                 }
                 _ => return Some(false),
             },
