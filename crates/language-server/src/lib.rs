@@ -15,7 +15,7 @@
 //! ```
 //! use paramcheck_language_server::{Settings, serve};
 //!
-//! let job = || std::process::Command::new("my-checker");
+//! let job = |_time_limit| std::process::Command::new("my-checker");
 //! let message = |text: &str| format!("Content-Length: {}\r\n\r\n{text}", text.len());
 //! let input = message(r#"{"jsonrpc":"2.0","id":1,"method":"shutdown"}"#)
 //!     + &message(r#"{"jsonrpc":"2.0","method":"exit"}"#);
