@@ -24,7 +24,7 @@ mod labs;
 
 /// The maximum size of a document that is analyzed. Analysis runs in the server itself, and its time and memory
 /// grow with the text.
-pub(crate) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+const MAX_DOCUMENT_BYTES: usize = 1 << 20;
 /// The maximum number of properties of a document that are decided and shown.
 const MAX_PROPERTIES: usize = 1_000;
 
@@ -60,6 +60,11 @@ impl Analysis {
         let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
             .help("it is not analyzed in the editor: run `paramcheck` on the file");
         Analysis { diagnostics: vec![too_large], ..Analysis::new("", language) }
+    }
+
+    /// Whether this is the result of [`Analysis::skipped`].
+    pub(crate) fn is_skipped(&self) -> bool {
+        matches!(&self.diagnostics[..], [only] if only.code.id == TOO_LARGE.id)
     }
 
     /// Reads a text.

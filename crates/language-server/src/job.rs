@@ -5,8 +5,8 @@
 //! child's standard input open, and the child must exit when it is closed. So no child outlives the server, even
 //! if the server is killed.
 //!
-//! The server needs the analysis of a document in its own memory. A child tries it first ([`Jobs::try_analysis`]), so
-//! that a document whose analysis exceeds the limits never reaches the server.
+//! The server analyzes and formats documents in its own memory. A child tries both first ([`Jobs::try_analysis`]),
+//! so that the server can decline a document that exceeds the limits.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
@@ -20,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::Analysis;
 use crate::answer::{Answer, Subject};
 use crate::document::Language;
+use crate::format::formatted;
 
 /// The time after its limit at which a child is killed. It should have stopped by itself before.
 const GRACE: Duration = Duration::from_secs(1);
@@ -34,7 +35,7 @@ pub struct Job {
     pub(crate) name: String,
     pub(crate) language: Language,
     pub(crate) text: String,
-    /// The index of the property; `None` to only analyze the document.
+    /// The index of the property; `None` to only analyze and format the document.
     pub(crate) property: Option<usize>,
 }
 
@@ -43,14 +44,19 @@ impl Job {
     /// unless the job has no property.
     pub fn run(&self, decide: impl FnOnce(&Subject<'_>, usize) -> Option<Answer>) -> Option<Answer> {
         let analysis = Analysis::new(&self.text, self.language);
-        let property = self.property?;
+        let Some(property) = self.property else {
+            if !analysis.is_skipped() {
+                std::hint::black_box(formatted(&self.text, self.language));
+            }
+            return None;
+        };
         let mut answer = analysis.with_subject(&self.name, |subject| decide(subject, property))?;
         answer.steps.truncate(MAX_STEPS);
         Some(answer)
     }
 }
 
-/// The time limit for analyzing a document.
+/// The time limit for analyzing and formatting a document.
 const ANALYSIS_TIME_LIMIT: Duration = Duration::from_secs(10);
 
 /// Builds the command of a child process with the given time limit.
@@ -58,7 +64,7 @@ const ANALYSIS_TIME_LIMIT: Duration = Duration::from_secs(10);
 pub(crate) struct Jobs(pub(crate) Arc<dyn Fn(Duration) -> Command + Send + Sync>);
 
 impl Jobs {
-    /// Analyzes a document in a child process.
+    /// Analyzes and formats a document in a child process.
     ///
     /// # Errors
     /// The reason why the analysis did not finish.

@@ -60,8 +60,8 @@ enum Phase {
     ShutDown,
 }
 
-/// An answer to a request, or why there is none.
-type Answered = Result<Value, (ErrorCode, String)>;
+/// The result of a request as JSON text, or an error. A [`Value`] would take twenty times as much memory.
+type Answered = Result<String, (ErrorCode, String)>;
 
 /// Serves one editor, until it says `exit` or its stream ends.
 ///
@@ -161,7 +161,7 @@ impl Server {
             (Phase::New, "initialize") => self.initialize(params),
             (_, "shutdown") => {
                 self.phase = Phase::ShutDown;
-                Ok(Value::Null)
+                to_json(Value::Null)
             }
             (Phase::New, _) => Err((ErrorCode::ServerNotInitialized, "`initialize` comes first".to_owned())),
             (Phase::ShutDown, _) => Err((ErrorCode::InvalidRequest, "the server is shut down".to_owned())),
@@ -184,7 +184,7 @@ impl Server {
         let lenses = workspace.and_then(|workspace| workspace.code_lens.as_ref());
         self.worker.set_refreshing(lenses.and_then(|lenses| lenses.refresh_support).unwrap_or(false));
         self.phase = Phase::Running;
-        to_value(capabilities::result(self.encoding))
+        to_json(capabilities::result(self.encoding))
     }
 
     fn notification(&mut self, notification: Notification) {
@@ -262,7 +262,7 @@ impl Server {
     }
 }
 
-/// A result as JSON.
-fn to_value(result: impl serde::Serialize) -> Answered {
-    serde_json::to_value(result).map_err(|error| (ErrorCode::InternalError, error.to_string()))
+/// Serializes a result.
+fn to_json(result: impl serde::Serialize) -> Answered {
+    serde_json::to_string(&result).map_err(|error| (ErrorCode::InternalError, error.to_string()))
 }

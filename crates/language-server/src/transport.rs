@@ -131,17 +131,24 @@ impl Outgoing {
             "id": null,
             "error": { "code": lsp_server::ErrorCode::ParseError as i32, "message": what },
         });
-        let text = error.to_string();
+        self.send_text(&error.to_string());
+    }
+
+    /// Sends a message that is already serialized.
+    fn send_text(&self, text: &str) {
         let mut output = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let _ = write!(output, "Content-Length: {}\r\n\r\n{text}", text.len());
         let _ = output.flush();
     }
 
-    /// Answers a request.
-    pub(crate) fn respond(&self, id: RequestId, result: Result<Value, (lsp_server::ErrorCode, String)>) {
-        self.send(match result {
-            Ok(value) => Response { id, response_result: Ok(value) },
-            Err((code, message)) => Response::new_err(id, code as i32, message),
-        });
+    /// Answers a request with a result in JSON text, or with an error.
+    pub(crate) fn respond(&self, id: RequestId, result: Result<String, (lsp_server::ErrorCode, String)>) {
+        match result {
+            Ok(result) => {
+                let id = serde_json::json!(id);
+                self.send_text(&format!(r#"{{"jsonrpc":"2.0","id":{id},"result":{result}}}"#));
+            }
+            Err((code, message)) => self.send(Response::new_err(id, code as i32, message)),
+        }
     }
 }

@@ -47,6 +47,28 @@ fn a_document_whose_analysis_exceeds_the_memory_limit_is_not_analyzed() {
         editor.open("m.rws", &format!("component A {{ states {states}; init s0; }}\nM() <- new a . (A(a));"));
     assert_eq!(Vec::from_iter(diagnostics.iter().map(|one| &one["code"])), ["E0003"]);
     assert!(diagnostics[0]["message"].as_str().unwrap().contains("memory limit"), "{diagnostics:?}");
+    for method in ["textDocument/formatting", "textDocument/documentSymbol"] {
+        assert_eq!(editor.about(method, "m.rws"), json!([]), "{method}");
+    }
+    editor.end();
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_long_outline_takes_little_memory() {
+    let mut editor = Editor::start(&[]);
+    let status = format!("/proc/{}/status", editor.id());
+    let peak_kib = || -> usize {
+        let status = std::fs::read_to_string(&status).unwrap();
+        status.split("VmHWM:").nth(1).unwrap().split_whitespace().next().unwrap().parse().unwrap()
+    };
+    let count = 10_000;
+    let states = itertools::join((0..count).map(|number| format!("s{number}")), ", ");
+    editor.open("m.rws", &format!("component A {{ states {states}; init s0; }}"));
+    let before = peak_kib();
+    let outline = editor.about("textDocument/documentSymbol", "m.rws");
+    assert_eq!(outline[0]["children"].as_array().unwrap().len(), count);
+    assert!(peak_kib() < before + 2 * count, "{before} KiB, then {} KiB", peak_kib());
     editor.end();
 }
 

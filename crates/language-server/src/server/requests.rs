@@ -9,7 +9,7 @@ use lsp_types::{
 use paramcheck_text::diagnostic::codes;
 use serde_json::{Value, json};
 
-use super::{Answered, Server, parse, to_value};
+use super::{Answered, Server, parse, to_json};
 use crate::document::Document;
 use crate::lenses::{self, SHOW_TRACE};
 use crate::{completion, format, hover, navigation, rename, symbols};
@@ -28,31 +28,31 @@ impl Server {
                 };
                 let shown: Vec<_> =
                     lenses::shown(document, &self.worker).into_iter().map(|(_, shown)| shown).collect();
-                to_value(hover::hover(document, at.position, &shown, self.explain))
+                to_json(hover::hover(document, at.position, &shown, self.explain))
             }
             "textDocument/definition" => {
                 let GotoDefinitionParams { text_document_position_params: at, .. } = parse(params)?;
                 self.at(at, |document, uri, position| {
-                    to_value(navigation::definition(document, uri, position))
+                    to_json(navigation::definition(document, uri, position))
                 })
             }
             "textDocument/references" => {
                 let ReferenceParams { text_document_position: at, context, .. } = parse(params)?;
                 self.at(at, |document, uri, position| {
-                    to_value(navigation::references(document, uri, position, context.include_declaration))
+                    to_json(navigation::references(document, uri, position, context.include_declaration))
                 })
             }
             "textDocument/documentHighlight" => {
                 let DocumentHighlightParams { text_document_position_params: at, .. } = parse(params)?;
-                self.at(at, |document, _, position| to_value(navigation::highlights(document, position)))
+                self.at(at, |document, _, position| to_json(navigation::highlights(document, position)))
             }
             "textDocument/completion" => {
                 let CompletionParams { text_document_position: at, .. } = parse(params)?;
-                self.at(at, |document, _, position| to_value(completion::complete(document, position)))
+                self.at(at, |document, _, position| to_json(completion::complete(document, position)))
             }
             "textDocument/prepareRename" => {
                 let at: TextDocumentPositionParams = parse(params)?;
-                self.at(at, |document, _, position| to_value(rename::prepare(document, position)))
+                self.at(at, |document, _, position| to_json(rename::prepare(document, position)))
             }
             "textDocument/rename" => {
                 let RenameParams { text_document_position: at, new_name, .. } = parse(params)?;
@@ -60,22 +60,22 @@ impl Server {
             }
             "textDocument/documentSymbol" => {
                 let params: DocumentSymbolParams = parse(params)?;
-                self.document(&params.text_document.uri, |document| to_value(symbols::symbols(document)))
+                self.document(&params.text_document.uri, |document| to_json(symbols::symbols(document)))
             }
             "textDocument/formatting" => {
                 let params: DocumentFormattingParams = parse(params)?;
-                self.document(&params.text_document.uri, |document| to_value(format::format(document)))
+                self.document(&params.text_document.uri, |document| to_json(format::format(document)))
             }
             "textDocument/codeLens" => {
                 let params: CodeLensParams = parse(params)?;
                 let uri = params.text_document.uri;
                 let Some(document) = self.documents.get_mut(uri.as_str()) else { return none() };
-                to_value(lenses::lenses(document, &uri, &self.worker))
+                to_json(lenses::lenses(document, &uri, &self.worker))
             }
             "textDocument/codeAction" => {
                 let params: CodeActionParams = parse(params)?;
                 self.document(&params.text_document.uri, |document| {
-                    to_value(explanations(document, params.range))
+                    to_json(explanations(document, params.range))
                 })
             }
             "workspace/executeCommand" => execute(parse(params)?),
@@ -101,7 +101,7 @@ impl Server {
 
 /// The answer that there is nothing.
 fn none() -> Answered {
-    Ok(Value::Null)
+    to_json(Value::Null)
 }
 
 fn renamed(document: &mut Document, uri: &Uri, position: lsp_types::Position, new_name: &str) -> Answered {
@@ -109,7 +109,7 @@ fn renamed(document: &mut Document, uri: &Uri, position: lsp_types::Position, ne
         rename::rename(document, position, new_name).map_err(|why| (ErrorCode::RequestFailed, why))?;
     #[allow(clippy::mutable_key_type)] // the type is the protocol's
     let changes = [(uri.clone(), edits)].into_iter().collect();
-    to_value(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
+    to_json(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
 }
 
 /// Per kind of diagnostic in a range the command that explains it.
@@ -142,6 +142,5 @@ fn execute(params: ExecuteCommandParams) -> Answered {
             .map(|code| format!("{}: {}\n\n{}\n", code.id, code.title, code.explanation.trim())),
         _ => None,
     };
-    text.map(Value::String)
-        .ok_or_else(|| (ErrorCode::InvalidParams, "no such command, or nothing to show".to_owned()))
+    to_json(text.ok_or_else(|| (ErrorCode::InvalidParams, "no such command, or nothing to show".to_owned()))?)
 }
