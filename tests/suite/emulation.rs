@@ -3,3 +3,4 @@
 mod agents;
 mod program;
 pub(crate) mod rcheck;
+mod recorded;

@@ -230,9 +230,11 @@ pub enum Status<P = Proved, V = Violated, U = Unknown> {
 
 impl<P, V, U> Status<P, V, U> {
     /// Records a final verdict on `property` in the progress of `budget`; see
-    /// [`Progress::record`](paramcheck_text::limits::Progress::record).
+    /// [`Progress::record`](paramcheck_text::limits::Progress::record). If verifiers disagree, a replayed
+    /// counterexample takes precedence over a proof.
     pub fn record(&self, property: &str, budget: &Budget) {
         match self {
+            Status::Proved(_) if budget.progress.outcome(property) == Some(Outcome::Violated) => {}
             Status::Proved(_) => budget.progress.record(property, Outcome::Proved),
             Status::Violated(_) => budget.progress.record(property, Outcome::Violated),
             Status::Unknown(_) => {}

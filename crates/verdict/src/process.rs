@@ -91,9 +91,9 @@ impl Default for Options {
 }
 
 /// What questions are about: a system of one size, and what is to be checked of it.
-pub trait Subject {
+pub trait Subject: Sync {
     /// A run that violates a check, accepted by the rules of the subject and written out.
-    type Violation;
+    type Violation: Send;
 
     /// The model's name.
     fn name(&self) -> &str;

@@ -40,7 +40,7 @@ impl Verifier for Direct {
 }
 
 /// Decides a program by the definition of triples, breadth first.
-fn search(program: &Program<'_>) -> backend::Answer {
+pub(super) fn search(program: &Program<'_>) -> backend::Answer {
     let Demand::Never(bad) = &program.question.demand else { panic!("it is a question of reachability") };
     let evolution = Evolution::new(program.structure);
     let mut open: VecDeque<State> = evolution.initial().into();

@@ -233,6 +233,7 @@ impl Poser<'_> {
                 (Faults::None, None) => Status::Proved(Claimed),
             },
         };
+        status.record(&property.name, &self.options.budget);
         VerifierAnswer { verifier: name, status, elapsed, memory, transcript }
     }
 

@@ -13,6 +13,9 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use super::{Answer, NoAnswer, Options, ProcessProof, Subject};
 use crate::Status;
 
+/// The stack size of a thread that replays counterexamples: the same as that of the main thread.
+const STACK_BYTES: usize = 8 << 20;
+
 /// Another verifier, run by the caller: this crate starts no process.
 pub trait Verifier: Sync {
     /// What it is.
@@ -135,7 +138,9 @@ pub(crate) fn side_by_side<A: Send, T>(
     let threads = std::thread::available_parallelism().map_or(1, usize::from).min(verifiers.len());
     let native = std::thread::scope(|scope| {
         for _ in 0..threads {
-            scope.spawn(work);
+            if std::thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).is_err() {
+                work();
+            }
         }
         native()
     });
@@ -167,28 +172,26 @@ pub(super) fn query_all<S: Subject, T>(
     };
     options.budget.progress.enter(Phase::Asking);
     let (model, structure, answered) = (subject.name(), &structure, AtomicU64::new(0));
+    let names = subject.checks();
     let query = |verifier: &dyn Verifier| {
-        let mut claims = Vec::new();
-        for question in &questions {
-            claims.push(match question {
+        let mut answers = Vec::new();
+        for (check, question) in questions.iter().enumerate() {
+            let claim = match question {
                 Ok(question) => {
                     let program = Program { model, structure, question, schedule: options.schedule };
                     Claim::new(verifier, &program, options.patience, &options.budget)
                 }
                 Err(why) => Claim::unasked(Err(NoAnswer::Refused(why.clone()))),
-            });
+            };
+            let answer =
+                claim.believed(verifier.about(), |run| subject.confirm(structure, check, run, options));
+            answer.status.record(&names[check], &options.budget);
+            answers.push(answer);
             options.budget.progress.set(answered.fetch_add(1, Ordering::Relaxed) + 1);
         }
-        (verifier.about(), claims)
+        answers
     };
-    let (native, claims) = side_by_side(verifiers, query, native);
-    let believed = |(about, own): (About, Vec<Claim>)| {
-        let confirm = |(check, claim): (usize, Claim)| {
-            claim.believed(about, |run| subject.confirm(structure, check, run, options))
-        };
-        own.into_iter().enumerate().map(confirm).collect()
-    };
-    (native, claims.into_iter().map(believed).collect())
+    side_by_side(verifiers, query, native)
 }
 
 impl From<paramcheck_emulation::process::NotEncoded> for NoAnswer {

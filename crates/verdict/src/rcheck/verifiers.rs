@@ -131,6 +131,11 @@ impl Poser<'_> {
             if let (Status::Proved(_), Some(doubt)) = (&answer.status, &doubt) {
                 answer.status = Status::Unknown(process::NoAnswer::Inconclusive(doubt.clone()));
             }
+            match goal {
+                Goal::Spec(spec, _) => answer.status.record(&self.system.specs[*spec].name(), budget),
+                Goal::Deadlock => answer.status.record("deadlock", budget),
+                Goal::Fault => {}
+            }
             answers.push(answer);
         }
         (fault, answers)
