@@ -6,7 +6,9 @@
 //! is registered in [`leftovers`], prints the results so far through the function given to [`on_overrun`], and
 //! exits. Code that forgets to check its budget therefore loses detail, but cannot overrun a limit.
 //!
-//! Memory is polled from the operating system ([`memory`]), because a counting allocator needs `unsafe`.
+//! Memory is polled from the operating system ([`memory`]), because a counting allocator needs `unsafe`. For the
+//! same reason, an allocation that the system refuses aborts the process. Under `ulimit -v` or `ulimit -d` the
+//! supervisor therefore also watches virtual memory, and ends the process while it could still double.
 
 pub(super) mod leftovers;
 mod memory;
@@ -27,7 +29,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
 
-use self::memory::Resident;
+use self::memory::{Resident, Virtual};
 use super::args::LimitArguments;
 use super::exit::Exit;
 use super::{Failure, files};
@@ -47,6 +49,10 @@ const MIN_POLL: Duration = Duration::from_millis(1);
 const MAX_POLL: Duration = Duration::from_millis(20);
 /// An upper estimate of the growth of resident memory, in bytes per millisecond.
 const MAX_GROWTH: u64 = 8 << 20;
+/// The percentage of limited virtual memory at which searches are stopped.
+const STOP_PERCENT: u64 = 40;
+/// The percentage at which the process is ended: beyond it, a vector that doubles may not fit.
+const END_PERCENT: u64 = 50;
 
 /// Prints the results of a command that the supervisor ends, and returns the exit code.
 type Epilogue = Box<dyn Fn(&Overrun) -> io::Result<Exit> + Send>;
@@ -288,6 +294,8 @@ struct Usage {
     mapped: u64,
     /// The memory limit, in bytes.
     memory_limit: Option<u64>,
+    /// Virtual memory, if the system limits it.
+    virtual_memory: Option<Virtual>,
 }
 
 /// The supervisor's reaction to a poll.
@@ -321,7 +329,12 @@ impl Usage {
         };
         // The program's code alone can exceed a tiny limit. That is no reason to end it abruptly.
         let is_data = |_: &Stop| Some(self.resident.saturating_sub(self.mapped)) >= self.memory_limit;
-        if let Some(stop) = overdue(grace).or(above(memory_ceiling).filter(is_data)) {
+        let allocated = |percent| {
+            self.virtual_memory.filter(|memory| memory.room_below(percent) == 0).map(|_| Stop::Memory)
+        };
+        if let Some(stop) =
+            overdue(grace).or(above(memory_ceiling).filter(is_data)).or(allocated(END_PERCENT))
+        {
             Action::End(stop)
         } else if let Some(stop) =
             overdue(grace * 3 / 4).or(above(|limit| limit.midpoint(memory_ceiling(limit))))
@@ -329,13 +342,14 @@ impl Usage {
             Action::StopEvidence(stop)
         } else {
             // Budgets notice the time limit and signals by themselves.
-            above(|limit| limit).map_or(Action::Continue, Action::StopSearch)
+            above(|limit| limit).or(allocated(STOP_PERCENT)).map_or(Action::Continue, Action::StopSearch)
         }
     }
 
     /// The interval until the next poll: too short for memory to reach its limit unnoticed.
     fn poll_interval(&self) -> Duration {
         let room = self.memory_limit.map_or(u64::MAX, |limit| limit.saturating_sub(self.resident));
+        let room = self.virtual_memory.map_or(room, |memory| room.min(memory.room_below(STOP_PERCENT)));
         Duration::from_millis(room / MAX_GROWTH).clamp(MIN_POLL, MAX_POLL)
     }
 }
@@ -352,6 +366,7 @@ fn supervise() {
         // An unknown amount of memory reaches no limit; `start` has rejected `--memory-limit` in that case.
         let (memory_limit, Resident { total: resident, mapped }) =
             (memory_limit(), Resident::now().unwrap_or_default());
+        let virtual_memory = Virtual::now();
         let run = lock(&RUN);
         let usage = Usage {
             since_limit: run.limits.time_limit.and_then(|limit| (now - run.begin).checked_sub(limit)),
@@ -361,6 +376,7 @@ fn supervise() {
             resident,
             mapped,
             memory_limit,
+            virtual_memory,
         };
         let budget = run.budget.clone();
         drop(run);

@@ -27,13 +27,48 @@ pub(super) fn resident() -> Option<u64> {
     Some(Resident::now()?.total)
 }
 
+/// The soft limit on the address space (`ulimit -v`), in bytes.
+static MAX_ADDRESSES: LazyLock<Option<u64>> =
+    LazyLock::new(|| number("/proc/self/limits", "Max address space"));
+/// The soft limit on writable memory (`ulimit -d`), in bytes.
+static MAX_DATA: LazyLock<Option<u64>> = LazyLock::new(|| number("/proc/self/limits", "Max data size"));
+
+/// The virtual memory of a process under `ulimit -v` or `ulimit -d`, in bytes.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Virtual {
+    /// The writable memory that is allocated, whether it is resident or not.
+    pub allocated: u64,
+    /// The value of `allocated` at which the system refuses allocations.
+    pub capacity: u64,
+}
+
+impl Virtual {
+    /// Measures it. Returns `None` if neither limit is set.
+    pub(super) fn now() -> Option<Self> {
+        MAX_ADDRESSES.or(*MAX_DATA)?;
+        let status = std::fs::read_to_string("/proc/self/status").ok()?;
+        let bytes = |key| number_in(&status, key).map(|kib| kib * 1024);
+        let allocated = bytes("VmData:")?;
+        // The rest is code and the arenas that `malloc` reserves for threads. With many threads the arenas fill the
+        // address space, but they remain available for allocations.
+        let rest = bytes("VmSize:")?.saturating_sub(allocated);
+        let addresses = MAX_ADDRESSES.map(|limit| limit - rest.min(limit / 2));
+        Some(Virtual { allocated, capacity: addresses.into_iter().chain(*MAX_DATA).min()? })
+    }
+
+    /// The number of bytes that can be allocated before `percent` of the capacity is in use.
+    pub(super) fn room_below(self, percent: u64) -> u64 {
+        (self.capacity / 100 * percent).saturating_sub(self.allocated)
+    }
+}
+
 /// The default memory limit, in bytes: two thirds of what this process has or could still get. It falls when other
 /// processes take memory, so several runs on one machine do not exhaust it together.
 pub(super) fn affordable() -> Option<u64> {
     /// Much of an address space is reserved and never used, so only half of a limited one counts.
     static QUOTA: LazyLock<Option<u64>> = LazyLock::new(|| {
-        let addresses = number("/proc/self/limits", "Max address space").map(|bytes| bytes / 2);
-        addresses.into_iter().chain(control_group_limit()).min()
+        let limits = MAX_ADDRESSES.iter().chain(&*MAX_DATA).map(|bytes| bytes / 2);
+        limits.chain(control_group_limit()).min()
     });
     let machine = number("/proc/meminfo", "MemAvailable:").zip(resident()).map(|(kib, own)| kib * 1024 + own);
     machine.into_iter().chain(*QUOTA).min().map(|bytes| bytes / 3 * 2)

@@ -46,6 +46,18 @@ fn memory_escalates_below_the_promised_peak() {
 }
 
 #[test]
+fn limited_virtual_memory_counts_even_if_it_is_not_resident() {
+    let usage = |allocated| Usage {
+        virtual_memory: Some(Virtual { allocated, capacity: 1000 * MIB }),
+        ..Usage::default()
+    };
+    assert_eq!(usage(399 * MIB).action(), Action::Continue);
+    assert_eq!(usage(399 * MIB).poll_interval(), MIN_POLL);
+    assert_eq!(usage(400 * MIB).action(), Action::StopSearch(Stop::Memory));
+    assert_eq!(usage(500 * MIB).action(), Action::End(Stop::Memory));
+}
+
+#[test]
 fn code_alone_does_not_end_the_process() {
     let usage =
         |mapped| Usage { resident: 40 * MIB, mapped, memory_limit: Some(10 * MIB), ..Usage::default() };
@@ -57,6 +69,12 @@ fn code_alone_does_not_end_the_process() {
 #[test]
 fn there_is_a_default_memory_limit() {
     assert!(memory::affordable().unwrap() > memory::resident().unwrap());
+}
+
+#[test]
+fn a_long_list_is_cut_short_to_leave_time_for_naming_the_limit() {
+    let overrun = Overrun { stop: Stop::Time, print_until: Instant::now() };
+    assert_eq!(overrun.while_printable(0..20_000).count(), 200);
 }
 
 #[test]

@@ -216,6 +216,17 @@ fn without_a_limit_the_available_memory_is_the_limit() {
 }
 
 #[test]
+fn limits_on_virtual_memory_hold_despite_a_larger_memory_limit() {
+    for option in ["-v", "-d"] {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", r#"ulimit "$2" 1000000 && exec "$0" certify "$1" /dev/zero --memory-limit 4000"#]);
+        shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX, option]).current_dir(env!("CARGO_MANIFEST_DIR"));
+        let errors = super::finish(shell).errors_of(3);
+        assert!(errors.contains("the memory limit was reached"), "{option}: {errors}");
+    }
+}
+
+#[test]
 fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
     let call = ["emit", MUX, "--as", "pnml", "--size", "200", "--time-limit", "0.5"];
     let mut child = command(&call).spawn().unwrap();
