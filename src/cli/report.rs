@@ -198,18 +198,20 @@ impl Writer<'_> {
         }
     }
 
-    /// Writes the first page last, so that all its links lead somewhere.
+    /// Writes nothing until all pages are ready, so that a limit leaves no partial site.
     fn site(&mut self, title: String, pages: Vec<(String, Example)>, folder: &Path) -> io::Result<()> {
-        fs::create_dir_all(folder)?;
         let mut home = Report::new(title, Vec::new());
+        let mut ready = Vec::new();
         for (name, example) in pages {
             let Some(reported) = self.answer(example) else { continue };
             home.cards.push(reported.card(name.clone()));
             let report = Report::new(reported.example.path.clone(), vec![reported]);
             let page = html::of(&Report { home: Some(HOME.to_owned()), ..report })?;
-            files::write(&folder.join(name), Mode::Generated, &page)?;
+            ready.push((name, page));
         }
-        files::write(&folder.join(HOME), Mode::Generated, &html::of(&home)?)
+        ready.push((HOME.to_owned(), html::of(&home)?));
+        fs::create_dir_all(folder)?;
+        ready.iter().try_for_each(|(name, page)| files::write(&folder.join(name), Mode::Generated, page))
     }
 }
 

@@ -82,3 +82,12 @@ fn projections_are_written_whole_or_not_at_all() {
     assert_eq!((refused.code, refused.output.as_str()), (3, ""));
     assert!(refused.errors.contains("longer than 64 MiB"), "{}", refused.errors);
 }
+
+#[test]
+fn names_of_megabytes_are_rejected_in_every_language() {
+    let folder = folder("huge-names");
+    for extension in ["rs", "ccs", "chor", "labs", "rcp"] {
+        let path = file(&folder, &format!("huge.{extension}"), "x".repeat(1 << 20));
+        assert!(run(&["fmt", &path]).errors_of(2).contains("longer than 128 KiB"), "{extension}");
+    }
+}

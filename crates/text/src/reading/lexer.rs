@@ -15,8 +15,13 @@ use super::quotes::{Groups, quoted};
 use super::token::{Spelt, Token, TokenKind, shortened};
 use super::{Comments, MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
+use crate::diagnostic::codes::input::TOO_LARGE;
 use crate::line::BREAKS;
 use crate::source::Span;
+
+/// The maximum length of a name or number. Names are copied into every result, and results must remain printable
+/// after a limit has been reached.
+const MAX_TOKEN_BYTES: usize = 128 << 10;
 
 /// A comment and its place, `//` or `#`, or `/*` and `*/`, included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,6 +82,9 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
     while !rest.is_empty() {
         let start = text.len() - rest.len();
         if let Some(found) = quoted::<V>(text, start) {
+            if found.inner.end - found.inner.start > MAX_TOKEN_BYTES {
+                lexed.report(|| too_long(found.inner));
+            }
             quotes.begin(found.quotes, &lexed.tokens, starts_line);
             names(text, found.inner, starts_line, &mut lexed.tokens);
             quotes.end(&lexed.tokens);
@@ -121,6 +129,10 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
                 starts_line |= source.contains(BREAKS);
                 lexed.is_cut_short |= !is_closed;
                 continue;
+            }
+            Piece::Token(_) if source.len() > MAX_TOKEN_BYTES => {
+                lexed.report(|| too_long(span));
+                TokenKind::Junk
             }
             Piece::Token(kind) => kind,
             Piece::BadNumber => {
@@ -344,6 +356,11 @@ fn foreign_comment<V: Vocabulary>(span: Span) -> Diagnostic {
     let opening = Span::new(span.start, span.start + 2);
     Diagnostic::new(V::CODES.unreadable, "a comment of another language", opening, "")
         .help("comments begin with `#` and end with their line")
+}
+
+fn too_long(span: Span) -> Diagnostic {
+    let message = format!("this word is longer than {} KiB", MAX_TOKEN_BYTES >> 10);
+    Diagnostic::new(&TOO_LARGE, message, Span::new(span.start, span.start), "").help("use a shorter name")
 }
 
 fn bad_number<V: Vocabulary>(span: Span, source: &str) -> Diagnostic {
