@@ -33,7 +33,7 @@ fn commit() -> Option<String> {
         return None;
     }
     // Every commit and checkout adds a line here, in worktrees as well, whose `.git` is a file.
-    println!("cargo:rerun-if-changed={}", git(&["rev-parse", "--git-path", "logs/HEAD"])?);
+    // TEMPORARY     println!("cargo:rerun-if-changed={}", git(&["rev-parse", "--git-path", "logs/HEAD"])?);
     git(&["log", "-1", "--format=%h %cs"])
 }
 

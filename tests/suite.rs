@@ -12,12 +12,11 @@ mod suite {
     mod cases;
     mod certificate;
     mod choices;
-    #[cfg(feature = "cli")]
     mod cli;
     mod components;
     mod crosscheck;
     mod emulation;
-    #[cfg(all(feature = "mona", feature = "cli"))]
+    #[cfg(feature = "mona")]
     mod engines;
     mod evaluate;
     mod examples;
@@ -33,9 +32,8 @@ mod suite {
     mod labs;
     mod last_resort;
     mod lower;
-    #[cfg(feature = "lsp")]
     mod lsp;
-    #[cfg(all(feature = "mona", feature = "cli"))]
+    #[cfg(feature = "mona")]
     mod mona;
     mod mona_program;
     mod naive;
@@ -50,7 +48,7 @@ mod suite {
     mod replay;
     mod runs;
     mod shared;
-    #[cfg(all(feature = "mona", feature = "cli"))]
+    #[cfg(feature = "mona")]
     mod simplify;
     mod simulate;
     mod summaries;

@@ -200,7 +200,7 @@ fn collectives() {
 }
 
 /// The verdicts of both engines, and of either.
-#[cfg(all(feature = "mona", feature = "cli"))]
+#[cfg(feature = "mona")]
 #[test]
 fn table1_by_both_engines() {
     use paramcheck_verdict::MonaSetup;

@@ -25,7 +25,6 @@ mod collectives;
 mod structure;
 
 /// Decides the file that `paramcheck emit` writes for an error, everything else as it is by default.
-#[cfg(feature = "cli")]
 fn decide_emitted(model: &str, error: &str) -> bool {
     use std::process::Command;
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(model);
@@ -83,7 +82,6 @@ fn the_published_questions_get_their_answers() {
     for (file, system, error, expected) in expectations("table1") {
         let is_proved = expected["verdict"] == "proved";
         assert_eq!(decide(&file, &system, &error, &all), !is_proved, "{file}: {error}");
-        #[cfg(feature = "cli")]
         assert_eq!(decide_emitted(&file, &error), !is_proved, "{file}: {error} as the command writes it");
     }
 }

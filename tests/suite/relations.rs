@@ -229,7 +229,6 @@ fn pictures_mark_those_that_make_a_formula_true() {
     assert_eq!(marked("odd", &[0, 1, 4]), Some(vec![0, 4, 5]));
 }
 
-#[cfg(feature = "cli")]
 #[test]
 fn it_is_said_that_order_leaves_no_symmetry() {
     let notes = |error| {

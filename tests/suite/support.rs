@@ -92,7 +92,7 @@ fn read(name: &str) -> String {
 }
 
 /// A ring of components with the given number of states. With many, MONA takes long and then fails.
-#[cfg(all(feature = "mona", feature = "cli"))]
+#[cfg(feature = "mona")]
 pub(super) fn large_ring(states: usize) -> String {
     let list = |separator: &str, item: &dyn Fn(usize) -> String| {
         (0..states).map(item).collect::<Vec<_>>().join(separator)

@@ -263,7 +263,7 @@ fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
     assert_eq!(violated.trace.steps.len(), 18);
 }
 
-#[cfg(all(feature = "mona", feature = "cli"))]
+#[cfg(feature = "mona")]
 mod with_mona {
     use paramcheck_verdict::{EngineChoice, EngineName, InternalBug, MonaSetup};
     use paramcheck_wsks::mona::Worker;

@@ -6,7 +6,6 @@ use paramcheck::page::Model;
 
 use super::calls::{each, events, evidence, example, list};
 
-#[cfg(feature = "cli")]
 #[test]
 fn verdicts_are_those_of_the_command_line_and_have_evidence() {
     let more = ["philosophers/polite.rs", "classic/mesi.rs", "classic/burns.rs", "rcheck/overflow.rcp"];

@@ -90,12 +90,12 @@ pub enum NotProgrammed {
     Unbounded,
     /// A scope that stays open for ever is neither reached nor avoided.
     #[error(
-        "whether a scope stays open for ever is no question to other verifiers: bound the runs with --steps, or use \
+        "whether a scope stays open for ever is no question to other verifiers: bound the runs with --max-steps, or use \
          `between … and`"
     )]
     StaysOpen,
     /// Programs have no temporal formulas.
-    #[error("`ltl` is not written for other verifiers: this program decides it itself, without --backend")]
+    #[error("`ltl` is not written for other verifiers: this program decides it itself, without --engine")]
     Temporal,
     /// A limit of the run was reached.
     #[error("{0}")]

@@ -43,12 +43,12 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "CCS",
-        help: "processes are checked with `paramcheck verify FILE`: end the file in `.ccs`, or give `--language ccs`",
+        help: "processes are checked with `paramcheck FILE`: end the file in `.ccs`, or give `--language ccs`",
         has: |line, has_peers| !has_peers && is_of_process(line),
     },
     Language {
         what: "a choreography",
-        help: "choreographies are checked with `paramcheck verify FILE`: end the file in `.chor`, or give \
+        help: "choreographies are checked with `paramcheck FILE`: end the file in `.chor`, or give \
                `--language chor`",
         has: |line, has_peers| has_peers && is_of_process(line),
     },

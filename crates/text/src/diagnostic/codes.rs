@@ -45,6 +45,8 @@ pub mod input {
         BAD_CANDIDATE = Error "E0016" "candidate that cannot be used";
         BAD_EXPECTATIONS = Error "E0019" "expected answers that cannot be read";
         NO_COMPONENT = Error "E0020" "component that the instance does not have";
+        UNSUPPORTED = Error "E0021" "feature that the language does not support";
+        INVALID_VALUE = Error "E0022" "invalid value of a setting or option";
     }
 }
 

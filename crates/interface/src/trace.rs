@@ -1,0 +1,208 @@
+//! The recorded run of a model: one format for all languages.
+
+use std::fmt;
+use std::sync::Arc;
+
+use paramcheck_text::source::Span;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Property, Settings};
+
+/// A run, as a sequence of events and of changes to named variables. It can be replayed without further input.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Trace {
+    /// The model's language.
+    pub language: String,
+    /// The settings under which it is a run of the model.
+    pub settings: Settings,
+    /// The instance of a parameterized model, as accepted by `--tree`.
+    pub instance: Option<String>,
+    /// The property that the run violates, if it is a counterexample.
+    pub property: Option<Property>,
+    /// The variables of a state.
+    pub variables: Vec<Variable>,
+    /// The initial value of each variable.
+    pub initial: Vec<Value>,
+    /// The steps.
+    pub steps: Vec<Step>,
+    /// The continuation after the last step.
+    pub end: End,
+    /// The agents that witness the violation: they satisfy the error condition, or they starve.
+    #[serde(default)]
+    pub witnesses: Vec<String>,
+}
+
+impl Trace {
+    /// The value of each variable after the first `steps` steps.
+    pub fn values_after(&self, steps: usize) -> Vec<Value> {
+        let mut values = self.initial.clone();
+        self.steps.iter().take(steps).for_each(|step| step.apply(&mut values));
+        values
+    }
+}
+
+/// A named part of a state.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Variable {
+    /// The agent or component that owns it, as in `Phil#1`; empty for a global variable.
+    pub agent: String,
+    /// The name; absent for the agent's control state.
+    pub name: Option<String>,
+    /// Whether it is bookkeeping, such as a pending message. It is replayed, but printed only with `--full`.
+    #[serde(default)]
+    pub internal: bool,
+    /// The key of the agent's box in the model's pictures.
+    #[serde(skip)]
+    pub key: Option<String>,
+    /// The control states that pictures distinguish by color, in the order of the palette.
+    #[serde(skip)]
+    pub colors: Arc<[String]>,
+}
+
+/// Compares what a trace file stores.
+impl PartialEq for Variable {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.agent, &self.name, self.internal) == (&other.agent, &other.name, other.internal)
+    }
+}
+
+impl fmt::Display for Variable {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.name {
+            Some(name) if self.agent.is_empty() => formatter.write_str(name),
+            Some(name) => write!(formatter, "{}.{name}", self.agent),
+            None => formatter.write_str(&self.agent),
+        }
+    }
+}
+
+/// The value of a variable.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged)]
+pub enum Value {
+    /// A Boolean.
+    Bool(bool),
+    /// An integer.
+    Int(i64),
+    /// Anything else, in the model's syntax: a state, a process term, `undef`.
+    Text(String),
+}
+
+impl fmt::Display for Value {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Value::Bool(value) => value.fmt(formatter),
+            Value::Int(value) => value.fmt(formatter),
+            Value::Text(value) => value.fmt(formatter),
+        }
+    }
+}
+
+/// A step of a trace.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Step {
+    /// The action and its participants.
+    #[serde(flatten)]
+    pub event: Event,
+    /// The variables that change, in ascending order.
+    pub changes: Vec<Change>,
+}
+
+impl Step {
+    /// Applies the changes to the values of all variables. Changes to variables that do not exist are skipped;
+    /// replay rejects such a trace.
+    pub fn apply(&self, values: &mut [Value]) {
+        for change in &self.changes {
+            if let Some(value) = values.get_mut(change.variable) {
+                value.clone_from(&change.value);
+            }
+        }
+    }
+}
+
+/// The new value of a variable.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Change {
+    /// The position in the trace's variables.
+    pub variable: usize,
+    /// The value after the step.
+    pub value: Value,
+}
+
+/// The observable part of a step.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+pub struct Event {
+    /// The whole step in one line, including who takes it: `out(Node#1) in(Node#2)`, `sensor: warn *() -> ann`.
+    pub label: String,
+    /// The agents that take part, the initiator first.
+    pub participants: Vec<Participant>,
+    /// The kind of communication.
+    #[serde(skip)]
+    pub form: Form,
+    /// The position of the action in the model's text.
+    #[serde(skip)]
+    pub span: Option<Span>,
+    /// The keys of the parts of the model's pictures that the step highlights.
+    #[serde(skip)]
+    pub keys: Vec<String>,
+    /// The keys of the parts of the model's pictures on which a click selects the step.
+    #[serde(skip)]
+    pub handles: Vec<String>,
+}
+
+/// Compares what a trace file stores.
+impl PartialEq for Event {
+    fn eq(&self, other: &Self) -> bool {
+        self.label == other.label && self.participants == other.participants
+    }
+}
+
+/// An agent's part in a step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Participant {
+    /// The agent, as in [`Variable::agent`].
+    pub agent: String,
+    /// Its port or action; may be empty.
+    pub action: String,
+}
+
+/// The kind of communication in a step, which determines how a sequence chart draws it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Form {
+    /// All participants synchronize.
+    #[default]
+    Rendezvous,
+    /// The first participant acts on its own.
+    Local,
+    /// The first participant sends a message to the others.
+    Message,
+    /// The first participant broadcasts, and the others receive.
+    Broadcast,
+}
+
+/// The continuation of a run after its last step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum End {
+    /// Unspecified: the run is a prefix.
+    Open,
+    /// No step is enabled, and the system has not terminated.
+    Deadlock,
+    /// No step is enabled, and the system has terminated.
+    Terminated,
+    /// The run is a lasso: the last step returns to an earlier state.
+    Loop {
+        /// The length of the prefix, in steps.
+        from: usize,
+    },
+    /// A runtime error occurs in the last state, or in a step that is enabled in it.
+    Fault {
+        /// The description of the error.
+        message: String,
+    },
+}
