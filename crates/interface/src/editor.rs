@@ -1,9 +1,123 @@
 //! The data that an editor needs about a text: symbols and completions.
 
-/// The symbols of a text.
+use paramcheck_text::source::Span;
+
+/// The symbols of a text. Outline, hover, navigation and renaming are all derived from it.
 #[derive(Clone, Debug, Default)]
-pub struct Index {}
+pub struct Index {
+    /// The named entities.
+    pub symbols: Vec<Symbol>,
+    /// All definitions and uses, in text order. A name that denotes several symbols has one entry for each.
+    pub occurrences: Vec<Occurrence>,
+    /// The entries of the outline, in text order. An entry whose span lies within another's is its child.
+    pub declarations: Vec<Declaration>,
+    /// The declaration of the system. The results of built-in properties are shown there.
+    pub system: Span,
+    /// The comments, in text order.
+    pub comments: Vec<Span>,
+    /// The documentation of the language's keywords, as a Markdown list with items like ``- `word`: meaning``.
+    pub keywords: &'static str,
+}
+
+impl Index {
+    /// The occurrences of the name that contains the byte `offset` or ends there.
+    pub fn at(&self, offset: usize) -> &[Occurrence] {
+        let end = self.occurrences.partition_point(|occurrence| occurrence.span.start <= offset);
+        let earlier = &self.occurrences[..end];
+        match earlier.last() {
+            Some(last) if offset <= last.span.end => {
+                &earlier[earlier.partition_point(|occurrence| occurrence.span < last.span)..]
+            }
+            _ => &[],
+        }
+    }
+
+    /// All occurrences of the symbol at this position in [`Index::symbols`].
+    pub fn of(&self, symbol: usize) -> impl Iterator<Item = &Occurrence> {
+        self.occurrences.iter().filter(move |occurrence| occurrence.symbol == symbol)
+    }
+}
+
+/// A named entity.
+#[derive(Clone, Debug)]
+pub struct Symbol {
+    /// The kind.
+    pub kind: SymbolKind,
+    /// The name.
+    pub name: String,
+    /// The name of the entity that it belongs to, such as the component type of a state; may be empty.
+    pub parent: String,
+    /// Paragraphs of Markdown to show on hover.
+    pub notes: Vec<String>,
+    /// The parts of the text to quote on hover.
+    pub excerpts: Vec<Span>,
+}
+
+/// A kind of symbol of one language.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct SymbolKind {
+    /// The language's term, as in `component type`.
+    pub noun: &'static str,
+    /// The closest concept that editors have an icon for.
+    pub category: Category,
+}
+
+impl SymbolKind {
+    /// A kind with this term.
+    pub const fn new(noun: &'static str, category: Category) -> Self {
+        SymbolKind { noun, category }
+    }
+}
+
+/// The concepts that editors have icons for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[allow(missing_docs)] // the names are those of the language server protocol
+pub enum Category {
+    Module,
+    Class,
+    Interface,
+    Enum,
+    EnumMember,
+    Function,
+    Field,
+    Variable,
+    Constant,
+    Keyword,
+    /// A [`Property`](crate::Property) of the same name. Its result is shown at its declaration.
+    Property,
+}
+
+/// A definition or use of a symbol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Occurrence {
+    /// The position of the name.
+    pub span: Span,
+    /// The position in [`Index::symbols`].
+    pub symbol: usize,
+    /// Whether it defines the symbol.
+    pub is_definition: bool,
+}
+
+/// An entry of the outline.
+#[derive(Clone, Debug)]
+pub struct Declaration {
+    /// The kind.
+    pub kind: SymbolKind,
+    /// The name, which need not appear in the text.
+    pub name: String,
+    /// The whole declaration.
+    pub span: Span,
+    /// The part of `span` to select.
+    pub selection: Span,
+}
 
 /// A word that may be inserted at the cursor.
 #[derive(Clone, Debug)]
-pub struct Completion {}
+pub struct Completion {
+    /// The text to insert.
+    pub label: String,
+    /// The icon.
+    pub category: Category,
+    /// A short description, as in `state of Node`.
+    pub detail: String,
+}

@@ -23,6 +23,11 @@ pub trait Language: Sync {
     /// The syntax errors of the text.
     fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>>;
 
+    /// Warnings about the result of [`Language::format`], such as constructs that another tool rejects.
+    fn format_warnings(&self, _source: &SourceFile, _settings: &Settings) -> Vec<Diagnostic> {
+        Vec::new()
+    }
+
     /// The symbols of a text, which may have errors.
     fn index(&self, _source: &SourceFile) -> Index {
         Index::default()
