@@ -22,6 +22,9 @@ pub trait Semantics {
     /// A trace without steps and initial values: the language, settings, instance and variables.
     fn header(&self) -> Trace;
 
+    /// Sets the bound under which [`Semantics::judge`] interprets properties. Replay passes [`Trace::max_steps`].
+    fn set_max_steps(&mut self, _max_steps: Option<usize>) {}
+
     /// The value of each of the header's variables.
     fn values(&self, state: &Self::State) -> Vec<Value>;
 

@@ -20,6 +20,9 @@ pub struct Trace {
     pub instance: Option<String>,
     /// The property that the run violates, if it is a counterexample.
     pub property: Option<Property>,
+    /// The bound on the length of runs under which it is a counterexample, if there is one.
+    #[serde(default)]
+    pub max_steps: Option<usize>,
     /// The variables of a state.
     pub variables: Vec<Variable>,
     /// The initial value of each variable.
