@@ -15,7 +15,7 @@ use paramcheck_interface::Language;
 
 /// All languages. The first is the default for a file whose extension no language claims.
 pub static ALL: &[&dyn Language] = &[
-    // &rewriting::Rewriting,
+    &rewriting::Rewriting,
 
     // &process::CCS,
     // &process::CHOREOGRAPHY,

@@ -28,7 +28,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::explore::goal::implies_dead;
 use paramcheck_text::limits::Stop;
 
-use super::{Candidate, Options, Reach, Reason, Unknown};
+use super::{Candidate, Reach, Reason, Tuning, Unresolved};
 
 /// A limit of states is suggested to be raised by this factor.
 const MORE_STATES: usize = 10;
@@ -79,7 +79,7 @@ pub enum Suggestion {
 
 /// What is to be said about `unknown`, the answer to the question about `error`. Nothing where a limit ended
 /// the run.
-pub fn advise(system: &System, error: &NamedError, unknown: &Unknown, options: &Options) -> Advice {
+pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options: &Tuning) -> Advice {
     let mut advice = Advice::default();
     let Some(candidate) = &unknown.candidate else { return advice };
     if !matches!(unknown.reason, Reason::Spurious | Reason::CandidateTooLarge) {
@@ -95,8 +95,8 @@ pub fn advise(system: &System, error: &NamedError, unknown: &Unknown, options: &
 struct Question<'a> {
     system: &'a System,
     error: &'a NamedError,
-    unknown: &'a Unknown,
-    options: &'a Options,
+    unknown: &'a Unresolved,
+    options: &'a Tuning,
 }
 
 impl Question<'_> {

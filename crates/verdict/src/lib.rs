@@ -39,11 +39,11 @@ pub mod live;
 pub mod process;
 pub mod rcheck;
 mod recheck;
-#[cfg(feature = "wsks")]
 mod reconcile;
 mod rewriting;
 mod scout;
 mod shared;
+mod tuning;
 mod vacuity;
 
 use std::time::Duration;
@@ -51,8 +51,12 @@ use std::time::Duration;
 pub use paramcheck_invariants::strategy::InvariantChoice;
 pub use paramcheck_nets::explore::Reach;
 pub use recheck::{TraceError, recheck};
+pub use reconcile::reconcile;
 pub use rewriting::{InternalBug, decide, proof_by};
 pub use shared::Decider;
+#[cfg(feature = "wsks")]
+pub use tuning::MonaSetup;
+pub use tuning::{EngineChoice, Tuning, parse_invariants};
 pub use vacuity::{UpTo, Vacuous};
 
 use paramcheck_certificate::data::Certificate;
@@ -67,75 +71,6 @@ use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::{Budget, Outcome, Stop};
-
-/// How MONA is run.
-#[cfg(feature = "wsks")]
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MonaSetup {
-    /// How to start its process.
-    pub worker: paramcheck_wsks::mona::Worker,
-    /// How many bytes that process may use.
-    pub memory: Option<u64>,
-}
-
-/// Who looks for a proof.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum EngineChoice {
-    /// The direct engine.
-    #[default]
-    Direct,
-    /// The paper's formulas, decided by MONA.
-    #[cfg(feature = "wsks")]
-    Mona(MonaSetup),
-    /// One after the other; that they contradict each other is a bug.
-    #[cfg(feature = "wsks")]
-    Both(MonaSetup),
-}
-
-/// How a question is answered.
-#[derive(Clone, Debug)]
-pub struct Options {
-    /// Who looks for a proof.
-    pub engine: EngineChoice,
-    /// Which invariants may be used.
-    pub invariants: InvariantChoice,
-    /// How many states the search of a candidate's instance may visit.
-    pub max_states: usize,
-    /// How many states may be visited in the smallest instances where the candidate is not reached; `None`:
-    /// a tenth of `max_states`. The search of each further candidate may visit as many.
-    pub sweep_states: Option<usize>,
-    /// The size up to which the smallest instances are explored; `None`: as far as the states last.
-    pub max_size: Option<usize>,
-    /// How many threads that search may use; the answer does not depend on it.
-    pub threads: usize,
-    /// Time, interruption, progress.
-    pub budget: Budget,
-}
-
-impl Options {
-    /// How many states may be visited in the smallest instances.
-    pub(crate) fn sweep_states(&self) -> usize {
-        self.sweep_states.unwrap_or(self.max_states / SWEEP_FRACTION)
-    }
-}
-
-/// The part of the allowed states that is spent on instances without a candidate, by default.
-const SWEEP_FRACTION: usize = 10;
-
-impl Default for Options {
-    fn default() -> Self {
-        Options {
-            engine: EngineChoice::default(),
-            invariants: InvariantChoice::default(),
-            max_states: 1_000_000,
-            sweep_states: None,
-            max_size: None,
-            threads: 1,
-            budget: Budget::unlimited(),
-        }
-    }
-}
 
 /// The answer to one question, with its evidence.
 #[derive(Clone, Debug)]
@@ -186,12 +121,7 @@ pub struct EngineRun {
 
 impl EngineRun {
     fn new(engine: EngineName, status: &Status, elapsed: Duration, queries: Vec<QueryRecord>) -> Self {
-        let finding = match status {
-            Status::Proved(_) => Finding::Proved,
-            Status::Violated(_) => Finding::Violated,
-            Status::Unknown(unknown) => Finding::Unknown(unknown.reason.clone()),
-        };
-        EngineRun { engine, finding, elapsed, queries }
+        EngineRun { engine, finding: status.into(), elapsed, queries }
     }
 }
 
@@ -204,6 +134,16 @@ pub enum Finding {
     Violated,
     /// Neither was found, and why.
     Unknown(Reason),
+}
+
+impl From<&Status> for Finding {
+    fn from(status: &Status) -> Self {
+        match status {
+            Status::Proved(_) => Finding::Proved,
+            Status::Violated(_) => Finding::Violated,
+            Status::Unknown(unknown) => Finding::Unknown(unknown.reason.clone()),
+        }
+    }
 }
 
 impl std::fmt::Display for Finding {
@@ -219,7 +159,7 @@ impl std::fmt::Display for Finding {
 /// The three answers, each with its evidence: about rewriting systems by default, about systems of one size
 /// in [`process`].
 #[derive(Clone, Debug)]
-pub enum Status<P = Proved, V = Violated, U = Unknown> {
+pub enum Status<P = Proved, V = Violated, U = Unresolved> {
     /// It can't be violated: no instance, of whatever size, reaches the error.
     Proved(P),
     /// This instance, or run, violates it.
@@ -287,7 +227,7 @@ pub enum Remark {
 
 /// What is known where the answer is *unknown*.
 #[derive(Clone, Debug)]
-pub struct Unknown {
+pub struct Unresolved {
     /// Why there is no answer.
     pub reason: Reason,
     /// The smallest instance and marking that no invariant refutes, if one was found.
@@ -304,10 +244,10 @@ pub struct Unknown {
     pub explored: Explored,
 }
 
-impl Unknown {
+impl Unresolved {
     /// No answer for this reason; nothing was found, tried or explored.
     fn because(reason: Reason) -> Self {
-        Unknown {
+        Unresolved {
             reason,
             candidate: None,
             others: Vec::new(),

@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::live::LiveCertificate;
+use paramcheck_interface::Fairness as Level;
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::direct::live::{Limit, LiveOutcome};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
@@ -25,8 +26,9 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::rewriting::engine_budget;
-use super::{Explored, InternalBug, Options, Status};
-pub use fairness::{FairnessChoice, strongest};
+use super::{Explored, InternalBug, Status, Tuning};
+use fairness::below;
+pub use fairness::{granted, level, strongest};
 pub use instance::LiveInstance;
 use search::Search;
 
@@ -45,7 +47,7 @@ pub struct LiveVerdict {
     /// The property in question.
     pub live: NamedLive,
     /// The fairness that it was asked under.
-    pub choice: FairnessChoice,
+    pub choice: Option<Level>,
     /// The answer.
     pub status: Status<LiveProved, LiveViolated, LiveUnknown>,
     /// The rungs without a proof, the least first, each with the size of the smallest violation that was found.
@@ -122,8 +124,8 @@ pub enum LiveReason {
 pub fn decide(
     system: &System,
     live: &NamedLive,
-    choice: FairnessChoice,
-    options: &Options,
+    choice: Option<Level>,
+    options: &Tuning,
 ) -> Result<LiveVerdict, InternalBug> {
     let start = Instant::now();
     let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
@@ -140,18 +142,18 @@ type LiveStatus = Status<LiveProved, LiveViolated, LiveUnknown>;
 struct Question<'a> {
     system: &'a System,
     live: &'a NamedLive,
-    options: &'a Options,
+    options: &'a Tuning,
     search: Search<'a>,
     rungs: Vec<(Strength, Option<usize>)>,
 }
 
 impl Question<'_> {
-    fn climb(&mut self, choice: FairnessChoice) -> Result<LiveStatus, InternalBug> {
-        let granted = choice.of(&self.system.fairness);
+    fn climb(&mut self, choice: Option<Level>) -> Result<LiveStatus, InternalBug> {
+        let granted = granted(choice, &self.system.fairness);
         if self.live.form.is_possibility() {
             return self.rung(&granted, true);
         }
-        for fairness in choice.below(&self.system.fairness) {
+        for fairness in below(choice, &self.system.fairness) {
             let size = match self.rung(&fairness, false)? {
                 proved @ Status::Proved(_) => return Ok(proved),
                 Status::Violated(violated) => Some(violated.tree.size()),
@@ -260,7 +262,7 @@ impl Question<'_> {
         let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
         let error = NamedError { name: self.live.name.clone(), formula };
         let budget = self.options.budget.with_work(MAX_VACUITY_WORK);
-        let options = Options { max_states: SIDE_STATES, budget, ..Options::default() };
+        let options = Tuning { max_states: SIDE_STATES, budget, ..Tuning::default() };
         Ok(matches!(super::decide(self.system, &error, &options)?.status, Status::Proved(_)))
     }
 

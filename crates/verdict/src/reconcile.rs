@@ -1,13 +1,34 @@
-//! Two engines, one question: what contradicts, and which answer is the better one.
+//! The comparison of the two engines for all sizes.
 
-use super::{Finding, Reason, Status, Unknown};
+use super::{Finding, InternalBug, Reason, Status, Verdict};
 
-/// Whether the answers of two engines to the same question, with the same invariants, can't both be right.
+/// Checks that the results of the direct engine and of MONA, for the same error condition and the same choice of
+/// invariants, are consistent.
 ///
-/// Both look for a marking in the same invariants, so where one proves, the other can't have a candidate.
-/// That one reaches an error and the other has a candidate that leads nowhere is no contradiction: they
-/// may hit upon different candidates.
-pub(super) fn contradict(one: &Finding, other: &Finding) -> bool {
+/// # Errors
+/// They are not.
+pub fn reconcile(by_direct: &Verdict, by_mona: &Verdict) -> Result<(), InternalBug> {
+    let findings = [by_direct, by_mona].map(|verdict| Finding::from(&verdict.status));
+    let is_contradiction = match &by_direct.status {
+        Status::Proved(proved)
+            if proved.exclusive > 0 || proved.invariants.iter().any(|kind| kind.is_weighted()) =>
+        {
+            contradict_beyond_formulas(&findings[1])
+        }
+        _ => contradict(&findings[0], &findings[1]),
+    };
+    if is_contradiction {
+        return Err(InternalBug::Disagreement {
+            error: by_direct.error.name.clone(),
+            findings: findings.into(),
+        });
+    }
+    Ok(())
+}
+
+/// Whether two results cannot both be right. The engines search the same invariants, so if one has a proof, the
+/// other cannot have a potential counterexample. They may find different potential counterexamples, though.
+fn contradict(one: &Finding, other: &Finding) -> bool {
     let has_candidate = |finding: &Finding| match finding {
         Finding::Proved => false,
         Finding::Violated | Finding::Unknown(Reason::Spurious | Reason::CandidateTooLarge) => true,
@@ -22,20 +43,9 @@ pub(super) fn contradict(one: &Finding, other: &Finding) -> bool {
     }
 }
 
-/// The more definite answer; of equals the first, which has a certificate where it is a proof.
-pub(super) fn better(first: Status, second: Status) -> Status {
-    let rank = |status: &Status| match status {
-        Status::Proved(_) | Status::Violated(_) => 0,
-        Status::Unknown(Unknown { reason: Reason::Spurious | Reason::CandidateTooLarge, .. }) => 1,
-        Status::Unknown(Unknown { reason: Reason::Stopped(_) | Reason::MonaFailed { .. }, .. }) => 2,
-        Status::Unknown(Unknown { reason: Reason::Unsupported(_) | Reason::NoFormula(_), .. }) => 3,
-    };
-    if rank(&second) < rank(&first) { second } else { first }
-}
-
-/// [`contradict`] where the proof rests on what has no formula (weights, states that exclude each other):
-/// MONA may well have a candidate then, but nothing reaches it.
-pub(super) fn contradict_beyond_formulas(by_mona: &Finding) -> bool {
+/// Like [`contradict`], for a proof by invariants that have no formula (weights, pairs). MONA may then have a
+/// potential counterexample, but no real one.
+fn contradict_beyond_formulas(by_mona: &Finding) -> bool {
     *by_mona == Finding::Violated
 }
 

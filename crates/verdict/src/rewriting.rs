@@ -1,6 +1,6 @@
 //! Rewriting systems: from a question to a verdict.
 //!
-//! An engine (or both) is queried, its certificate checked by the crate *certificate*, its candidate
+//! An engine is queried, its certificate checked by the crate *certificate*, its candidate
 //! explored, every trace rechecked by [`recheck`](fn@recheck). Nothing is proved here.
 
 use std::collections::BTreeSet;
@@ -28,8 +28,8 @@ use super::scout::Explorer;
 use super::shared::Decider;
 use super::vacuity::vacuous;
 use super::{
-    Candidate, EngineChoice, EngineName, EngineRun, Finding, Options, Proved, Reach, Reason, Remark, Status,
-    Unknown, Verdict, Violated,
+    Candidate, EngineChoice, EngineName, EngineRun, Finding, Proved, Reach, Reason, Remark, Status, Tuning,
+    Unresolved, Verdict, Violated,
 };
 
 #[cfg(test)]
@@ -120,9 +120,8 @@ pub enum InternalBug {
 /// Answers whether any instance of `system` reaches `error`.
 ///
 /// # Errors
-/// [`InternalBug`] where the evidence of an answer does not stand up to its recheck, or the engines
-/// contradict each other.
-pub fn decide(system: &System, error: &NamedError, options: &Options) -> Result<Verdict, InternalBug> {
+/// [`InternalBug`] where the evidence of an answer does not stand up to its recheck.
+pub fn decide(system: &System, error: &NamedError, options: &Tuning) -> Result<Verdict, InternalBug> {
     Decider::new(system).decide(error, options)
 }
 
@@ -131,7 +130,7 @@ impl Decider<'_> {
     ///
     /// # Errors
     /// As [`decide`].
-    pub fn decide(&self, error: &NamedError, options: &Options) -> Result<Verdict, InternalBug> {
+    pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, InternalBug> {
         let (system, start) = (self.system, Instant::now());
         let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
         let question = Question { shared: self, system, error, options };
@@ -145,8 +144,6 @@ impl Decider<'_> {
                 let (status, run) = question.mona(setup)?;
                 (status, vec![run])
             }
-            #[cfg(feature = "wsks")]
-            EngineChoice::Both(setup) => question.both(setup)?,
         };
         if let Status::Proved(proved) = &mut status {
             proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
@@ -174,7 +171,7 @@ pub(super) struct Question<'a, 's> {
     pub(super) shared: &'a Decider<'s>,
     pub(super) system: &'a System,
     pub(super) error: &'a NamedError,
-    pub(super) options: &'a Options,
+    pub(super) options: &'a Tuning,
 }
 
 impl Question<'_, '_> {
@@ -217,7 +214,7 @@ impl Question<'_, '_> {
         recheck: impl FnOnce(P) -> Result<Result<Option<Certificate>, Stop>, InternalBug>,
     ) -> Result<Status, InternalBug> {
         let Question { system, error, options, .. } = *self;
-        let unknown = |reason| Status::Unknown(Unknown::because(reason));
+        let unknown = |reason| Status::Unknown(Unresolved::because(reason));
         let candidate = |explorer: &Explorer<'_>, (tree, marking)| match explorer.candidate(tree, &marking) {
             Ok(Some(candidate)) => Ok(Ok(candidate)),
             Ok(None) => Err(InternalBug::Candidate { error: error.name.clone(), engine }),
@@ -229,14 +226,15 @@ impl Question<'_, '_> {
                     let vacuous = None;
                     Status::Proved(Proved { invariants, dropped, exclusive, certificate, vacuous })
                 }
-                Err(stop) => {
-                    Status::Unknown(Unknown { tried: invariants, ..Unknown::because(Reason::Stopped(stop)) })
-                }
+                Err(stop) => Status::Unknown(Unresolved {
+                    tried: invariants,
+                    ..Unresolved::because(Reason::Stopped(stop))
+                }),
             },
             // Where an error was found, that is the answer (below); else no invariants were allowed.
             Outcome::Unsettled { dropped } => {
                 let reason = Reason::Unsupported("no invariants were chosen".to_owned());
-                Status::Unknown(Unknown { dropped, ..Unknown::because(reason) })
+                Status::Unknown(Unresolved { dropped, ..Unresolved::because(reason) })
             }
             Outcome::Unsupported(what) => {
                 let reason = match engine {
@@ -252,7 +250,8 @@ impl Question<'_, '_> {
                 };
                 // One that there is no time to look at is none.
                 let found = found.map(|found| candidate(&explorer, found)).transpose()?.and_then(Result::ok);
-                let mut unknown = Unknown { candidate: found, tried, dropped, ..Unknown::because(reason) };
+                let mut unknown =
+                    Unresolved { candidate: found, tried, dropped, ..Unresolved::because(reason) };
                 let has_time =
                     unknown.reason == Reason::Stopped(Stop::Time) && options.budget.check().is_ok();
                 if has_time && explorer.reached.is_none() {
@@ -269,9 +268,11 @@ impl Question<'_, '_> {
                         options.budget.progress.enter(Phase::Exploring);
                         self.judge(engine, &mut found, &kinds, dropped, &mut explorer)
                     }
-                    Err(stop) => Unknown { tried: kinds, dropped, ..Unknown::because(Reason::Stopped(stop)) },
+                    Err(stop) => {
+                        Unresolved { tried: kinds, dropped, ..Unresolved::because(Reason::Stopped(stop)) }
+                    }
                 };
-                Status::Unknown(Unknown { exclusive, ..unknown })
+                Status::Unknown(Unresolved { exclusive, ..unknown })
             }
         };
         // Whatever the engine came to: an error that was reached and replays is an answer.
@@ -292,10 +293,11 @@ impl Question<'_, '_> {
         kinds: &[InvariantKind],
         dropped: Vec<InteractionFiring>,
         explorer: &mut Explorer<'_>,
-    ) -> Unknown {
+    ) -> Unresolved {
         let Question { system, error, options, .. } = *self;
         let is_dropped = !dropped.is_empty();
-        let mut unknown = Unknown { tried: kinds.to_vec(), dropped, ..Unknown::because(Reason::Spurious) };
+        let mut unknown =
+            Unresolved { tried: kinds.to_vec(), dropped, ..Unresolved::because(Reason::Spurious) };
         if explorer.reached.is_none() {
             match explorer.reach(&found.tree, &found.marking, options.max_states) {
                 Ok(reach) => found.reach = reach,

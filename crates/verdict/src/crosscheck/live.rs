@@ -51,7 +51,7 @@ pub fn sweep(
 ) -> Result<LiveObservation, InternalBug> {
     let fairness = match &verdict.status {
         Status::Proved(proved) => proved.fairness.clone(),
-        Status::Violated(_) | Status::Unknown(_) => verdict.choice.of(&system.fairness),
+        Status::Violated(_) | Status::Unknown(_) => crate::live::granted(verdict.choice, &system.fairness),
     };
     let sizes = Selection::Sizes(1..=plan.max_size);
     let mut sweep = Sweep::new(system, &sizes, [], SearchOptions::default()).within(plan.max_states);

@@ -1,5 +1,5 @@
 use super::*;
-use crate::{EngineName, Explored, Finding, Options, Reason, Status, Unknown, Verdict, decide};
+use crate::{EngineName, Explored, Finding, Reason, Status, Tuning, Unresolved, Verdict, decide};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -38,7 +38,7 @@ fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Agreemen
 }
 
 fn answer(system: &System, position: usize) -> Verdict {
-    decide(system, &errors(system)[position], &Options::default()).expect("no bug")
+    decide(system, &errors(system)[position], &Tuning::default()).expect("no bug")
 }
 
 const DEADLOCK: usize = 0;
@@ -46,7 +46,7 @@ const TWO: usize = 1;
 const LOST: usize = 2;
 
 fn unknown(up_to_size: usize) -> Status {
-    Status::Unknown(Unknown {
+    Status::Unknown(Unresolved {
         reason: Reason::Spurious,
         candidate: None,
         others: Vec::new(),

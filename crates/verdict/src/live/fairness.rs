@@ -1,56 +1,35 @@
-//! Which fairness a question is asked under, and the *rungs* on the way up to it: none, weak, all of it.
+//! The fairness under which a property is checked, and the weaker levels that are tried before it.
 
+use paramcheck_interface::Fairness as Level;
 use paramcheck_model::live::{Fairness, Strength};
 
-/// Which runs count, given what the model says.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum FairnessChoice {
-    /// As written, but less is tried first.
-    #[default]
-    Weakest,
-    /// As the model says.
-    AsWritten,
-    /// Without its `fair` lines.
-    None,
-    /// Everything that is not unfair is weakly fair.
-    Weak,
-    /// Everything that is not unfair is strongly fair.
-    Strong,
-}
-
-impl FairnessChoice {
-    /// All of them.
-    pub const ALL: [Self; 5] = [Self::Weakest, Self::AsWritten, Self::None, Self::Weak, Self::Strong];
-
-    /// Its word, as behind `--fairness`.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Weakest => "weakest",
-            Self::AsWritten => "as-written",
-            Self::None => "none",
-            Self::Weak => "weak",
-            Self::Strong => "strong",
-        }
-    }
-
-    /// The fairness that an answer is about, where the model has `written`.
-    pub fn of(self, written: &Fairness) -> Fairness {
-        match self {
-            Self::Weakest | Self::AsWritten => written.clone(),
-            Self::None => written.at_most(Strength::Progress),
-            Self::Weak => written.throughout(Strength::Weak),
-            Self::Strong => written.throughout(Strength::Strong),
-        }
-    }
-
-    /// The rungs below that one which are tried before it, the least first.
-    pub(super) fn below(self, written: &Fairness) -> Vec<Fairness> {
-        let less = [Strength::Progress, Strength::Weak].map(|most| written.at_most(most));
-        less.into_iter().filter(|rung| self == Self::Weakest && rung != written).collect()
+/// The fairness of each transition, if the model declares `written` and the user asks for `choice`. Transitions that
+/// are declared `unfair` stay so.
+pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
+    match choice {
+        None => written.clone(),
+        Some(Level::None) => written.at_most(Strength::Progress),
+        Some(Level::Weak) => written.throughout(Strength::Weak),
+        Some(Level::Strong) => written.throughout(Strength::Strong),
     }
 }
 
-/// The most that any transition is owed, and at least progress. It gives a rung its name.
+/// The levels that are tried before [`granted`], the weakest first. An explicit choice has none.
+pub(super) fn below(choice: Option<Level>, written: &Fairness) -> Vec<Fairness> {
+    let weaker = [Strength::Progress, Strength::Weak].map(|most| written.at_most(most));
+    weaker.into_iter().filter(|level| choice.is_none() && level != written).collect()
+}
+
+/// The greatest strength of any transition, and at least progress.
 pub fn strongest(fairness: &Fairness) -> Strength {
     fairness.named.values().chain([&fairness.otherwise]).copied().fold(Strength::Progress, Strength::max)
+}
+
+/// The fairness level that corresponds to a strength.
+pub fn level(strength: Strength) -> Level {
+    match strength {
+        Strength::Unfair | Strength::Progress => Level::None,
+        Strength::Weak => Level::Weak,
+        Strength::Strong => Level::Strong,
+    }
 }

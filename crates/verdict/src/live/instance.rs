@@ -11,7 +11,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{FairnessChoice, strongest};
+use super::{Level, below, granted, strongest};
 use crate::process::{Answer, Explored, NATIVE, NoAnswer, ProcessProof};
 use crate::{InternalBug, Status};
 
@@ -54,14 +54,14 @@ impl<'a> LiveInstance<'a> {
     pub fn decide(
         &mut self,
         live: &NamedLive,
-        choice: FairnessChoice,
+        choice: Option<Level>,
         budget: &Budget,
     ) -> Result<(Answer<Lasso>, Strength), InternalBug> {
         let begin = Instant::now();
-        let mut rung = choice.of(&self.system.fairness);
+        let mut rung = granted(choice, &self.system.fairness);
         let (steps, status) = match self.search(live, &rung, budget)? {
             Outcome::Holds => {
-                let mut below = choice.below(&self.system.fairness).into_iter();
+                let mut below = below(choice, &self.system.fairness).into_iter();
                 rung = below
                     .find(|less| self.graph.search(&live.form, less, budget) == Outcome::Holds)
                     .unwrap_or(rung);

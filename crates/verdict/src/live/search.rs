@@ -16,7 +16,7 @@ use paramcheck_nets::instance::unfold::try_unfold;
 use super::LiveViolated;
 use super::instance::recheck;
 use crate::scout::{STATES_PER_INSTANCE, Sizes};
-use crate::{Explored, InternalBug, Options};
+use crate::{Explored, InternalBug, Tuning};
 
 /// A marking with more steps, or more components, counts for several.
 const PER_STATE: usize = 16;
@@ -25,7 +25,7 @@ const PER_STATE: usize = 16;
 pub(super) struct Search<'a> {
     system: &'a System,
     live: &'a NamedLive,
-    options: &'a Options,
+    options: &'a Tuning,
     fairness: Fairness,
     /// The smallest violation under that fairness that was found.
     found: Option<LiveViolated>,
@@ -41,7 +41,7 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub(super) fn new(system: &'a System, live: &'a NamedLive, options: &'a Options) -> Self {
+    pub(super) fn new(system: &'a System, live: &'a NamedLive, options: &'a Tuning) -> Self {
         Search {
             system,
             live,
@@ -69,7 +69,7 @@ impl<'a> Search<'a> {
     /// Takes the violation that was found, once it is rechecked.
     pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, InternalBug> {
         let Some(found) = self.found.take() else { return Ok(None) };
-        let Options { budget, .. } = self.options;
+        let Tuning { budget, .. } = self.options;
         let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;
         Ok(checked.is_ok().then_some(found))
     }
@@ -99,7 +99,7 @@ impl<'a> Search<'a> {
 
     /// `None` also where the run must end, which the budget tells again.
     fn next_tree(&mut self) -> Option<RewritingTree> {
-        let Options { budget, max_size, .. } = self.options;
+        let Tuning { budget, max_size, .. } = self.options;
         while self.next.is_none() {
             if let Some(trees) = &mut self.trees {
                 self.next = trees.next_within(budget).ok()?;

@@ -7,7 +7,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Question, engine_budget};
 use crate::scout::Explorer;
-use crate::{Decider, EngineName, Options, Reason, Status};
+use crate::{Decider, EngineName, Reason, Status, Tuning};
 
 /// A ring with a token, which reaches its error with three nodes at the least.
 const RING: &str = "component Node { states idle, busy, done; init idle; busy -out-> done; idle -in-> busy; }
@@ -43,7 +43,7 @@ fn the_engine_has_four_fifths_of_the_time() {
 fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let system = load(RING).system.expect("a model");
     let error = system.error_named(error).expect("an error");
-    let options = Options { budget, max_size: Some(5), ..Options::default() };
+    let options = Tuning { budget, max_size: Some(5), ..Tuning::default() };
     let explorer = Explorer::new(&system, &error, 1, &options.budget);
     let tried = vec![InvariantKind::TRAP];
     let outcome =

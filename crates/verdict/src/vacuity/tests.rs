@@ -6,7 +6,7 @@ use paramcheck_text::limits::Budget;
 
 use super::spoken::{spoken_of, suffices};
 use super::{UpTo, Vacuous, vacuous};
-use crate::{Decider, Options, Status, decide};
+use crate::{Decider, Status, Tuning, decide};
 
 /// Users of a lock, which starts in `STATE`.
 fn users(state: &str, errors: &str) -> System {
@@ -24,7 +24,7 @@ fn users(state: &str, errors: &str) -> System {
 
 fn found(system: &System, error: &str) -> Option<Vacuous> {
     let error = system.error_named(error).expect("an error");
-    match decide(system, &error, &Options::default()).expect("no bug").status {
+    match decide(system, &error, &Tuning::default()).expect("no bug").status {
         Status::Proved(proved) => proved.vacuous,
         other => panic!("{error:?}: {other:?}"),
     }
