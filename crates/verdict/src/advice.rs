@@ -15,7 +15,7 @@ mod partners;
 mod phases;
 
 pub use history::{Memory, Settling};
-pub use nearest::Nearest;
+pub use nearest::{Nearest, nearest};
 pub use partners::SharedPort;
 pub use phases::{NeverFired, SplitPorts};
 
@@ -85,7 +85,7 @@ pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options
     if !matches!(unknown.reason, Reason::Spurious | Reason::CandidateTooLarge) {
         return advice;
     }
-    advice.nearest = nearest::nearest(candidate, &options.budget);
+    advice.nearest = nearest(candidate, &options.budget);
     let question = Question { system, error, unknown, options };
     // Where the run must end, there is less advice.
     let _ = question.suggest(candidate, &mut advice);

@@ -79,6 +79,8 @@ pub struct Verdict {
     pub error: NamedError,
     /// The answer.
     pub status: Status,
+    /// The invariants that the engine was allowed to use.
+    pub allowed: InvariantChoice,
     /// The smallest instance of the system (fewest components).
     pub smallest: RewritingTree,
     /// The engines that were run, in this order.

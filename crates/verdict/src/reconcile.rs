@@ -2,8 +2,8 @@
 
 use super::{Finding, InternalBug, Reason, Status, Verdict};
 
-/// Checks that the results of the direct engine and of MONA, for the same error condition and the same choice of
-/// invariants, are consistent.
+/// Checks that the results of the direct engine and of MONA, for the same error condition, are consistent.
+/// Results for different choices of invariants are not compared.
 ///
 /// # Errors
 /// They are not.
@@ -17,7 +17,7 @@ pub fn reconcile(by_direct: &Verdict, by_mona: &Verdict) -> Result<(), InternalB
         }
         _ => contradict(&findings[0], &findings[1]),
     };
-    if is_contradiction {
+    if is_contradiction && by_direct.allowed == by_mona.allowed {
         return Err(InternalBug::Disagreement {
             error: by_direct.error.name.clone(),
             findings: findings.into(),

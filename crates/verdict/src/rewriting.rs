@@ -148,7 +148,8 @@ impl Decider<'_> {
         if let Status::Proved(proved) = &mut status {
             proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
         }
-        Ok(Verdict { error: error.clone(), status, smallest, engines, elapsed: start.elapsed() })
+        let allowed = options.invariants.clone();
+        Ok(Verdict { error: error.clone(), status, allowed, smallest, engines, elapsed: start.elapsed() })
     }
 }
 

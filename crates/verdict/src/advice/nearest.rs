@@ -22,7 +22,7 @@ pub struct Nearest {
 }
 
 /// The nearest marking that is found; `None` where the run must end.
-pub(super) fn nearest(candidate: &Candidate, budget: &Budget) -> Option<Nearest> {
+pub fn nearest(candidate: &Candidate, budget: &Budget) -> Option<Nearest> {
     let Candidate { net, marking: wanted, .. } = candidate;
     let mut best: Option<(usize, Marking)> = None;
     let is_of_all = reachable(net, MAX_STATES, budget, |marking| {
