@@ -30,7 +30,7 @@ pub(super) struct Core {
 }
 
 /// The meaning of a property.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub(super) enum Goal {
     Error(NamedError),
     Live(NamedLive),
