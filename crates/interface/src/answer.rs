@@ -37,6 +37,9 @@ pub struct Answer {
     /// Warnings about the model that were found while checking it.
     #[serde(skip)]
     pub warnings: Vec<Diagnostic>,
+    /// The input and output of another verifier, for [`Bug::transcript`](crate::Bug::transcript).
+    #[serde(skip)]
+    pub transcript: String,
     /// The engine's own result, such as a certificate. Only the language that produced it can read it.
     #[serde(skip)]
     pub evidence: Option<Arc<dyn Any + Send + Sync>>,
@@ -55,6 +58,7 @@ impl Answer {
             details: Vec::new(),
             elapsed: Duration::ZERO,
             warnings: Vec::new(),
+            transcript: String::new(),
             evidence: None,
         }
     }

@@ -31,6 +31,7 @@
 
 pub mod advice;
 pub mod crosscheck;
+pub mod export;
 #[cfg(feature = "wsks")]
 mod formulas;
 mod further_candidates;
@@ -45,6 +46,7 @@ mod scout;
 mod shared;
 mod tuning;
 mod vacuity;
+pub mod verifiers;
 
 use std::time::Duration;
 

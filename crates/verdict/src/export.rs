@@ -1,0 +1,197 @@
+//! The output formats that all concrete systems share: sequential programs, triples and transition systems.
+
+use std::fmt::Display;
+
+use paramcheck_emulation::process::NotEncoded;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
+use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
+use paramcheck_emulation::{Structure, dot, table};
+use paramcheck_interface::{About, Failure, Inclusion, Needs, Output, Property, PropertyId};
+use paramcheck_process::semantics::bisimulation::quotient;
+use paramcheck_process::semantics::lts::Lts;
+use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
+    Output { name, help, extensions, needs: Needs::Instance }
+}
+
+/// A C program for a verifier.
+pub const C: Output =
+    format("c", &["c"], "A C program for one property; --engine esbmc, cbmc, cpachecker or symbiotic");
+/// A C program that searches for a lasso.
+pub const C_LASSO: Output =
+    format("c-lasso", &[], "Like c, but liveness becomes reachability of a lasso instead of termination");
+/// A C program for a compiler.
+pub const C_STANDALONE: Output = format("c-standalone", &[], "A C program that executes one random run");
+/// Constrained Horn clauses.
+pub const CHC: Output = format("chc", &["smt2"], "Constrained Horn clauses for one property");
+/// A program for Spin.
+pub const PROMELA: Output = format("promela", &["pml"], "A sequential program for Spin, for one property");
+/// A program for NuSMV.
+pub const SMV: Output = format("smv", &["smv"], "A sequential program for NuSMV, for one property");
+/// The triples as a table.
+pub const TRIPLES: Output = format("triples", &[], "The transition triples");
+/// The triples as a graph.
+pub const TRIPLES_DOT: Output = format("triples-dot", &["dot"], "The transition triples, for Graphviz");
+/// The state space.
+pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, in the Aldébaran format");
+/// The state space as a graph.
+pub const LTS_DOT: Output = format("lts-dot", &[], "The labeled transition system, for Graphviz");
+/// The minimized state space.
+pub const LTS_REDUCED: Output = format("lts-reduced", &[], "Like lts, modulo strong bisimilarity");
+/// The minimized state space as a graph.
+pub const LTS_REDUCED_DOT: Output =
+    format("lts-reduced-dot", &[], "Like lts-dot, modulo strong bisimilarity");
+
+/// Whether [`program`] writes this format.
+pub fn is_program(format: &str) -> bool {
+    [C, C_LASSO, C_STANDALONE, CHC, PROMELA, SMV].iter().any(|output| output.name == format)
+}
+
+/// Whether [`lts`] writes this format.
+pub fn is_lts(format: &str) -> bool {
+    [LTS, LTS_DOT, LTS_REDUCED, LTS_REDUCED_DOT].iter().any(|output| output.name == format)
+}
+
+/// The property of a program: the selected one, or else the only default one. It is absent for a standalone
+/// program if none is selected; see [`no_question`].
+///
+/// # Errors
+/// There are several, or there is none.
+pub fn property(format: &str, about: &About<'_>, all: &[Property]) -> Result<Option<PropertyId>, Failure> {
+    let mut defaults = (0..all.len()).filter(|&position| all[position].inclusion == Inclusion::Default);
+    match (about.properties, defaults.next(), defaults.next()) {
+        ([selected], ..) => Ok(Some(*selected)),
+        ([], ..) if format == C_STANDALONE.name => Ok(None),
+        ([], Some(only), None) => Ok(Some(PropertyId::new(only))),
+        _ => {
+            let names: Vec<String> = all.iter().map(|property| format!("`{}`", property.name)).collect();
+            let help = format!("select one of {} with --property", names.join(", "));
+            Err(Failure::invalid(format!("`--as {format}` needs exactly one property"), help))
+        }
+    }
+}
+
+/// The question of a program that checks nothing.
+pub fn no_question() -> Question {
+    Question { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
+}
+
+/// Writes a program in a format for which [`is_program`] holds. Only C has a `shape`, and a choice of `engine`.
+///
+/// # Errors
+/// The format cannot express the program, or a limit is reached.
+pub fn program(
+    format: &str,
+    program: &Program<'_>,
+    shape: Shape,
+    engine: Option<&str>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    let is_eventually = matches!(program.question.demand, Demand::Eventually(_));
+    let in_c = |target, liveness| c::c(program, c::Options { target, shape, liveness }, budget);
+    if engine.is_some() && format != C.name && format != C_LASSO.name {
+        return Err(Failure::invalid(format!("--engine has no effect on `--as {format}`"), "leave it out"));
+    }
+    let text = match format {
+        "c" => in_c(c_target(engine)?, Liveness::Termination),
+        "c-lasso" if is_eventually => in_c(c_target(engine)?, Liveness::Safety),
+        "c-lasso" => {
+            return Err(Failure::invalid("`--as c-lasso` needs an `eventually` property", "use `--as c`"));
+        }
+        "c-standalone" => in_c(Target::Standalone, Liveness::Termination),
+        "chc" => {
+            let encoding = chc::Encoding::quickest(&program.question.demand);
+            chc::chc(program, chc::Options { encoding, with_proof: false }, budget)
+        }
+        "promela" => promela::promela(program, budget),
+        "smv" => smv::smv(program, budget),
+        _ => return Err(no_such_format(format)),
+    };
+    text.map_err(|reason| match reason {
+        NotWritable::Stopped(stop) => stop.into(),
+        NotWritable::Fairness => {
+            let message = "the program cannot be written: termination of a C program ignores fairness";
+            Failure::input(&NOT_WRITABLE, message, "use `--as c-lasso` or `--as chc`")
+        }
+        reason => not_writable(reason),
+    })
+}
+
+fn c_target(engine: Option<&str>) -> Result<Target, Failure> {
+    Ok(Target::Verifier(match engine {
+        None | Some("esbmc") => Verifier::Esbmc,
+        Some("cbmc" | "2ls") => Verifier::Cbmc,
+        Some("cpachecker") => Verifier::CpaChecker,
+        Some("symbiotic") => Verifier::Symbiotic,
+        Some(other) => {
+            let help = "use esbmc, cbmc, 2ls, cpachecker or symbiotic";
+            return Err(Failure::invalid(format!("`{other}` is not a verifier of C programs"), help));
+        }
+    }))
+}
+
+/// Writes the triples of the model `name` as [`TRIPLES`] or [`TRIPLES_DOT`].
+///
+/// # Errors
+/// A limit is reached.
+pub fn triples(format: &str, structure: &Structure, name: &str, budget: &Budget) -> Result<String, Failure> {
+    match format {
+        "triples" => Ok(table::table(structure, budget)?),
+        "triples-dot" => Ok(dot::dot(structure, name, budget)?),
+        _ => Err(no_such_format(format)),
+    }
+}
+
+/// Writes a transition system in a format for which [`is_lts`] holds.
+///
+/// # Errors
+/// It is incomplete, or a limit is reached.
+pub fn lts(format: &str, lts: &Lts, budget: &Budget) -> Result<String, Failure> {
+    if let Some(why) = lts.incomplete {
+        return Err(incomplete(why));
+    }
+    Ok(match format {
+        "lts" => lts.to_aut(budget)?,
+        "lts-dot" => lts.to_dot(budget)?,
+        "lts-reduced" => quotient(lts, budget)?.to_aut(budget)?,
+        "lts-reduced-dot" => quotient(lts, budget)?.to_dot(budget)?,
+        _ => return Err(no_such_format(format)),
+    })
+}
+
+/// The failure for a model or property that has no program.
+pub fn not_writable(reason: impl Display) -> Failure {
+    let message = format!("the program cannot be written: {reason}");
+    Failure::input(&NOT_WRITABLE, message, "`paramcheck FILE` checks the model without a program")
+}
+
+/// The failure for a model that has no triples.
+pub fn not_encoded(reason: NotEncoded) -> Failure {
+    match reason {
+        NotEncoded::Stopped(stop) => stop.into(),
+        NotEncoded::Triples | NotEncoded::Conditions => {
+            Failure::input(&TOO_LARGE, reason.to_string(), "let fewer processes synchronize in parallel")
+        }
+    }
+}
+
+/// The failure for a state space that is not known completely.
+pub fn incomplete(reason: Incomplete) -> Failure {
+    let help = match reason {
+        Incomplete::Stopped(stop) => return stop.into(),
+        Incomplete::States(_) => "allow more states with --max-states",
+        Incomplete::Agents | Incomplete::Formula => "make the model smaller",
+    };
+    Failure::input(&TOO_LARGE, format!("the state space is incomplete: {reason}"), help)
+}
+
+fn no_such_format(format: &str) -> Failure {
+    Failure::unsupported(format!("there is no format `{format}`"), "`emit FILE` lists the formats")
+}
