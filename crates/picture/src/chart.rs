@@ -1,0 +1,298 @@
+//! The sequence chart of a trace: one lifeline per agent, and one numbered row per step, from top to bottom.
+//!
+//! A lifeline has the color of its agent's control state, and new values are written next to it. Global variables
+//! share one lifeline. The middle of a long trace is omitted, and so are the agents of a large system that take part
+//! in no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
+
+mod render;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use itertools::Itertools;
+use paramcheck_interface::{End, Event, Form, Kind, Property, Trace, Value};
+use rustc_hash::FxHashMap;
+
+use crate::{Bound, MAX_LIFELINES, MAX_STEPS, TooLarge, font, layout, plural};
+
+const STEPS: Bound =
+    Bound { things: "steps", max: MAX_STEPS, help: "without `--full`, the first and last steps are drawn" };
+const LIFELINES: Bound = Bound {
+    things: "participants",
+    max: MAX_LIFELINES,
+    help: "`paramcheck replay` prints the trace as text",
+};
+/// The maximum number of steps in a trace that is always drawn in full.
+const MAX_UNABRIDGED: usize = 60;
+/// The number of steps that are drawn at each end of a longer trace.
+const KEPT: usize = 20;
+/// The maximum number of agents in a system whose idle agents are always drawn.
+const MAX_SMALL_SYSTEM: usize = 4;
+/// The maximum number of lifelines in a chart that includes idle witnesses, or all agents for an animation.
+const MAX_WITH_IDLE: usize = 24;
+/// The maximum length of a note or a label, in characters.
+const MAX_LINE: usize = 140;
+
+/// The options of [`chart`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ChartStyle {
+    /// Whether all steps of a long trace are drawn.
+    pub is_full: bool,
+    /// Whether the web page animates the chart. If so, it includes the agents that have not moved yet.
+    pub is_animated: bool,
+    /// The number of choices of initial values before the first step. They are numbered like steps, and share a row.
+    pub choices: usize,
+}
+
+/// Draws a trace as a sequence chart, in SVG.
+///
+/// # Errors
+/// There are more than [`MAX_LIFELINES`] participants, or more than [`MAX_STEPS`] steps to draw.
+pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
+    let length = trace.steps.len();
+    if style.is_full {
+        STEPS.check(length)?;
+    }
+    let omitted = if style.is_full || length <= MAX_UNABRIDGED { 0..0 } else { KEPT..length - KEPT };
+    let mut reader = Reader::new(trace);
+    let mut notes = Vec::from_iter(ending(&trace.end));
+    let mut lifelines = (0..reader.agents.len()).map(|agent| reader.lifeline(agent)).collect_vec();
+    let mut rows = Vec::new();
+    for number in 0..length {
+        if !omitted.contains(&number) {
+            rows.push(reader.row(number..number + 1, Some(&trace.steps[number].event)));
+        } else if number == omitted.start {
+            rows.push(reader.row(omitted.clone(), None));
+        }
+    }
+    for name in &trace.witnesses {
+        if let Some(&agent) = reader.index.get(name.as_str()) {
+            lifelines[agent].witness_state =
+                Some(reader.describe(agent, |variable| reader.is_control(variable)));
+        }
+    }
+    let order = order(&lifelines, &rows, style)?;
+    notes.extend(order.iter().filter_map(|&agent| lifelines[agent].note.clone()));
+    let idle = reader
+        .agents
+        .iter()
+        .enumerate()
+        .filter(|(agent, known)| !known.name.is_empty() && !order.contains(agent));
+    if let count @ 1.. = idle.count() {
+        notes.push(format!("{} not shown", plural(count, "idle agent")));
+    }
+    Ok(Chart { trace, style, lifelines, order, rows, notes }.render())
+}
+
+/// A caption for a state or run that violates `property`.
+pub fn violation(property: &Property) -> String {
+    let Property { name, formula, kind, .. } = property;
+    let verb = if *kind == Kind::Error { "error" } else { "violates" };
+    if formula.is_empty() || formula == name {
+        format!("{verb} {name}")
+    } else {
+        format!("{verb} {name} ({})", font::truncated(formula, 2 * MAX_LINE))
+    }
+}
+
+fn ending(end: &End) -> Option<String> {
+    match end {
+        End::Open | End::Loop { .. } => None,
+        End::Deadlock => Some("deadlock: no step is enabled".to_owned()),
+        End::Terminated => Some("the system has terminated".to_owned()),
+        End::Fault { message } => Some(font::truncated(&format!("runtime error: {message}"), MAX_LINE)),
+    }
+}
+
+struct Chart<'a> {
+    trace: &'a Trace,
+    style: &'a ChartStyle,
+    /// One lifeline for each agent, including those that are not drawn.
+    lifelines: Vec<Lifeline>,
+    /// The agents that are drawn, from left to right.
+    order: Vec<usize>,
+    rows: Vec<Row<'a>>,
+    notes: Vec<String>,
+}
+
+struct Lifeline {
+    name: String,
+    /// The number of the agent's type, which determines the shape of its box.
+    shape: usize,
+    initial: LocalState,
+    /// The initial values, if they do not fit next to the lifeline.
+    note: Option<String>,
+    /// The final control state, if the agent is a witness of the violation.
+    witness_state: Option<String>,
+}
+
+struct LocalState {
+    /// The values that are new.
+    text: String,
+    color: usize,
+}
+
+/// One step, or all omitted steps.
+struct Row<'a> {
+    steps: Range<usize>,
+    /// The event; absent for omitted steps.
+    event: Option<&'a Event>,
+    /// The participants, the initiator first, then the other agents whose variables change.
+    moves: Vec<Move<'a>>,
+}
+
+struct Move<'a> {
+    agent: usize,
+    action: &'a str,
+    /// The new state, if it differs from the old one.
+    target: Option<LocalState>,
+}
+
+/// The owner of some variables. The owner of the global variables has an empty name.
+#[derive(Default)]
+struct Agent<'a> {
+    name: &'a str,
+    variables: Vec<usize>,
+    /// The control states in the order of their colors: the declared ones, then the others as they occur.
+    colors: Vec<String>,
+    shape: usize,
+}
+
+/// A cursor that moves through a trace and turns its steps into rows.
+struct Reader<'a> {
+    trace: &'a Trace,
+    values: Vec<Value>,
+    agents: Vec<Agent<'a>>,
+    index: FxHashMap<&'a str, usize>,
+}
+
+impl<'a> Reader<'a> {
+    fn new(trace: &'a Trace) -> Self {
+        let owners = trace.variables.iter().map(|variable| variable.agent.as_str());
+        let participants = trace.steps.iter().flat_map(|step| &step.event.participants);
+        let names = owners.chain(participants.map(|participant| participant.agent.as_str())).unique();
+        let mut agents = names.map(|name| Agent { name, ..Agent::default() }).collect_vec();
+        let index: FxHashMap<&str, usize> = agents.iter().map(|agent| agent.name).zip(0..).collect();
+        let mut types = FxHashMap::default();
+        for (number, variable) in trace.variables.iter().enumerate().take(trace.initial.len()) {
+            let agent = &mut agents[index[variable.agent.as_str()]];
+            agent.variables.push(number);
+            if variable.name.is_none() {
+                // Agents with the same control states are taken to have the same type.
+                let next = types.len();
+                agent.shape = *types.entry(&variable.colors).or_insert(next);
+                agent.colors = variable.colors.to_vec();
+            }
+        }
+        Reader { trace, values: trace.initial.clone(), agents, index }
+    }
+
+    fn is_control(&self, variable: usize) -> bool {
+        self.trace.variables[variable].name.is_none()
+    }
+
+    /// The current values of an agent's visible variables that pass a filter, as in `busy: x = 1, y = 2`.
+    fn describe(&self, agent: usize, filter: impl Fn(usize) -> bool) -> String {
+        let (mut control, mut data) = (Vec::new(), Vec::new());
+        for &number in self.agents[agent].variables.iter().filter(|&&number| filter(number)) {
+            let (variable, value) = (&self.trace.variables[number], &self.values[number]);
+            match &variable.name {
+                _ if variable.internal => {}
+                Some(name) => data.push(format!("{name} = {value}")),
+                None => control.push(value.to_string()),
+            }
+        }
+        [control, data].iter().filter(|part| !part.is_empty()).map(|part| part.join(", ")).join(": ")
+    }
+
+    /// The color of an agent's current control state.
+    fn color(&mut self, agent: usize) -> usize {
+        let control = self.agents[agent].variables.iter().find(|&&variable| self.is_control(variable));
+        let Some(state) = control.map(|&variable| self.values[variable].to_string()) else { return 0 };
+        let colors = &mut self.agents[agent].colors;
+        colors.iter().position(|known| *known == state).unwrap_or_else(|| {
+            colors.push(state);
+            colors.len() - 1
+        })
+    }
+
+    /// An agent's lifeline, starting in the current state.
+    fn lifeline(&mut self, agent: usize) -> Lifeline {
+        let Agent { name, shape, .. } = self.agents[agent];
+        let name = if name.is_empty() { "environment" } else { name }.to_owned();
+        let (mut text, mut note) = (self.describe(agent, |_| true), None);
+        let data = self.describe(agent, |variable| !self.is_control(variable));
+        if text.chars().count() > font::MAX_NAME && !data.is_empty() {
+            note = Some(font::truncated(&format!("{name} starts with {data}"), MAX_LINE));
+            text = self.describe(agent, |variable| self.is_control(variable));
+        }
+        Lifeline {
+            name,
+            shape,
+            initial: LocalState { text, color: self.color(agent) },
+            note,
+            witness_state: None,
+        }
+    }
+
+    /// Takes the next steps and returns their row.
+    fn row(&mut self, steps: Range<usize>, event: Option<&'a Event>) -> Row<'a> {
+        let trace = self.trace;
+        let mut old_values = BTreeMap::new();
+        for change in trace.steps[steps.clone()].iter().flat_map(|step| &step.changes) {
+            if let Some(value) = self.values.get_mut(change.variable) {
+                old_values.entry(change.variable).or_insert(std::mem::replace(value, change.value.clone()));
+            }
+        }
+        old_values.retain(|&variable, old| *old != self.values[variable]);
+        let participants = event.iter().flat_map(|event| &event.participants);
+        let participants = participants.map(|participant| (&participant.agent, participant.action.as_str()));
+        let changed = old_values.keys().filter_map(|&variable| trace.variables.get(variable));
+        let owners = changed.filter(|variable| !variable.internal).map(|variable| (&variable.agent, ""));
+        let mut moves = Vec::new();
+        for (name, action) in participants.chain(owners).unique_by(|&(name, _)| name) {
+            let agent = self.index[name.as_str()];
+            let has_changed = |variable: usize| old_values.contains_key(&variable);
+            let target =
+                self.agents[agent].variables.iter().copied().any(has_changed).then(|| LocalState {
+                    text: self.describe(agent, has_changed),
+                    color: self.color(agent),
+                });
+            moves.push(Move { agent, action, target });
+        }
+        Row { steps, event, moves }
+    }
+}
+
+/// The agents to draw, from left to right.
+fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result<Vec<usize>, TooLarge> {
+    let steps = || rows.iter().filter(|row| row.event.is_some());
+    let mut shown: BTreeSet<usize> = steps().flat_map(|row| &row.moves).map(|step| step.agent).collect();
+    LIFELINES.check(shown.len())?;
+    let shows_all = lifelines.len() <= if style.is_animated { MAX_WITH_IDLE } else { MAX_SMALL_SYSTEM };
+    let is_wanted = |agent: &usize| {
+        let Lifeline { witness_state, initial, note, .. } = &lifelines[*agent];
+        witness_state.is_some() || (shows_all && (!initial.text.is_empty() || note.is_some()))
+    };
+    let idle = (0..lifelines.len()).filter(|agent| !shown.contains(agent)).filter(is_wanted).collect_vec();
+    if shown.len() + idle.len() <= MAX_WITH_IDLE {
+        shown.extend(idle);
+    }
+    let mut order = Vec::from_iter(shown);
+    // Partners in a rendezvous move next to each other. Systems that send messages keep their declared order.
+    let is_message = |event: &Event| matches!(event.form, Form::Message | Form::Broadcast);
+    if !rows.iter().filter_map(|row| row.event).any(is_message) {
+        let groups =
+            steps().map(|row| row.moves.iter().map(|step| step.agent).sorted().collect_vec()).counts();
+        layout::sift(&mut order, 4, |order| {
+            let mut column = vec![0; lifelines.len()];
+            order.iter().enumerate().for_each(|(position, &agent)| column[agent] = position);
+            let span = |group: &[usize]| group.iter().map(|&agent| column[agent]).minmax().into_option();
+            groups
+                .iter()
+                .filter_map(|(group, count)| span(group).map(|(left, right)| (right - left) * count))
+                .sum()
+        });
+    }
+    Ok(order)
+}

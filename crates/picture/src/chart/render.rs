@@ -1,0 +1,208 @@
+//! The geometry of a sequence chart.
+
+use itertools::Itertools;
+use paramcheck_interface::{End, Event, Form};
+
+use super::{Chart, Lifeline, MAX_LINE, Move, Row, violation};
+use crate::canvas::{Anchor, Canvas, corner_radius};
+use crate::font::{self, Font};
+use crate::geometry::{Area, Curve, Point, point};
+use crate::palette::{self, FAINT, INK, MARK, WHITE};
+use crate::{key, plural};
+
+const ROW_HEIGHT: f64 = 44.0;
+/// Half the height of the band that stands for omitted steps.
+const BAND: f64 = 11.0;
+/// Half the width of a lifeline.
+const LIFELINE: f64 = 5.0;
+/// The distance from the middle of a lifeline to the texts next to it.
+const INDENT: f64 = LIFELINE + 4.0;
+const STATE: Font = Font::LABEL.colored(FAINT);
+const MARKED: Font = Font::plain(11.5).bold().colored(MARK);
+const NUMBER: Font = Font::plain(12.0).bold();
+
+/// The y coordinate of a row.
+fn row_y(row: usize) -> f64 {
+    ROW_HEIGHT * (row + 1) as f64
+}
+
+/// The box at the top of each lifeline, by agent; absent for agents that are not drawn.
+type Heads = [Option<Area>];
+
+impl Chart<'_> {
+    pub(super) fn render(&self) -> String {
+        let heads = self.heads();
+        let mut canvas = Canvas::default();
+        for &agent in &self.order {
+            if let Some(head) = heads[agent] {
+                self.draw_lifeline(&mut canvas, agent, head);
+            }
+        }
+        if self.style.choices > 0 {
+            canvas.begin_keyed("step", &key::steps(0..self.style.choices), "the choice of initial values");
+            canvas.text("initial values", point(-14.0, 10.0), Anchor::End, Font::NOTE);
+            canvas.end();
+        }
+        for (number, row) in self.rows.iter().enumerate() {
+            match row.event {
+                Some(event) => self.draw_step(&mut canvas, &heads, row, event, row_y(number)),
+                None => self.draw_band(&mut canvas, &heads, row, row_y(number)),
+            }
+        }
+        if let End::Loop { from } = self.trace.end {
+            self.draw_loop(&mut canvas, from);
+        }
+        let has_witness = self.order.iter().any(|&agent| self.lifelines[agent].witness_state.is_some());
+        let mut y = self.bottom() + if has_witness { 40.0 } else { 24.0 };
+        for note in &self.notes {
+            canvas.text(note, point(0.0, y), Anchor::Start, Font::NOTE);
+            y += 16.0;
+        }
+        canvas.caption(&Vec::from_iter(self.trace.property.as_ref().map(violation)), has_witness);
+        canvas.finish(&format!("A trace of {}", plural(self.trace.steps.len(), "step")))
+    }
+
+    fn bottom(&self) -> f64 {
+        row_y(self.rows.len()) - 8.0
+    }
+
+    /// Lays out the lifelines from x = 0 on, with room for the texts to the right of each.
+    fn heads(&self) -> Vec<Option<Area>> {
+        let mut heads = vec![None; self.lifelines.len()];
+        let mut left = 0.0;
+        for &agent in &self.order {
+            let Lifeline { name, initial, .. } = &self.lifelines[agent];
+            let half = Font::HEADING.name_width(name) / 2.0 + 9.0;
+            let moves = || self.rows.iter().flat_map(|row| &row.moves).filter(|step| step.agent == agent);
+            let states =
+                moves().flat_map(|step| &step.target).chain([initial]).map(|state| state.text.as_str());
+            let widest = STATE.max_width(states.chain(moves().map(|step| step.action)).map(font::shortened));
+            heads[agent] = Some(Area { center: point(left + half, -18.0), half: point(half, 12.0) });
+            left += half + half.max(widest + INDENT + 2.0) + 16.0;
+        }
+        heads
+    }
+
+    /// Draws the head of a lifeline, and one colored segment for each control state.
+    fn draw_lifeline(&self, canvas: &mut Canvas, agent: usize, head: Area) {
+        let Lifeline { name, shape, initial, witness_state, .. } = &self.lifelines[agent];
+        let (x, radius) = (head.center.x, corner_radius(*shape, head));
+        let segment = |top: f64, bottom: f64| {
+            Area::new(point(x, (top + bottom) / 2.0), point(LIFELINE * 2.0, bottom - top))
+        };
+        canvas.begin("life", name);
+        canvas.rectangle(head, radius, WHITE, 1.3);
+        canvas.name(name, head.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
+        canvas.name(&initial.text, point(x + INDENT, 10.0), Anchor::Start, STATE);
+        let (mut color, mut top) = (initial.color, head.bottom());
+        for (number, row) in self.rows.iter().enumerate() {
+            let target =
+                row.moves.iter().find(|step| step.agent == agent).and_then(|step| step.target.as_ref());
+            let next = target.map_or(color, |state| state.color);
+            if next != color {
+                canvas.rectangle(segment(top, row_y(number)), 0.0, palette::state(color), 0.9);
+                (color, top) = (next, row_y(number));
+            }
+        }
+        let bottom = self.bottom();
+        canvas.rectangle(segment(top, bottom), 0.0, palette::state(color), 0.9);
+        if let Some(state) = witness_state {
+            canvas.begin("marked", "");
+            canvas.framed(head.grown(3.5), radius + 3.0, "none", 2.6, MARK);
+            canvas.framed(segment(bottom - 16.0, bottom).grown(3.0), 3.0, "none", 2.6, MARK);
+            canvas.name(state, point(x, bottom + 19.0), Anchor::Middle, MARKED);
+            canvas.end();
+        }
+        canvas.end();
+    }
+
+    fn draw_step(&self, canvas: &mut Canvas, heads: &Heads, row: &Row<'_>, event: &Event, y: f64) {
+        let number = self.style.choices + row.steps.end;
+        canvas.begin_keyed("step", &key::steps(number - 1..number), &format!("{number}. {}", event.label));
+        canvas.text(&number.to_string(), point(-14.0, y + 4.0), Anchor::End, NUMBER);
+        // The actions of the participants do not show the content of a message.
+        if event.form != Form::Rendezvous && (event.form != Form::Local || event.participants.len() != 1) {
+            let at = point(-14.0 - NUMBER.width("000"), y + 4.0);
+            canvas.text(&font::truncated(&event.label, MAX_LINE / 2), at, Anchor::End, Font::NOTE);
+        }
+        let moves = positioned(heads, row);
+        let xs = moves.iter().map(|&(x, _)| x).collect_vec();
+        if let (Form::Rendezvous, itertools::MinMaxResult::MinMax(&left, &right)) =
+            (event.form, xs.iter().minmax())
+        {
+            canvas.line(Curve::straight(point(left, y), point(right, y)), 1.6, INK);
+        }
+        for (position, &(x, step)) in moves.iter().enumerate() {
+            match (event.form, position) {
+                (Form::Local, 0) => {
+                    canvas.rectangle(Area::new(point(x, y), point(14.0, 11.0)), 1.5, WHITE, 1.4)
+                }
+                (Form::Rendezvous, _) | (_, 0) => canvas.disc(point(x, y), 4.4, INK),
+                (form, _) => draw_arrow(canvas, &xs, point(x, y), form == Form::Broadcast),
+            }
+            canvas.name(step.action, point(x + INDENT, y - 5.0), Anchor::Start, Font::LABEL);
+            if let Some(state) = &step.target {
+                canvas.name(&state.text, point(x + INDENT, y + 14.0), Anchor::Start, STATE);
+            }
+        }
+        canvas.end();
+    }
+
+    /// Draws the band that stands for omitted steps, and below it the values that they change.
+    fn draw_band(&self, canvas: &mut Canvas, heads: &Heads, row: &Row<'_>, y: f64) {
+        let steps = self.style.choices + row.steps.start..self.style.choices + row.steps.end;
+        let text = format!("… {} …", plural(steps.len(), "more step"));
+        let keys = if self.style.is_animated { key::steps(steps.clone()) } else { String::new() };
+        canvas.begin_keyed("left-out", &keys, &format!("steps {} to {}", steps.start + 1, steps.end));
+        let width =
+            heads.iter().flatten().map(|head| head.right()).fold(Font::HEADING.width(&text) + 18.0, f64::max);
+        let band = Area::new(point(width / 2.0, y), point(width, BAND * 2.0));
+        canvas.framed(band, 8.0, WHITE, 1.0, FAINT);
+        canvas.text(&text, band.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
+        for (x, step) in positioned(heads, row) {
+            if let Some(state) = &step.target {
+                canvas.name(&state.text, point(x + INDENT, y + BAND + 12.0), Anchor::Start, STATE);
+            }
+        }
+        canvas.end();
+    }
+
+    /// Draws an arrow on the right, from the end of a lasso back to the start of its cycle.
+    fn draw_loop(&self, canvas: &mut Canvas, from: usize) {
+        let first = self.rows.partition_point(|row| row.steps.end <= from);
+        let [top, bottom] = [first, self.rows.len()].map(|row| row_y(row) - ROW_HEIGHT / 2.0);
+        let (left, near) = (canvas.bounds().left(), canvas.bounds().right() + 4.0);
+        let far = near + 22.0;
+        let [start, end] = [from.saturating_add(1), self.trace.steps.len()]
+            .map(|step| step.saturating_add(self.style.choices));
+        canvas.begin("loop", &format!("steps {start} to {end} repeat forever"));
+        canvas.dashed(Curve::straight(point(left, top), point(near, top)), 1.0, MARK);
+        canvas.line(Curve::straight(point(near, bottom), point(far, bottom)), 1.8, MARK);
+        canvas.line(Curve::straight(point(far, bottom), point(far, top)), 1.8, MARK);
+        canvas.arrow(Curve::straight(point(far, top), point(near, top)), 1.8, MARK);
+        canvas.text("forever", point(far + 7.0, (top + bottom) / 2.0 + 4.0), Anchor::Start, MARKED);
+        canvas.end();
+    }
+}
+
+/// The moves of a row whose agents are drawn, each with the x coordinate of its lifeline.
+fn positioned<'a>(heads: &Heads, row: &'a Row<'a>) -> Vec<(f64, &'a Move<'a>)> {
+    row.moves.iter().filter_map(|step| Some((heads[step.agent]?.center.x, step))).collect()
+}
+
+/// Draws the arrow to the receiver at `to`. It starts at the sender, whose lifeline is the first of `xs`, or at the
+/// nearest receiver in between.
+fn draw_arrow(canvas: &mut Canvas, xs: &[f64], to: Point, is_dashed: bool) {
+    let Some(&sender) = xs.first() else { return };
+    let sign = (to.x - sender).signum();
+    let distances = xs.iter().map(|x| (to.x - x) * sign).filter(|&distance| distance > 0.5);
+    let length = distances.fold((to.x - sender).abs(), f64::min);
+    let curve =
+        Curve::straight(to - point((length - LIFELINE) * sign, 0.0), to - point(LIFELINE * sign, 0.0));
+    if is_dashed {
+        canvas.dashed(curve, 1.4, INK);
+    } else {
+        canvas.line(curve, 1.4, INK);
+    }
+    canvas.arrowhead(curve.to, curve.direction(1.0), INK);
+}
