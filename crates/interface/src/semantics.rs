@@ -96,9 +96,10 @@ pub trait Semantics {
         budget: &Budget,
     ) -> Result<Truth, Halt>;
 
-    /// The value of a condition, written in the model's syntax, in a state.
-    fn evaluate(&mut self, _condition: &str, _state: &Self::State) -> Result<bool, Halt> {
-        Err(Halt::Rejected("this language has no conditions for the simulator".to_owned()))
+    /// Whether an enabled step, or the state after it, satisfies a condition that the user has typed. By default,
+    /// a condition is a part of the step's label.
+    fn satisfies(&mut self, condition: &str, from: &Self::State, step: &Self::Step) -> Result<bool, Halt> {
+        Ok(self.event(from, step).label.contains(condition))
     }
 
     /// The reasons why the steps that match `pattern` are disabled in a state, as lines of text.
@@ -252,8 +253,8 @@ pub trait Simulator {
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt>;
     /// The continuation of the run at the current position.
     fn end(&mut self) -> Result<End, Halt>;
-    /// See [`Semantics::evaluate`].
-    fn evaluate(&mut self, condition: &str) -> Result<bool, Halt>;
+    /// Whether the enabled step with this number satisfies a condition; see [`Semantics::satisfies`].
+    fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt>;
     /// See [`Semantics::why_disabled`].
     fn why_disabled(&mut self, pattern: &str) -> Result<String, Halt>;
 }

@@ -1,0 +1,183 @@
+//! Running several engines side by side, and combining their results.
+
+use std::thread;
+use std::time::Instant;
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    Answer, Bug, Checker, Decided, EngineRun, Failure, Model, Options, PropertyId, Status, Unknown, Verdict,
+};
+use paramcheck_text::limits::Budget;
+
+use super::ALL_ENGINES;
+use crate::load::no_such_value;
+use crate::select::property;
+
+/// The stack of a thread that runs an engine, in bytes. Formulas and terms are traversed recursively.
+const STACK_BYTES: usize = 64 << 20;
+
+/// The engines of one call.
+pub(super) struct Engines<'a>(Vec<Engine<'a>>);
+
+struct Engine<'a> {
+    name: &'static str,
+    checker: Box<dyn Checker + 'a>,
+}
+
+impl<'a> Engines<'a> {
+    pub(super) fn new(model: &'a dyn Model, wanted: &[&str], options: &Options<'a>) -> Result<Self, Failure> {
+        let available = model.engines();
+        if let Some(name) = wanted.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
+            let possible = available.iter().copied().chain([ALL_ENGINES]);
+            return Err(no_such_value("engine for this model named", name, possible));
+        }
+        let (wants_all, mut engines) = (wanted.contains(&ALL_ENGINES), Vec::new());
+        for (position, name) in available.into_iter().enumerate() {
+            let is_required = wanted.contains(&name) || position == 0 && (wants_all || wanted.is_empty());
+            if is_required || wants_all {
+                match model.checker(name, options) {
+                    Ok(checker) => engines.push(Engine { name, checker }),
+                    Err(Failure::Input(_)) if !is_required => {}
+                    Err(failure) => return Err(failure),
+                }
+            }
+        }
+        Ok(Engines(engines))
+    }
+
+    /// One result for each property of `group`.
+    pub(super) fn decide(
+        &mut self,
+        model: &dyn Model,
+        group: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<Decided>, Failure> {
+        let Some((first, others)) = self.0.split_first_mut() else {
+            return Err(Bug::new("the model has no engine").into());
+        };
+        let results: Result<Vec<_>, Failure> = thread::scope(|scope| {
+            let spawn = |engine: &'_ mut Engine<'_>| engine.decide(model, group, budget);
+            let mut threads = Vec::new();
+            for engine in others {
+                threads.push(
+                    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || spawn(engine)),
+                );
+            }
+            let mut results = vec![first.decide(model, group, budget)?];
+            for thread in threads {
+                let thread = thread.map_err(|_| Failure::Stopped(paramcheck_text::limits::Stop::Memory))?;
+                results.push(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
+            }
+            Ok(results)
+        });
+        let mut columns = results?.into_iter().map(Vec::into_iter).collect_vec();
+        Ok(group.iter().map(|_| combine(columns.iter_mut().filter_map(Iterator::next))).collect())
+    }
+}
+
+impl Engine<'_> {
+    fn decide(
+        &mut self,
+        model: &dyn Model,
+        group: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<Decided>, Failure> {
+        let begin = Instant::now();
+        let mut results = match self.checker.decide(group, budget) {
+            Err(Failure::Stopped(stop)) => {
+                let scope = model.summary().scope;
+                let stopped = |property| Answer::new(property, scope.clone(), Unknown::from(stop).into());
+                group.iter().map(|&id| property(model, id).cloned().map(stopped)).collect()
+            }
+            other => other?,
+        };
+        if results.len() != group.len() {
+            return Err(
+                Bug::new(format!("the engine `{}` returned the wrong number of results", self.name)).into()
+            );
+        }
+        for (answer, &id) in
+            results.iter_mut().zip(group).filter_map(|(it, id)| Some((it.as_mut().ok()?, id)))
+        {
+            if answer.property.name != property(model, id)?.name {
+                return Err(Bug::new(format!("the engine `{}` confused two properties", self.name)).into());
+            }
+            if answer.elapsed.is_zero() {
+                answer.elapsed = begin.elapsed();
+            }
+            let unknown = match &answer.status {
+                Status::Unknown { unknown } => Some(unknown.clone()),
+                _ => None,
+            };
+            let (engine, verdict) = (self.name.to_owned(), answer.verdict());
+            answer.engines = vec![EngineRun { engine, verdict, unknown, elapsed: answer.elapsed }];
+        }
+        Ok(results)
+    }
+}
+
+/// The first conclusive result of several engines about one property, with the outcomes of all.
+fn combine(results: impl Iterator<Item = Decided>) -> Decided {
+    let mut answers: Vec<Answer> = results.try_collect()?;
+    let runs = answers.iter().flat_map(|answer| answer.engines.clone()).collect_vec();
+    let with = |verdict| runs.iter().find(|run| run.verdict == verdict);
+    if let (Some(proof), Some(violation), Some(answer)) =
+        (with(Verdict::Proved), with(Verdict::Violated), answers.first())
+    {
+        let (name, proof, violation) = (&answer.property.name, &proof.engine, &violation.engine);
+        let details = answers.iter().flat_map(|answer| &answer.details);
+        return Err(Bug {
+            message: format!(
+                "the engines contradict each other: {proof} proves `{name}`, {violation} refutes it"
+            ),
+            transcript: details.map(|detail| format!("{}: {}", detail.key, detail.text)).join("\n"),
+        });
+    }
+    let best = answers.iter().position(|answer| answer.verdict() != Verdict::Unknown).unwrap_or(0);
+    let answer = answers.drain(..).nth(best).ok_or_else(|| Bug::new("no engine has run"))?;
+    Ok(Answer { engines: runs, ..answer })
+}
+
+#[cfg(test)]
+mod tests {
+    use paramcheck_interface::{CheckedBy, End, Extent, Kind, Proof, Property, Scope, Settings, Trace};
+
+    use super::*;
+
+    fn answer(engine: &str, status: Status) -> Decided {
+        let (name, formula) = ("p".to_owned(), String::new());
+        let property =
+            Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion: <_>::default() };
+        let answer = Answer::new(property, Scope::new(Extent::System, &Settings::default()), status);
+        let (engine, verdict) = (engine.to_owned(), answer.verdict());
+        Ok(Answer {
+            engines: vec![EngineRun { engine, verdict, unknown: None, elapsed: answer.elapsed }],
+            ..answer
+        })
+    }
+
+    fn violated() -> Status {
+        Status::from(Trace {
+            language: String::new(),
+            settings: Settings::default(),
+            instance: None,
+            property: None,
+            variables: Vec::new(),
+            initial: Vec::new(),
+            steps: Vec::new(),
+            end: End::Open,
+            witnesses: Vec::new(),
+        })
+    }
+
+    #[test]
+    fn a_conclusive_result_wins_and_a_contradiction_is_a_bug() {
+        let unknown = || answer("a", Unknown::state_limit(1).into());
+        let proved = || answer("b", Proof::new("", CheckedBy::Nobody).into());
+        let combined = combine([unknown(), proved()].into_iter()).unwrap();
+        assert_eq!((combined.verdict(), combined.engines.len()), (Verdict::Proved, 2));
+        let bug = combine([unknown(), proved(), answer("c", violated())].into_iter()).unwrap_err();
+        assert_eq!(bug.message, "the engines contradict each other: b proves `p`, c refutes it");
+        assert_eq!(combine([proved(), Err(Bug::new("forged"))].into_iter()).unwrap_err().message, "forged");
+    }
+}

@@ -1,0 +1,353 @@
+//! The commands of `paramcheck step`, for every language.
+//!
+//! A line of input goes in, and the text to show comes out. Files are read and written by the caller, on an
+//! [`Effect`].
+
+use itertools::Itertools;
+use paramcheck_interface::{End, Halt, Inclusion, Mismatch, Property, PropertyId, Simulator, Trace, Truth};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::nearest::nearest;
+use paramcheck_text::printable;
+use paramcheck_text::random::Random;
+
+use crate::select::find;
+use crate::text::{self, plural};
+
+/// The maximum number of enabled steps that are listed after a move.
+const MAX_LISTED: u64 = 20;
+/// The maximum number of enabled steps that a command examines.
+const MAX_EXAMINED: u64 = 100_000;
+/// The maximum number of steps of one command that are printed.
+const MAX_PRINTED: usize = 100;
+/// The maximum number of steps of one command.
+const MAX_STEPS: usize = 1_000_000;
+/// The maximum number of steps of `until`.
+const MAX_UNTIL: usize = 1_000;
+
+const HELP: &str = "  NUMBER            take the enabled step with this number
+  take CONDITION    take a step that satisfies the condition
+  random, r [N]     take a random step, or N; stops where a property becomes violated
+  until CONDITION   take random steps until one satisfies the condition, at most 1000
+  back, b [N]       undo the last step, or the last N
+  next, n [N]       follow the known run: a loaded trace, or steps that were undone
+  goto, g STEP      go to a step of the known run; 0 is the start
+  list, l [COND]    list all enabled steps, or those that satisfy the condition
+  why [WHICH]       explain why steps are disabled, if the language can
+  state, m          print the current state
+  properties, e     evaluate each property on the run so far
+  save, s PATH      write the trace up to here to a file
+  load PATH         replay a trace, and go to its start
+  reset             go back to the start
+  help, h, ?        print this list
+  quit, q           exit; so does the end of the input
+A condition is a part of a step's label, or an expression if the language has them for steps.
+";
+
+/// The caller's part of a command.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Effect {
+    /// Show this text.
+    Show(String),
+    /// Write a trace to a file.
+    Save {
+        /// The file's name.
+        path: String,
+        /// The trace.
+        trace: Box<Trace>,
+    },
+    /// Read the trace in this file, and pass it to [`Interpreter::load`].
+    Load(String),
+    /// Exit.
+    Quit,
+}
+
+/// A simulator that is driven by lines of text.
+pub struct Interpreter<'a> {
+    simulator: &'a mut dyn Simulator,
+    properties: &'a [Property],
+    /// The trace to return to on `reset`.
+    loaded: Option<Trace>,
+    seed: u64,
+    random: Random,
+    budget: &'a Budget,
+}
+
+impl<'a> Interpreter<'a> {
+    /// An interpreter for a model with these `properties`. The same `seed` gives the same random steps.
+    pub fn new(
+        simulator: &'a mut dyn Simulator,
+        properties: &'a [Property],
+        seed: u64,
+        budget: &'a Budget,
+    ) -> Self {
+        Interpreter { simulator, properties, loaded: None, seed, random: Random::new(seed), budget }
+    }
+
+    /// Replays a trace and goes to its start. Returns a line that says so; [`Interpreter::situation`] has the rest.
+    ///
+    /// # Errors
+    /// The trace is no run of the model.
+    pub fn load(&mut self, trace: &Trace) -> Result<String, Mismatch> {
+        self.simulator.load(trace, self.budget)?;
+        self.simulator
+            .go_to(0)
+            .map_err(|halt| Mismatch::Invalid { replayed: 0, message: halt.to_string() })?;
+        self.loaded = Some(trace.clone());
+        Ok(format!("loaded a trace ({}); `next` follows it\n", text::length(trace)))
+    }
+
+    /// The current position, the violated properties and the enabled steps.
+    pub fn situation(&mut self) -> String {
+        self.position() + &self.outlook().unwrap_or_else(|halt| format!("{halt}\n"))
+    }
+
+    /// Executes one line.
+    pub fn react(&mut self, line: &str) -> Effect {
+        let line = line.trim();
+        let (word, rest) =
+            line.split_once(char::is_whitespace).map_or((line, ""), |(word, rest)| (word, rest.trim()));
+        let effect = match word {
+            "q" | "quit" | "exit" => Ok(Effect::Quit),
+            "load" => path(rest).map(Effect::Load),
+            "s" | "save" => self.save(rest),
+            _ => self.execute(word, rest).map(Effect::Show),
+        };
+        effect.unwrap_or_else(|halt| Effect::Show(printable::escape(&halt.to_string()) + "\n"))
+    }
+
+    fn execute(&mut self, word: &str, rest: &str) -> Result<String, Halt> {
+        let (position, length) = (self.simulator.position(), self.simulator.length());
+        match word {
+            "" => Ok(String::new()),
+            "h" | "help" | "?" => Ok(HELP.to_owned()),
+            "b" | "back" if position == 0 => reject("already at the start"),
+            "b" | "back" => self.go_to(position.saturating_sub(count(rest)?)),
+            "n" | "next" if position == length => {
+                reject("the known run ends here; choose a step, or `random`")
+            }
+            "n" | "next" => self.go_to((position + count(rest)?).min(length)),
+            "g" | "goto" => self.go_to(rest.parse().or_else(|_| reject("give a step, as in `goto 3`"))?),
+            "r" | "random" => self.walk(count(rest)?, None),
+            "take" | "until" if rest.is_empty() => reject("give a condition; `help` explains them"),
+            "until" => self.walk(MAX_UNTIL, Some(rest)),
+            "take" => {
+                let numbers = self.satisfying(rest)?;
+                let chosen = self.random.below(numbers.len() as u64) as usize;
+                self.take(numbers[chosen])
+            }
+            "l" | "list" if rest.is_empty() => self.enabled(MAX_EXAMINED),
+            "l" | "list" => self.list(rest),
+            "why" => self.simulator.why_disabled(rest),
+            "m" | "state" => Ok(self.state(true)),
+            "e" | "properties" => self.judge_all(),
+            "reset" => self.reset(),
+            _ => match word.parse::<u64>() {
+                Ok(number @ 1..) if rest.is_empty() => self.take(number - 1),
+                _ => unknown_command(word),
+            },
+        }
+    }
+
+    fn save(&mut self, name: &str) -> Result<Effect, Halt> {
+        let path = path(name)?;
+        let claimed = self.loaded.as_ref().and_then(|trace| trace.property.as_ref());
+        let claimed = claimed.and_then(|property| find(self.properties, &property.name));
+        let violated = match claimed {
+            Some(id) if self.simulator.judge(id, self.budget)? == Truth::Violated => Some(id),
+            _ => self.violated()?.first().copied(),
+        };
+        let property = violated.map(|id| &self.properties[id.index()]);
+        Ok(Effect::Save { path, trace: Box::new(self.simulator.save(property, self.budget)?) })
+    }
+
+    fn reset(&mut self) -> Result<String, Halt> {
+        self.random = Random::new(self.seed);
+        if let Some(trace) = self.loaded.clone() {
+            self.load(&trace).or_else(|_| reject("the trace could not be loaded again"))?;
+        }
+        self.go_to(0)
+    }
+
+    fn take(&mut self, number: u64) -> Result<String, Halt> {
+        self.simulator.take(number)?;
+        Ok(self.situation())
+    }
+
+    /// Moves along the known run. Moving forward prints the steps on the way.
+    fn go_to(&mut self, target: usize) -> Result<String, Halt> {
+        let (first, mut text) = (self.simulator.position(), String::new());
+        if target <= self.simulator.length() {
+            for position in (first + 1..target).take(MAX_PRINTED) {
+                self.simulator.go_to(position)?;
+                text += &self.position();
+            }
+        }
+        self.simulator.go_to(target)?;
+        let gap = if target > first + 1 + MAX_PRINTED { "…\n" } else { "" };
+        Ok(text + gap + &self.situation())
+    }
+
+    /// Takes up to `steps` random steps. Stops when one satisfies `condition`; without one, at a new violation.
+    fn walk(&mut self, steps: usize, condition: Option<&str>) -> Result<String, Halt> {
+        let (mut text, mut violated) = (String::new(), self.violated()?);
+        let mut ending =
+            condition.map(|_| format!("no step satisfied the condition in {}", plural(steps, "step")));
+        let first = self.simulator.position();
+        for _ in 0..steps {
+            let is_done = self.random_step(condition).and_then(|is_met| {
+                let before = std::mem::replace(&mut violated, self.violated()?);
+                Ok(is_met || condition.is_none() && violated.iter().any(|id| !before.contains(id)))
+            });
+            if is_done.is_ok() && self.simulator.position() - first <= MAX_PRINTED {
+                text += &self.position();
+            }
+            if is_done != Ok(false) {
+                ending = is_done.err().map(|halt| format!("stopped: {halt}"));
+                break;
+            }
+        }
+        if self.simulator.position() - first > MAX_PRINTED {
+            text += &format!("…\n{}", self.position());
+        }
+        text.extend(ending.map(|ending| printable::escape(&ending) + "\n"));
+        Ok(text + &self.outlook().unwrap_or_else(|halt| format!("{halt}\n")))
+    }
+
+    /// Takes a random step, and returns whether it satisfies `condition`.
+    fn random_step(&mut self, condition: Option<&str>) -> Result<bool, Halt> {
+        self.budget.check()?;
+        let enabled = self.simulator.enabled(0..0)?.count;
+        if enabled == 0 {
+            return reject("no step is enabled");
+        }
+        let number = self.random.below(enabled);
+        let is_met = condition.map_or(Ok(false), |condition| self.simulator.satisfies(condition, number))?;
+        self.simulator.take(number).map(|()| is_met)
+    }
+
+    /// The numbers of the enabled steps that satisfy `condition`; at least one.
+    fn satisfying(&mut self, condition: &str) -> Result<Vec<u64>, Halt> {
+        let mut numbers = Vec::new();
+        for number in 0..self.simulator.enabled(0..0)?.count.min(MAX_EXAMINED) {
+            self.budget.check()?;
+            if self.simulator.satisfies(condition, number)? {
+                numbers.push(number);
+            }
+        }
+        if numbers.is_empty() { reject("no enabled step satisfies the condition") } else { Ok(numbers) }
+    }
+
+    fn list(&mut self, condition: &str) -> Result<String, Halt> {
+        let (numbers, all) = (self.satisfying(condition)?, self.simulator.enabled(0..MAX_EXAMINED)?.steps);
+        let steps = numbers.into_iter().filter_map(|number| Some((number + 1, all.get(number as usize)?)));
+        Ok(steps.map(|(number, step)| format!("  {number}. {}\n", printable::escape(&step.label))).join(""))
+    }
+
+    fn enabled(&mut self, limit: u64) -> Result<String, Halt> {
+        let enabled = self.simulator.enabled(0..limit)?;
+        let width = enabled.steps.len().to_string().len();
+        let line = |(number, label): (u64, String)| format!("  {number:>width$}. {label}\n");
+        let text =
+            (1..).zip(enabled.steps.iter().map(|step| printable::escape(&step.label))).map(line).join("");
+        Ok(match enabled.count {
+            u64::MAX => text + "  … and more than can be counted; `random` chooses among the first 2^64\n",
+            count if count > limit => format!("{text}  … and {} more\n", count - limit),
+            _ => text,
+        })
+    }
+
+    /// The properties that the current state violates.
+    fn violated(&mut self) -> Result<Vec<PropertyId>, Halt> {
+        let mut violated = Vec::new();
+        for id in (0..self.properties.len()).map(PropertyId::new) {
+            self.budget.check()?;
+            match self.simulator.violates(id) {
+                Ok(true) => violated.push(id),
+                // `properties` reports a formula that cannot be evaluated.
+                Ok(false) | Err(Halt::Fault(_) | Halt::Rejected(_)) => {}
+                Err(halt) => return Err(halt),
+            }
+        }
+        Ok(violated)
+    }
+
+    fn judge_all(&mut self) -> Result<String, Halt> {
+        let mut text = String::new();
+        for (index, property) in self.properties.iter().enumerate() {
+            let truth = match self.simulator.judge(PropertyId::new(index), self.budget) {
+                Ok(Truth::Violated) => "violated".to_owned(),
+                Ok(_) if property.inclusion == Inclusion::IfViolated => continue,
+                Ok(Truth::NotViolated(reason)) => format!("not violated: {reason}"),
+                Ok(Truth::Undecided(reason)) => format!("undecided: {reason}"),
+                Err(halt @ Halt::Fault(_)) => halt.to_string(),
+                Err(halt) => return Err(halt),
+            };
+            text += &format!("  {}\n", printable::escape(&format!("{}: {truth}", property.name)));
+        }
+        Ok(text)
+    }
+
+    fn state(&self, is_full: bool) -> String {
+        let values = self.simulator.values();
+        values.map_or_else(String::new, |values| text::state(self.simulator.variables(), &values, is_full, 4))
+    }
+
+    /// The step that led here, with its effect.
+    fn position(&self) -> String {
+        let position = self.simulator.position();
+        let Some(step) = self.simulator.last() else {
+            return format!("initial state\n{}", self.state(false));
+        };
+        let effect = match position <= self.simulator.choices() {
+            true => self.state(false),
+            false => text::changes(self.simulator.variables(), &step, false, 4),
+        };
+        format!("step {position}  {}\n{effect}", printable::escape(&step.event.label))
+    }
+
+    /// The violated properties, and the ways to go on.
+    fn outlook(&mut self) -> Result<String, Halt> {
+        let violated =
+            self.violated()?.into_iter().map(|id| printable::escape(&self.properties[id.index()].name));
+        let mut text = violated.map(|name| format!("  violated: {name}\n")).join("");
+        match self.simulator.end()? {
+            End::Open => {}
+            End::Loop { from } => text += &format!("  the cycle closes here; `goto {from}` repeats it\n"),
+            end => return Ok(format!("{text}  {}\n", text::end(&end))),
+        }
+        Ok(text + &self.enabled(MAX_LISTED)?)
+    }
+}
+
+fn reject<T>(message: &str) -> Result<T, Halt> {
+    Err(Halt::Rejected(message.to_owned()))
+}
+
+fn unknown_command(word: &str) -> Result<String, Halt> {
+    let names = HELP.lines().filter_map(|line| line.strip_prefix("  ")?.split([',', ' ']).next());
+    let hint = nearest(word, names).map_or_else(String::new, |near| format!("did you mean `{near}`? "));
+    reject(&format!(
+        "there is no command `{}`; {hint}`help` lists all",
+        word.chars().take(40).collect::<String>()
+    ))
+}
+
+/// A number of steps; 1 if `text` is empty.
+fn count(text: &str) -> Result<usize, Halt> {
+    match text.parse() {
+        _ if text.is_empty() => Ok(1),
+        Ok(number @ 1..=MAX_STEPS) => Ok(number),
+        _ => reject(&format!("give a number of steps from 1 to {MAX_STEPS}")),
+    }
+}
+
+/// A file name, which may be in quotes.
+fn path(text: &str) -> Result<String, Halt> {
+    let unquoted = ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote));
+    match unquoted.unwrap_or(text) {
+        "" => reject("give the name of a file, as in `save trace.json`"),
+        name if unquoted.is_none() && name.starts_with(['"', '\'']) => reject("the quotation is not closed"),
+        name => Ok(name.to_owned()),
+    }
+}

@@ -1,0 +1,254 @@
+//! Converting between runs and traces. Replay accepts a trace only if it is a run of the reference semantics.
+//!
+//! Several steps may look alike and lead to states that look alike. Replay follows all of them, and keeps one run that
+//! ends as the trace says.
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    End, Failure, Halt, Mismatch, Model, Property, Run, Selection, Semantics, Start, Step, Trace, Truth,
+};
+use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+use rustc_hash::FxHashSet;
+
+use crate::select::find;
+use crate::walk::with_simulator;
+
+/// The trace of a run that violates `property`, if one is given.
+///
+/// # Errors
+/// A step cannot be applied, or a limit is reached.
+pub fn record<S: Semantics>(
+    semantics: &mut S,
+    run: &Run<S::State, S::Step>,
+    property: Option<&Property>,
+    budget: &Budget,
+) -> Result<Trace, Halt> {
+    let (mut state, mut steps) = (run.initial.clone(), Vec::with_capacity(run.steps.len()));
+    for step in &run.steps {
+        budget.check()?;
+        let next = semantics.apply(&state, step)?;
+        steps.push(Step { event: semantics.event(&state, step), changes: semantics.changes(&state, &next) });
+        state = next;
+    }
+    let initial = semantics.values(&run.initial);
+    Ok(Trace { property: property.cloned(), initial, steps, end: run.end.clone(), ..semantics.header() })
+}
+
+/// A state that the steps so far may lead to.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Branch<State> {
+    state: State,
+    /// The state in which the cycle of a lasso began, once it has.
+    cycle_start: Option<State>,
+}
+
+/// The run that a trace records.
+///
+/// # Errors
+/// The trace is no run of `semantics`, or a limit is reached.
+pub fn replay<S: Semantics>(
+    semantics: &mut S,
+    trace: &Trace,
+    budget: &Budget,
+) -> Result<Run<S::State, S::Step>, Mismatch> {
+    let initial = initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?;
+    let mut branches = vec![Branch { state: initial.clone(), cycle_start: None }];
+    // For each step and each branch after it: the branch before it, and the step between them.
+    let mut origins = Vec::with_capacity(trace.steps.len());
+    for (position, wanted) in trace.steps.iter().enumerate() {
+        if trace.end == (End::Loop { from: position }) {
+            branches.iter_mut().for_each(|branch| branch.cycle_start = Some(branch.state.clone()));
+        }
+        origins.push(
+            advance(semantics, &mut branches, wanted, budget).map_err(|halt| mismatch(position, halt))?,
+        );
+    }
+    let mut at =
+        final_branch(semantics, &branches, &trace.end).map_err(|halt| mismatch(trace.steps.len(), halt))?;
+    let mut steps = Vec::with_capacity(origins.len());
+    for mut origin in origins.into_iter().rev() {
+        let (before, step) = origin.swap_remove(at);
+        steps.push(step);
+        at = before;
+    }
+    steps.reverse();
+    Ok(Run { initial, steps, end: trace.end.clone() })
+}
+
+fn mismatch(replayed: usize, halt: Halt) -> Mismatch {
+    match halt {
+        Halt::Stopped(stop) => Mismatch::Stopped(stop),
+        other => Mismatch::Invalid { replayed, message: other.to_string() },
+    }
+}
+
+fn initial_state<S: Semantics>(semantics: &mut S, trace: &Trace) -> Result<S::State, Halt> {
+    let header = semantics.header();
+    if header.language != trace.language {
+        return Err(Halt::Rejected(format!("the trace is in the language `{}`", trace.language)));
+    }
+    if header.variables != trace.variables || trace.initial.len() != trace.variables.len() {
+        return Err(Halt::Rejected("the trace has other variables than the model".to_owned()));
+    }
+    let Start::State(state) = semantics.initial(&trace.initial.iter().cloned().map(Some).collect_vec())?
+    else {
+        return Err(Halt::Rejected("the trace does not determine an initial state".to_owned()));
+    };
+    let values = semantics.values(&state);
+    match itertools::izip!(&trace.variables, &trace.initial, &values).find(|(_, given, real)| given != real) {
+        Some((variable, given, real)) => {
+            Err(Halt::Rejected(format!("the initial value of `{variable}` is `{real}`, not `{given}`")))
+        }
+        None => Ok(state),
+    }
+}
+
+/// Replaces `branches` by their successors under `wanted`. Returns the origin of each.
+fn advance<S: Semantics>(
+    semantics: &mut S,
+    branches: &mut Vec<Branch<S::State>>,
+    wanted: &Step,
+    budget: &Budget,
+) -> Result<Vec<(usize, S::Step)>, Halt> {
+    let (mut origins, mut seen, mut problem) = (Vec::new(), FxHashSet::default(), "is not enabled");
+    for (before, branch) in std::mem::take(branches).into_iter().enumerate() {
+        for step in unless_faulty(semantics.matching(&branch.state, wanted))?.unwrap_or_default() {
+            budget.check()?;
+            if semantics.event(&branch.state, &step) != wanted.event {
+                continue;
+            }
+            problem = "has another effect than the trace says";
+            let Some(state) = unless_faulty(semantics.apply(&branch.state, &step))? else { continue };
+            if semantics.changes(&branch.state, &state) == wanted.changes {
+                let next = Branch { state, cycle_start: branch.cycle_start.clone() };
+                if seen.insert(next.clone()) {
+                    branches.push(next);
+                    origins.push((before, step));
+                }
+            }
+        }
+    }
+    match origins.is_empty() {
+        true => Err(Halt::Rejected(format!("`{}` {problem}", wanted.event.label))),
+        false => Ok(origins),
+    }
+}
+
+/// A runtime error ends one branch, not the replay.
+fn unless_faulty<T>(result: Result<T, Halt>) -> Result<Option<T>, Halt> {
+    match result {
+        Err(Halt::Fault(_)) => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// The position of the first branch that has this `end`.
+fn final_branch<S: Semantics>(
+    semantics: &mut S,
+    branches: &[Branch<S::State>],
+    end: &End,
+) -> Result<usize, Halt> {
+    for (position, Branch { state, cycle_start }) in branches.iter().enumerate() {
+        let fits = match end {
+            End::Open => true,
+            End::Loop { .. } => cycle_start.as_ref() == Some(state),
+            End::Fault { message } => semantics.has_fault(state, message)?,
+            End::Deadlock | End::Terminated => end_in(semantics, state)? == *end,
+        };
+        if fits {
+            return Ok(position);
+        }
+    }
+    let problem = match end {
+        End::Loop { .. } => "the cycle does not return to the state in which it began",
+        End::Fault { .. } => "the runtime error does not occur in the last state",
+        End::Terminated => "the system has not terminated in the last state",
+        End::Deadlock | End::Open => "the last state is no deadlock",
+    };
+    Err(Halt::Rejected(problem.to_owned()))
+}
+
+/// The continuation of a run that stops in `state`.
+pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Result<End, Halt> {
+    match semantics.enabled(state, 0..0) {
+        Ok(enabled) if enabled.count > 0 => Ok(End::Open),
+        Ok(_) if semantics.is_terminated(state) => Ok(End::Terminated),
+        Ok(_) => Ok(End::Deadlock),
+        Err(Halt::Fault(message)) => Ok(End::Fault { message }),
+        Err(halt) => Err(halt),
+    }
+}
+
+/// The model on which a trace is replayed: its instance, with its property. `model` must have been loaded with the
+/// trace's settings. A property of the model takes precedence over the trace's definition of the same name.
+///
+/// # Errors
+/// The model does not have the instance, or the property cannot be defined.
+pub fn prepare(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Result<Box<dyn Model>, Failure> {
+    let mut model = match (model.family(), &trace.instance) {
+        (Some(family), Some(tree)) => family.select(&Selection::Tree(tree.clone()), None, budget)?,
+        _ => model,
+    };
+    if let Some(Property { name, kind, formula, .. }) = &trace.property
+        && find(model.properties(), name).is_none()
+    {
+        let defined = model.define(&SourceFile::new("trace", format!("{name} = {formula}")), Some(*kind));
+        if defined.property.is_none() {
+            let reason = defined.diagnostics.iter().map(|diagnostic| &diagnostic.message).join("; ");
+            let message = format!("the trace's property `{name}` does not fit the model: {reason}");
+            return Err(Failure::input(&BAD_TRACE, message, "is the trace from another model?"));
+        }
+    }
+    Ok(model)
+}
+
+/// A trace that is a run of the model.
+#[derive(Clone, Debug)]
+pub struct Replayed {
+    /// The trace, with the positions and picture keys that a file does not store.
+    pub trace: Trace,
+    /// The truth of the trace's property, if it has one.
+    pub truth: Option<Truth>,
+}
+
+/// The reason why [`replay_on`] has no result.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReplayError {
+    /// The trace is no run of the model.
+    Invalid {
+        /// The number of steps that were replayed.
+        replayed: usize,
+        /// The first difference.
+        message: String,
+    },
+    /// The trace could not be examined.
+    Failed(Failure),
+}
+
+impl From<Mismatch> for ReplayError {
+    fn from(mismatch: Mismatch) -> Self {
+        match mismatch {
+            Mismatch::Invalid { replayed, message } => ReplayError::Invalid { replayed, message },
+            Mismatch::Stopped(stop) => ReplayError::Failed(stop.into()),
+        }
+    }
+}
+
+/// Replays a trace on a model from [`prepare`], and judges its property.
+///
+/// # Errors
+/// The trace is no run of the model, or a limit is reached.
+pub fn replay_on(model: &dyn Model, trace: &Trace, budget: &Budget) -> Result<Replayed, ReplayError> {
+    let id = trace.property.as_ref().and_then(|property| find(model.properties(), &property.name));
+    let property = id.and_then(|id| crate::property(model, id).ok());
+    let failed = |halt: Halt| ReplayError::Failed(halt.into());
+    with_simulator(model, budget, |simulator| {
+        simulator.load(trace, budget)?;
+        let saved = simulator.save(property, budget).map_err(failed)?;
+        let truth = id.map(|id| simulator.judge(id, budget)).transpose().map_err(failed)?;
+        Ok(Replayed { trace: Trace { witnesses: trace.witnesses.clone(), ..saved }, truth })
+    })
+    .map_err(ReplayError::Failed)?
+}

@@ -1,0 +1,100 @@
+//! Choosing properties by name or by declaration.
+
+use itertools::Itertools;
+use paramcheck_interface::{Bug, Inclusion, Kind, Model, Property, PropertyId};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::NO_SUCH_ERROR;
+use paramcheck_text::index::Idx;
+use paramcheck_text::nearest::nearest;
+use paramcheck_text::source::{SourceFile, Span};
+
+/// The maximum number of properties that a hint lists.
+const MAX_LISTED: usize = 12;
+
+/// A property as the user has given it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// A name, or a declaration as in the model.
+    pub text: String,
+    /// The kind of a declaration that has no keyword; [`Kind::Error`] for `--error`.
+    pub kind: Option<Kind>,
+}
+
+/// A diagnostic about a [`Request`].
+#[derive(Clone, Debug)]
+pub struct Problem {
+    /// The request's text, to which the labels refer.
+    pub source: SourceFile,
+    /// The error or warning.
+    pub diagnostic: Diagnostic,
+}
+
+/// The result of [`select`].
+#[derive(Clone, Debug, Default)]
+pub struct Selected {
+    /// The properties, without repetitions. Requests with errors are left out.
+    pub properties: Vec<PropertyId>,
+    /// Errors and warnings.
+    pub problems: Vec<Problem>,
+}
+
+impl Selected {
+    /// Whether a request had an error.
+    pub fn has_errors(&self) -> bool {
+        self.problems.iter().any(|problem| problem.diagnostic.is_error())
+    }
+}
+
+/// Looks up or defines the requested properties. Without requests, selects the model's default properties.
+pub fn select(model: &mut dyn Model, requests: &[Request]) -> Selected {
+    let mut selected = Selected::default();
+    if requests.is_empty() {
+        let defaults = model.properties().iter().positions(|it| it.inclusion == Inclusion::Default);
+        selected.properties = defaults.map(PropertyId::new).collect();
+    }
+    for request in requests {
+        let option = if request.kind == Some(Kind::Error) { "--error" } else { "--property" };
+        let source = SourceFile::new(option, &request.text);
+        let name = request.text.trim();
+        let diagnostics = if let Some(id) = find(model.properties(), name) {
+            selected.properties.push(id);
+            Vec::new()
+        } else if name.chars().all(|c| c.is_alphanumeric() || "_-'".contains(c)) {
+            vec![no_such_property(model.properties(), &request.text)]
+        } else {
+            let defined = model.define(&source, request.kind);
+            selected.properties.extend(defined.property);
+            defined.diagnostics
+        };
+        let problem = |diagnostic| Problem { source: source.clone(), diagnostic };
+        selected.problems.extend(diagnostics.into_iter().map(problem));
+    }
+    selected.properties = selected.properties.into_iter().unique().collect();
+    selected
+}
+
+/// The property with this id.
+///
+/// # Errors
+/// The id belongs to another model.
+pub fn property(model: &dyn Model, id: PropertyId) -> Result<&Property, Bug> {
+    model.properties().get(id.index()).ok_or_else(|| Bug::new(format!("the model has no {id:?}")))
+}
+
+/// Finds a property by its name. A numbered property, such as `SPEC 2`, is also found by its number.
+pub(crate) fn find(properties: &[Property], name: &str) -> Option<PropertyId> {
+    let has_number = |it: &Property| it.name.rsplit_once(' ').is_some_and(|(_, number)| number == name);
+    let position = properties.iter().position(|it| it.name == name);
+    position.or_else(|| properties.iter().position(has_number)).map(PropertyId::new)
+}
+
+fn no_such_property(properties: &[Property], text: &str) -> Diagnostic {
+    let names = properties.iter().map(|property| property.name.as_str());
+    let help = match nearest(text.trim(), names.clone()) {
+        Some(near) => format!("did you mean `{near}`?"),
+        None if properties.len() > MAX_LISTED => "`--list` lists the properties of the model".to_owned(),
+        None => format!("the model has {}", names.map(|name| format!("`{name}`")).join(", ")),
+    };
+    let message = format!("there is no property `{}`", text.trim());
+    Diagnostic::new(&NO_SUCH_ERROR, message, Span::new(0, text.len()), "").help(help)
+}

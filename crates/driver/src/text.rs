@@ -1,0 +1,186 @@
+//! Results as text, for every language.
+//!
+//! Every function that returns lines ends each with a line break. Text from a model is escaped here, so that it can
+//! neither start a line nor control the terminal.
+
+mod trace;
+mod words;
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    Answer, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope, StateSpace, Status,
+    Verdict,
+};
+use paramcheck_text::printable;
+
+pub use trace::{changes, end, length, state, trace};
+pub use words::{decimal, grouped, plural, progress, time};
+
+/// The indentation of the lines below a verdict.
+const INDENT: usize = 6;
+
+/// The amount and the look of the output.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Style {
+    /// Whether verdicts are colored.
+    pub color: bool,
+    /// Whether only the verdict line is printed.
+    pub quiet: bool,
+    /// Whether formulas and verbose details are printed.
+    pub verbose: bool,
+    /// Whether a trace shows all steps, and the whole state after each.
+    pub full: bool,
+}
+
+/// A result: the verdict line, then trace, remarks, details and advice. `spell` turns the command of an
+/// [`Advice`](paramcheck_interface::Advice) into a call. Unless the style is verbose, only one command is shown.
+pub fn answer(answer: &Answer, style: &Style, spell: &dyn Fn(&[String]) -> String) -> String {
+    let mut text = format!("  {}\n", verdict_line(answer, style.color));
+    if style.quiet {
+        return text;
+    }
+    if style.verbose {
+        text += &labeled("formula", &answer.property.formula);
+    }
+    if answer.engines.len() > 1 {
+        for run in &answer.engines {
+            let reason =
+                run.unknown.as_ref().map_or_else(String::new, |unknown| format!(": {}", unknown.text));
+            text +=
+                &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
+        }
+    }
+    text.extend(answer.trace().map(|found| trace(found, style.full, INDENT)));
+    text.extend(answer.remarks.iter().map(|remark| labeled("note", remark)));
+    text += &details(&answer.details, style.verbose);
+    let mut commands = 0;
+    for advice in &answer.advice {
+        commands += usize::from(!advice.command.is_empty());
+        if advice.command.is_empty() {
+            text += &labeled("hint", &advice.text);
+        } else if commands == 1 || style.verbose {
+            text += &labeled("hint", &format!("{}\n  {}", advice.text, spell(&advice.command)));
+        }
+    }
+    text
+}
+
+/// The verdict with its claim, scope and evidence, in one line without a line break.
+pub fn verdict_line(answer: &Answer, color: bool) -> String {
+    let evidence = match &answer.status {
+        Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
+            format!("{}, rechecked, ", proof.method)
+        }
+        Status::Proved { proof } => format!("{}, ", proof.method),
+        _ => String::new(),
+    };
+    let line = format!("{}  ({evidence}{})", claim(answer), time(answer.elapsed));
+    format!("{}  {}", verdict(answer.verdict(), color), printable::escape(&line))
+}
+
+/// A verdict, padded to the width of the longest.
+pub fn verdict(verdict: Verdict, color: bool) -> String {
+    let (name, code) = match verdict {
+        Verdict::Proved => (verdict.name(), 32),
+        Verdict::Violated => (verdict.name(), 31),
+        Verdict::Unknown => (verdict.name(), 33),
+    };
+    if color { format!("\x1b[1;{code}m{name:8}\x1b[0m") } else { format!("{name:8}") }
+}
+
+/// The statement that a result makes, with its scope: `deadlock is unreachable, for all sizes`.
+pub fn claim(answer: &Answer) -> String {
+    let (name, is_error) = (&answer.property.name, answer.property.kind == Kind::Error);
+    // Fairness cannot affect a safety property.
+    let fairness =
+        answer.scope.settings.fairness.filter(|_| matches!(answer.property.kind, Kind::Liveness | Kind::Ltl));
+    let mut shown = answer.scope.clone();
+    shown.settings.fairness = fairness;
+    let scope = scope(&shown);
+    match &answer.status {
+        Status::Proved { .. } if is_error => format!("{name} is unreachable, {scope}"),
+        Status::Proved { .. } => format!("{name} holds, {scope}"),
+        Status::Violated { trace } if is_error => format!("{name} is reachable {scope}, {}", length(trace)),
+        Status::Violated { trace } => format!("{name} fails {scope}, {}", length(trace)),
+        Status::Unknown { unknown } => format!("{name}, {scope}: {}", unknown.text),
+    }
+}
+
+/// A scope as a phrase, without the settings that have their default value: `with n=3, under weak fairness`.
+pub fn scope(scope: &Scope) -> String {
+    let settings = &scope.settings;
+    let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
+    let extent = match &scope.extent {
+        Extent::AllSizes => Some("for all sizes".to_owned()),
+        Extent::Sizes { min_size, max_size } if min_size == max_size => Some(format!("for size {max_size}")),
+        Extent::Sizes { min_size: 0 | 1, max_size } => Some(format!("for sizes up to {max_size}")),
+        Extent::Sizes { min_size, max_size } => Some(format!("for sizes {min_size} to {max_size}")),
+        Extent::Instance { components, .. } => Some(format!("with {components}")),
+        Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),
+    };
+    let mut parts = Vec::from_iter(extent);
+    parts.extend((!parameters.is_empty()).then(|| format!("with {parameters}")));
+    parts.extend(
+        (settings.schedule != Schedule::Any).then(|| format!("scheduled {}", settings.schedule.name())),
+    );
+    parts.extend(settings.fairness.map(|fairness| match fairness {
+        Fairness::None => "without fairness".to_owned(),
+        other => format!("under {} fairness", other.name()),
+    }));
+    parts.extend(settings.options.iter().map(|(name, value)| match value.as_str() {
+        "true" => format!("--{name}"),
+        _ => format!("--{name} {value}"),
+    }));
+    parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
+    parts.join(", ")
+}
+
+/// The counts of a state space in one line, followed by its details.
+pub fn state_space(space: &StateSpace, style: &Style) -> String {
+    let system = match &space.scope.extent {
+        Extent::Instance { instance, components, .. } => format!("{components}, {instance}"),
+        _ => scope(&space.scope),
+    };
+    let count =
+        |number: &str, noun| format!("{} {noun}{}", decimal(number), if number == "1" { "" } else { "s" });
+    let mut parts = vec![count(&space.states, "state")];
+    parts.extend(space.transitions.as_deref().map(|number| count(number, "transition")));
+    parts.extend(space.deadlocks.as_deref().map(|number| count(number, "deadlock")));
+    parts.extend(space.depth.map(|depth| format!("depth {}", grouped(depth))));
+    let counts = match &space.incomplete {
+        Some(unknown) => format!("at least {}; {}", parts.join(", "), unknown.text),
+        None => parts.join(", "),
+    };
+    let line = printable::escape(&format!("{system}: {counts}  ({})", time(space.elapsed)));
+    format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style.verbose) })
+}
+
+/// The explanation of a result.
+pub fn explanation(explanation: &Explanation) -> String {
+    let mut text = String::new();
+    for (number, invariant) in (1..).zip(&explanation.invariants) {
+        let mut lines = vec![invariant.summary.clone()];
+        lines.extend(invariant.alike.iter().map(|alike| format!("likewise: {alike}")));
+        lines.push(format!("because: {}", invariant.because));
+        lines.extend(
+            invariant.members.iter().map(|member| format!("for example: {}", member.places.join(", "))),
+        );
+        text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"));
+    }
+    text.extend(explanation.instance.iter().map(|instance| labeled("instance", instance)));
+    text + &explanation.remarks.iter().map(|remark| labeled("why", remark)).join("")
+}
+
+/// The details that are shown at this verbosity.
+pub fn details(details: &[Detail], verbose: bool) -> String {
+    let shown = details.iter().filter(|detail| verbose || !detail.is_verbose);
+    shown.map(|detail| labeled(&detail.key.replace('-', " "), &detail.text)).join("")
+}
+
+/// A labeled paragraph below a verdict. Further lines are indented more, and long lines are wrapped.
+pub fn labeled(label: &str, text: &str) -> String {
+    let mut lines = text.trim_end().split('\n');
+    let first = format!("{label}: {}", lines.next().unwrap_or_default());
+    let further = lines.map(|line| words::wrap(line, INDENT + 2));
+    words::wrap(first.trim_end(), INDENT) + &further.collect::<String>()
+}

@@ -1,0 +1,123 @@
+//! Traces and states as text.
+
+use itertools::Itertools;
+use paramcheck_interface::{End, Step, Trace, Value, Variable};
+use paramcheck_text::printable;
+
+use super::words::{fill, plural, wrap};
+
+/// The number of steps that are shown at each end of a long trace.
+const SHOWN_STEPS: usize = 30;
+/// The maximum number of lines of a state, unless it is shown in full.
+const MAX_STATE_LINES: usize = 12;
+
+/// The length of a trace: `in 3 steps`, `on a lasso: prefix of 1 step, cycle of 8`.
+pub fn length(trace: &Trace) -> String {
+    let steps = trace.steps.len();
+    match trace.end {
+        End::Loop { from: 0 } => format!("on a cycle of {}", plural(steps, "step")),
+        End::Loop { from } => {
+            format!("on a lasso: prefix of {}, cycle of {}", plural(from, "step"), steps.saturating_sub(from))
+        }
+        _ if steps == 0 => "initially".to_owned(),
+        _ => format!("in {}", plural(steps, "step")),
+    }
+}
+
+/// A trace: the initial state, each step with its effect, and the end. Unless `is_full`, the middle of a long trace
+/// and internal variables are left out.
+pub fn trace(trace: &Trace, is_full: bool, indent: usize) -> String {
+    let (variables, count) = (&trace.variables, trace.steps.len());
+    let mut text = wrap("initial state:", indent) + &state(variables, &trace.initial, is_full, indent + 2);
+    let width = count.to_string().len();
+    let omitted =
+        if is_full || count <= 2 * SHOWN_STEPS + 1 { 0..0 } else { SHOWN_STEPS..count - SHOWN_STEPS };
+    let mut values = trace.initial.clone();
+    for (position, step) in trace.steps.iter().enumerate() {
+        step.apply(&mut values);
+        if trace.end == (End::Loop { from: position }) {
+            text += &wrap("cycle, repeated forever:", indent);
+        }
+        if !omitted.contains(&position) {
+            let number = (position + 1).to_string();
+            text += &wrap(&format!("{number}. {}", step.event.label), indent + width - number.len());
+            text += &match is_full {
+                true => state(variables, &values, true, indent + width + 4),
+                false => changes(variables, step, false, indent + width + 4),
+            };
+        } else if position == omitted.start {
+            text += &wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")), indent);
+        }
+    }
+    if count > 1 && !is_full && !matches!(trace.end, End::Loop { .. }) {
+        text += &(wrap("final state:", indent) + &state(variables, &values, false, indent + 2));
+    }
+    if !matches!(trace.end, End::Open | End::Loop { .. }) {
+        text += &wrap(&end(&trace.end), indent);
+    }
+    if !trace.witnesses.is_empty() {
+        text += &wrap(&format!("witnesses: {}", trace.witnesses.join(", ")), indent);
+    }
+    text
+}
+
+/// The end of a run as a phrase, without a line break.
+pub fn end(end: &End) -> String {
+    match end {
+        End::Open => "the run goes on".to_owned(),
+        End::Deadlock => "deadlock: no step is enabled".to_owned(),
+        End::Terminated => "the system has terminated".to_owned(),
+        End::Loop { from } => format!("the run returns to step {}", from + 1),
+        End::Fault { message } => format!("runtime error: {}", printable::escape(message)),
+    }
+}
+
+/// The values of a state, by agent.
+pub fn state(variables: &[Variable], values: &[Value], is_full: bool, indent: usize) -> String {
+    assignments(variables.iter().zip(values), is_full, indent)
+}
+
+/// The values that a step changes, by agent.
+pub fn changes(variables: &[Variable], step: &Step, is_full: bool, indent: usize) -> String {
+    let changed =
+        step.changes.iter().filter_map(|change| Some((variables.get(change.variable)?, &change.value)));
+    assignments(changed, is_full, indent)
+}
+
+/// One line for each agent; agents that have only a control state share lines.
+fn assignments<'a>(
+    pairs: impl Iterator<Item = (&'a Variable, &'a Value)>,
+    is_full: bool,
+    indent: usize,
+) -> String {
+    let pairs = pairs.filter(|(variable, _)| is_full || !variable.internal).collect_vec();
+    let text = if pairs.iter().all(|(variable, _)| variable.name.is_none()) {
+        list(None, pairs.iter().map(|(variable, value)| format!("{}: {value}", variable.agent)), indent)
+    } else {
+        let line = |pairs: &[(&Variable, &Value)]| {
+            let agent = pairs.first().map(|(variable, _)| &variable.agent).filter(|agent| !agent.is_empty());
+            let items = pairs.iter().map(|(variable, value)| match &variable.name {
+                Some(name) => format!("{name} = {value}"),
+                None => value.to_string(),
+            });
+            list(agent.map(|agent| format!("{agent}:")), items, indent)
+        };
+        pairs.chunk_by(|(first, _), (second, _)| first.agent == second.agent).map(line).collect()
+    };
+    if is_full || text.lines().nth(MAX_STATE_LINES + 1).is_none() {
+        return text;
+    }
+    let kept: String = text.split_inclusive('\n').take(MAX_STATE_LINES).collect();
+    kept + &wrap("… (--full shows all)", indent)
+}
+
+/// Items separated by commas, after an optional heading. Empty if there are no items.
+fn list(heading: Option<String>, items: impl ExactSizeIterator<Item = String>, indent: usize) -> String {
+    let count = items.len();
+    let items =
+        items.enumerate().map(|(position, item)| if position + 1 < count { item + "," } else { item });
+    match count {
+        0 => String::new(),
+        _ => fill(heading.into_iter().chain(items).map(|word| printable::escape(&word)), indent),
+    }
+}

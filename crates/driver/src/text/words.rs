@@ -1,0 +1,110 @@
+//! Numbers, durations and paragraphs.
+
+use std::time::Duration;
+
+use paramcheck_text::limits::{Phase, Progress};
+use paramcheck_text::printable;
+
+/// The width to which text is wrapped, in characters.
+pub(super) const WIDTH: usize = 110;
+
+/// A count with its noun: `1 rule`, `12,345 rules`.
+pub fn plural(count: usize, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// A number with thousands separators.
+pub fn grouped(number: usize) -> String {
+    decimal(&number.to_string())
+}
+
+/// A string of decimal digits with thousands separators.
+pub fn decimal(digits: &str) -> String {
+    let mut text = String::new();
+    for (position, digit) in digits.char_indices() {
+        if position > 0 && (digits.len() - position).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// A duration with about two significant digits: `0.3 ms`, `12 ms`, `1.2 s`, `3 min 20 s`.
+pub fn time(duration: Duration) -> String {
+    let seconds = duration.as_secs_f64();
+    match seconds {
+        ..0.009_95 => format!("{:.1} ms", seconds * 1e3),
+        ..0.999_5 => format!("{:.0} ms", seconds * 1e3),
+        ..9.95 => format!("{seconds:.1} s"),
+        ..119.5 => format!("{seconds:.0} s"),
+        _ => format!("{} min {} s", seconds.round() as u64 / 60, seconds.round() as u64 % 60),
+    }
+}
+
+/// The current activity of a run: `exploring, 12,345 states`.
+pub fn progress(progress: &Progress) -> String {
+    let (phase, count) = progress.get();
+    let (activity, noun) = match phase {
+        Phase::Starting => ("starting", None),
+        Phase::Proving => ("proving", Some("configuration")),
+        Phase::Certifying => ("checking the proof", None),
+        Phase::Exploring => ("exploring", Some("state")),
+        Phase::Listing => ("listing", Some("instance")),
+        Phase::Asking => ("running other verifiers", Some("result")),
+    };
+    match (usize::try_from(count), noun) {
+        (Ok(count @ 1..), Some(noun)) => format!("{activity}, {}", plural(count, noun)),
+        _ => activity.to_owned(),
+    }
+}
+
+/// One escaped line, indented and broken at spaces. A line that is itself indented, such as a command or an excerpt
+/// of a model, is not broken.
+pub(super) fn wrap(line: &str, indent: usize) -> String {
+    let line = printable::escape(line);
+    if line.starts_with(' ') {
+        return format!("{:indent$}{line}\n", "");
+    }
+    fill(line.split(' '), indent)
+}
+
+/// Joins `words` by spaces into lines of at most [`WIDTH`] characters; further lines are indented more.
+pub(super) fn fill(words: impl Iterator<Item = impl AsRef<str>>, indent: usize) -> String {
+    let (mut text, mut column) = (" ".repeat(indent), indent);
+    for (position, word) in words.enumerate() {
+        let width = word.as_ref().chars().count();
+        if position > 0 && column + 1 + width > WIDTH {
+            column = indent + 2;
+            text += &format!("\n{:column$}", "");
+        } else if position > 0 {
+            text.push(' ');
+            column += 1;
+        }
+        text += word.as_ref();
+        column += width;
+    }
+    text + "\n"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_and_durations_are_readable() {
+        assert_eq!([plural(1, "rule"), plural(1_234_567, "rule")], ["1 rule", "1,234,567 rules"]);
+        let times =
+            [300, 12_000, 999_900, 1_200_000, 200_000_000].map(|micros| time(Duration::from_micros(micros)));
+        assert_eq!(times, ["0.3 ms", "12 ms", "1.0 s", "1.2 s", "3 min 20 s"]);
+    }
+
+    #[test]
+    fn wrapped_text_never_starts_a_line() {
+        let text = wrap(&format!("a\nproved {}", "word ".repeat(40)), 2);
+        assert!(
+            text.lines().count() == 2
+                && text.lines().all(|line| line.starts_with("  ") && line.len() <= WIDTH)
+        );
+    }
+}

@@ -1,0 +1,288 @@
+//! A position on a run, which can move forward and back: the simulator of every language.
+
+use std::ops::Range;
+
+use paramcheck_interface::{
+    Bug, Enabled, End, Event, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Semantics,
+    Simulator, Start, Step, Trace, Truth, Value, Variable,
+};
+use paramcheck_text::limits::Budget;
+
+use crate::replay::{end_in, record, replay};
+
+/// The number of steps between two stored states.
+const CHECKPOINT_INTERVAL: usize = 1_024;
+
+/// Calls `with` on the model's simulator, and returns its result.
+///
+/// # Errors
+/// See [`Model::simulate`].
+pub fn with_simulator<T: Send>(
+    model: &dyn Model,
+    budget: &Budget,
+    with: impl FnOnce(&mut dyn Simulator) -> T + Send,
+) -> Result<T, Failure> {
+    let (mut with, mut result) = (Some(with), None);
+    model.simulate(budget, &mut |simulator| result = with.take().map(|with| with(simulator)))?;
+    result.ok_or_else(|| Bug::new("the model did not provide its simulator exactly once").into())
+}
+
+/// A run of `S` and a position on it. The run begins with the choices of initial values, if there are any.
+pub struct Walk<S: Semantics> {
+    semantics: S,
+    variables: Vec<Variable>,
+    /// The chosen initial values, with the positions of their variables.
+    choices: Vec<(usize, Value)>,
+    steps: Vec<S::Step>,
+    /// The state after every [`CHECKPOINT_INTERVAL`] steps, beginning with the initial one; empty while that is open.
+    checkpoints: Vec<S::State>,
+    /// The continuation after the last step, if a loaded trace or a failed step has determined it.
+    end: End,
+    position: usize,
+    here: Start<S::State>,
+    last: Option<Step>,
+    budget: Budget,
+}
+
+impl<S: Semantics> Walk<S> {
+    /// A walk at the start. Moving back recomputes states, within `budget`.
+    ///
+    /// # Errors
+    /// The system has no initial state.
+    pub fn new(mut semantics: S, budget: &Budget) -> Result<Self, Halt> {
+        let variables = semantics.header().variables;
+        let here = semantics.initial(&vec![None; variables.len()])?;
+        Ok(Walk {
+            semantics,
+            variables,
+            choices: Vec::new(),
+            steps: Vec::new(),
+            checkpoints: state_of(&here).into_iter().cloned().collect(),
+            end: End::Open,
+            position: 0,
+            here,
+            last: None,
+            budget: budget.clone(),
+        })
+    }
+
+    fn start_after(&mut self, choices: &[(usize, Value)]) -> Result<Start<S::State>, Halt> {
+        let mut chosen = vec![None; self.variables.len()];
+        for (variable, value) in choices {
+            chosen[*variable] = Some(value.clone());
+        }
+        self.semantics.initial(&chosen)
+    }
+
+    fn choice(&self, variable: usize, value: &Value) -> Event {
+        Event { label: format!("initially {} = {value}", self.variables[variable]), ..Event::default() }
+    }
+
+    fn choose(&mut self, variable: usize, value: Value) -> Result<(), Halt> {
+        let mut choices = self.choices[..self.position].to_vec();
+        choices.push((variable, value));
+        let start = self.start_after(&choices)?;
+        self.checkpoints = state_of(&start).into_iter().cloned().collect();
+        (self.choices, self.steps, self.end) = (choices, Vec::new(), End::Open);
+        self.go_to(self.position + 1)
+    }
+
+    /// The state after `count` steps.
+    fn state_after(&mut self, count: usize) -> Result<S::State, Halt> {
+        let checkpoint = (count / CHECKPOINT_INTERVAL).min(self.checkpoints.len().saturating_sub(1));
+        let mut done = checkpoint * CHECKPOINT_INTERVAL;
+        let mut state = self.checkpoints.get(checkpoint).ok_or_else(still_open)?;
+        if let (Some(taken), Start::State(here)) = (self.position.checked_sub(self.choices.len()), &self.here)
+            && (done..=count).contains(&taken)
+        {
+            (done, state) = (taken, here);
+        }
+        let mut state = state.clone();
+        for position in done..count {
+            self.budget.check()?;
+            state = self.semantics.apply(&state, &self.steps[position])?;
+            self.keep(position + 1, &state);
+        }
+        Ok(state)
+    }
+
+    fn keep(&mut self, count: usize, state: &S::State) {
+        if count == self.checkpoints.len() * CHECKPOINT_INTERVAL {
+            self.checkpoints.push(state.clone());
+        }
+    }
+
+    /// Moves to `to`, which is the state after `count` steps; the last of them was taken in `from`.
+    fn arrive(&mut self, count: usize, from: &S::State, to: S::State) {
+        let event = self.semantics.event(from, &self.steps[count - 1]);
+        self.last = Some(Step { event, changes: self.semantics.changes(from, &to) });
+        self.keep(count, &to);
+        (self.here, self.position) = (Start::State(to), self.choices.len() + count);
+    }
+
+    fn nth(&mut self, number: u64) -> Result<S::Step, Halt> {
+        let enabled = self.semantics.enabled(state_of(&self.here)?, number..number.saturating_add(1))?;
+        enabled.steps.into_iter().next().ok_or_else(|| no_such_step(number))
+    }
+
+    fn run(&mut self) -> Result<Run<S::State, S::Step>, Halt> {
+        state_of(&self.here)?;
+        let initial = self.checkpoints.first().ok_or_else(still_open)?.clone();
+        Ok(Run {
+            initial,
+            steps: self.steps[..self.position - self.choices.len()].to_vec(),
+            end: self.end()?,
+        })
+    }
+}
+
+fn state_of<State>(start: &Start<State>) -> Result<&State, Halt> {
+    match start {
+        Start::State(state) => Ok(state),
+        Start::Open { .. } => Err(still_open()),
+    }
+}
+
+fn still_open() -> Halt {
+    Halt::Rejected("choose the initial values first".to_owned())
+}
+
+fn no_such_step(number: u64) -> Halt {
+    Halt::Rejected(format!("no enabled step has the number {}", number.saturating_add(1)))
+}
+
+impl<S: Semantics> Simulator for Walk<S> {
+    fn variables(&self) -> &[Variable] {
+        &self.variables
+    }
+
+    fn values(&self) -> Option<Vec<Value>> {
+        state_of(&self.here).ok().map(|state| self.semantics.values(state))
+    }
+
+    fn locations(&self) -> Vec<String> {
+        state_of(&self.here).map_or_else(|_| Vec::new(), |state| self.semantics.locations(state))
+    }
+
+    fn position(&self) -> usize {
+        self.position
+    }
+
+    fn length(&self) -> usize {
+        self.choices.len() + self.steps.len()
+    }
+
+    fn choices(&self) -> usize {
+        self.choices.len()
+    }
+
+    fn last(&self) -> Option<Step> {
+        self.last.clone()
+    }
+
+    fn enabled(&mut self, range: Range<u64>) -> Result<Enabled<Event>, Halt> {
+        match &self.here {
+            Start::Open { variable, values } => {
+                let Enabled { count, steps } = Enabled::slice(values, range);
+                Ok(Enabled {
+                    count,
+                    steps: steps.into_iter().map(|value| self.choice(*variable, value)).collect(),
+                })
+            }
+            Start::State(state) => {
+                let Enabled { count, steps } = self.semantics.enabled(state, range)?;
+                Ok(Enabled {
+                    count,
+                    steps: steps.iter().map(|step| self.semantics.event(state, step)).collect(),
+                })
+            }
+        }
+    }
+
+    fn take(&mut self, number: u64) -> Result<(), Halt> {
+        if let Start::Open { variable, values } = &self.here {
+            let value = usize::try_from(number).ok().and_then(|number| values.get(number));
+            return self.choose(*variable, value.ok_or_else(|| no_such_step(number))?.clone());
+        }
+        let (step, from) = (self.nth(number)?, state_of(&self.here)?.clone());
+        let taken = self.position - self.choices.len();
+        let next = self.semantics.apply(&from, &step);
+        self.steps.truncate(taken);
+        self.checkpoints.truncate(taken / CHECKPOINT_INTERVAL + 1);
+        self.end = match &next {
+            Err(Halt::Fault(message)) => End::Fault { message: message.clone() },
+            _ => End::Open,
+        };
+        let next = next?;
+        self.steps.push(step);
+        self.arrive(taken + 1, &from, next);
+        Ok(())
+    }
+
+    fn go_to(&mut self, position: usize) -> Result<(), Halt> {
+        if position > self.length() {
+            return Err(Halt::Rejected(format!(
+                "there is no step {position}: the run has {}",
+                self.length()
+            )));
+        }
+        if let Some(count @ 1..) = position.checked_sub(self.choices.len()) {
+            let from = self.state_after(count - 1)?;
+            let to = self.semantics.apply(&from, &self.steps[count - 1])?;
+            self.arrive(count, &from, to);
+            return Ok(());
+        }
+        let choices = self.choices[..position].to_vec();
+        self.here = match self.checkpoints.first() {
+            Some(initial) if position == self.choices.len() => Start::State(initial.clone()),
+            _ => self.start_after(&choices)?,
+        };
+        let event = choices.last().map(|(variable, value)| self.choice(*variable, value));
+        (self.last, self.position) = (event.map(|event| Step { event, changes: Vec::new() }), position);
+        Ok(())
+    }
+
+    fn load(&mut self, trace: &Trace, budget: &Budget) -> Result<(), Mismatch> {
+        let Run { initial, steps, end } = replay(&mut self.semantics, trace, budget)?;
+        (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
+        (self.checkpoints, self.here, self.position) = (vec![initial.clone()], Start::State(initial), 0);
+        self.go_to(self.steps.len()).map_err(|halt| match halt {
+            Halt::Stopped(stop) => Mismatch::Stopped(stop),
+            other => Mismatch::Invalid { replayed: 0, message: other.to_string() },
+        })
+    }
+
+    fn save(&mut self, property: Option<&Property>, budget: &Budget) -> Result<Trace, Halt> {
+        let run = self.run()?;
+        record(&mut self.semantics, &run, property, budget)
+    }
+
+    fn violates(&mut self, property: PropertyId) -> Result<bool, Halt> {
+        state_of(&self.here).map_or(Ok(false), |state| self.semantics.violates(property, state))
+    }
+
+    fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt> {
+        let run = self.run()?;
+        self.semantics.judge(property, &run, budget)
+    }
+
+    fn end(&mut self) -> Result<End, Halt> {
+        if self.position == self.length() && self.end != End::Open {
+            return Ok(self.end.clone());
+        }
+        state_of(&self.here).map_or(Ok(End::Open), |state| end_in(&mut self.semantics, state))
+    }
+
+    fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt> {
+        if let Start::Open { .. } = self.here {
+            let choices = self.enabled(number..number.saturating_add(1))?.steps;
+            return Ok(choices.iter().any(|choice| choice.label.contains(condition)));
+        }
+        let step = self.nth(number)?;
+        self.semantics.satisfies(condition, state_of(&self.here)?, &step)
+    }
+
+    fn why_disabled(&mut self, pattern: &str) -> Result<String, Halt> {
+        self.semantics.why_disabled(pattern, state_of(&self.here)?)
+    }
+}
