@@ -1,0 +1,387 @@
+//! Editor support for rewriting systems: the index of their names.
+//!
+//! An unqualified state denotes the states of that name in all component types. Ports belong to no component type.
+
+mod completion;
+
+use itertools::Itertools;
+use paramcheck_driver::editor::{Cursor, IndexBuilder};
+use paramcheck_interface::editor::{Category, Completion, Index, SymbolKind};
+use paramcheck_model::component::TypeId;
+use paramcheck_model::lower::lower;
+use paramcheck_model::rule::Ownership;
+use paramcheck_model::syntax::ast::live::{States, Transitions};
+use paramcheck_model::syntax::ast::structure::{Position, Relation, StructuralAtom};
+use paramcheck_model::syntax::ast::{
+    Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Region, Rule,
+    StateSet, WsksAtom, WsksFormula, WsksName,
+};
+use paramcheck_model::syntax::parse;
+use paramcheck_model::syntax::vocabulary::Rewriting;
+use paramcheck_model::system::System;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::{SourceFile, Span};
+use rustc_hash::FxHashMap;
+
+const TYPE: SymbolKind = SymbolKind::new("component type", Category::Class);
+const STATE: SymbolKind = SymbolKind::new("state", Category::EnumMember);
+const PORT: SymbolKind = SymbolKind::new("port", Category::Field);
+const PREDICATE: SymbolKind = SymbolKind::new("predicate", Category::Function);
+const VARIABLE: SymbolKind = SymbolKind::new("variable", Category::Variable);
+const LINK: SymbolKind = SymbolKind::new("link", Category::Interface);
+const ERROR: SymbolKind = SymbolKind::new("error condition", Category::Property);
+const LIVENESS: SymbolKind = SymbolKind::new("liveness property", Category::Property);
+const SYSTEM: SymbolKind = SymbolKind::new("system", Category::Module);
+
+/// The maximum number of component types that are listed for one variable.
+const MAX_TYPES: usize = 20;
+
+/// The symbols of a text. If it is well-formed, they are annotated with the inferred component types.
+pub(super) fn index(source: &SourceFile) -> Index {
+    let parsed = parse(&source.text);
+    let is_valid = !parsed.diagnostics.iter().any(Diagnostic::is_error);
+    let system = is_valid.then(|| lower(&parsed.model).system).flatten();
+    build(&parsed.model, system.as_ref(), &source.text)
+}
+
+/// The words that may appear at the byte `offset`.
+pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
+    let index = build(&parse(&source.text).model, None, &source.text);
+    Cursor::complete(Rewriting, &source.text, &index, offset, &completion::suggest)
+}
+
+fn build(model: &Model, system: Option<&System>, text: &str) -> Index {
+    let mut indexer = Indexer::default();
+    model.items.iter().for_each(|item| indexer.announce(item));
+    model.items.iter().for_each(|item| indexer.item(item));
+    if let Some(system) = system {
+        indexer.annotate(system);
+    }
+    indexer.builder.set_system(indexer.system.unwrap_or_default());
+    indexer.builder.finish(Rewriting, text, include_str!("editor/keywords.md"))
+}
+
+#[derive(Default)]
+struct Indexer<'a> {
+    builder: IndexBuilder<'a>,
+    /// The `system` declaration, or else the first rule.
+    system: Option<Span>,
+    /// The number of rules of each predicate so far.
+    rule_counts: FxHashMap<&'a str, usize>,
+    /// The symbols of the parameters, by the label of the first alternative that has them.
+    parameters: FxHashMap<String, Vec<usize>>,
+    /// The symbols of the variables that `new` binds, by the label of their rule.
+    fresh: FxHashMap<String, Vec<usize>>,
+}
+
+impl<'a> Indexer<'a> {
+    fn announce(&mut self, item: &'a Item) {
+        match item {
+            Item::Link(link) => self.builder.announce(LINK, "", &link.name),
+            Item::Rule(rule) => self.builder.announce(PREDICATE, "", &rule.head),
+            Item::Component(component) => {
+                self.builder.announce(TYPE, "", &component.name);
+                for item in &component.items {
+                    match item {
+                        ComponentItem::States(states) => {
+                            states.iter().for_each(|state| self.builder.announce(STATE, &component.name.text, state));
+                        }
+                        ComponentItem::Transition(transition) => {
+                            transition.port.iter().for_each(|port| self.builder.announce(PORT, "", port));
+                        }
+                        ComponentItem::Guard(guard) => self.builder.announce(PORT, "", &guard.port),
+                        ComponentItem::Init(_) | ComponentItem::Final(_) => {}
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds the inferred types of variables and the ownership of parameters.
+    fn annotate(&mut self, system: &System) {
+        let types = |types: &[TypeId]| {
+            let names = types.iter().take(MAX_TYPES).map(|&id| format!("`{}`", system.types[id].name));
+            format!("of type {}", names.chain((types.len() > MAX_TYPES).then(|| "…".to_owned())).join(" or "))
+        };
+        for rule in system.rules.iter() {
+            let parameters = self.parameters.get(&rule.label).into_iter().flatten();
+            for (&symbol, parameter) in parameters.zip(system.predicates[rule.head].parameters.iter()) {
+                let origin = match parameter.ownership {
+                    Ownership::Owned => "created by this predicate",
+                    Ownership::Borrowed => "created outside this predicate",
+                };
+                self.builder.note(symbol, format!("{}, {origin}", types(&parameter.types)));
+            }
+            let fresh = self.fresh.get(&rule.label).into_iter().flatten();
+            for (&symbol, variable) in fresh.zip(rule.variables.iter().skip(rule.parameter_count)) {
+                self.builder.note(symbol, format!("{}, in rule `{}`", types(&variable.types), rule.label));
+            }
+        }
+    }
+
+    fn global(&mut self, kind: SymbolKind, names: impl IntoIterator<Item = &'a Ident>) {
+        for name in names {
+            self.builder.mention(kind, "", name);
+        }
+    }
+
+    fn variables(&mut self, names: impl IntoIterator<Item = &'a Ident>) {
+        for name in names {
+            self.builder.mention_bound(name);
+        }
+    }
+
+    fn bind(&mut self, names: &'a [Ident]) -> Vec<usize> {
+        names.iter().map(|name| self.builder.bind(VARIABLE, name)).collect()
+    }
+
+    fn item(&mut self, item: &'a Item) {
+        let scope = self.builder.enter();
+        match item {
+            Item::Component(component) => self.component(component),
+            Item::Rule(rule) => self.rule(rule),
+            Item::Link(link) => {
+                self.builder.declare(LINK, "", &link.name, link.span);
+                self.bind(&link.parameters);
+                link.interactions.iter().for_each(|interaction| self.interaction(interaction));
+                link.forbids.iter().for_each(|forbid| self.forbid(forbid));
+            }
+            Item::Error(error) => {
+                self.builder.declare(ERROR, "", &error.name, error.span);
+                self.expression(&error.body);
+            }
+            Item::Critical(critical) => {
+                self.builder.declare_unnamed(ERROR, "critical", critical.span);
+                self.terms(&critical.states);
+            }
+            Item::System(system) => {
+                self.system = Some(system.span);
+                self.builder.declare_unnamed(SYSTEM, "system", system.span);
+                self.global(PREDICATE, [&system.predicate]);
+            }
+            Item::Live(live) => {
+                self.builder.declare(LIVENESS, "", &live.name, live.span);
+                for states in live.from.iter().chain(&live.to) {
+                    match states {
+                        States::Named(component, state) => self.state(component.as_ref(), state),
+                        States::All(component) => self.global(TYPE, [component]),
+                    }
+                }
+            }
+            Item::Fairness(fairness) => fairness.items.iter().for_each(|item| self.transitions(item)),
+        }
+        self.builder.leave(scope);
+    }
+
+    fn transitions(&mut self, transitions: &'a Transitions) {
+        match transitions {
+            Transitions::Others(_) => {}
+            Transitions::Port(component, port) => {
+                self.global(TYPE, component);
+                self.global(PORT, [port]);
+            }
+            Transitions::AllInternal(component) => self.global(TYPE, [component]),
+            Transitions::Internal(component, from, to) => {
+                self.state(component.as_ref(), from);
+                self.state(component.as_ref(), to);
+            }
+        }
+    }
+
+    fn component(&mut self, component: &'a Component) {
+        let parent = component.name.text.as_str();
+        self.builder.declare(TYPE, "", &component.name, component.span);
+        for item in &component.items {
+            let (from, port, to, span) = match item {
+                ComponentItem::States(states) => {
+                    for state in states {
+                        self.builder.declare(STATE, parent, state, state.span);
+                    }
+                    continue;
+                }
+                ComponentItem::Init(set) | ComponentItem::Final(set) => {
+                    self.states(parent, set);
+                    continue;
+                }
+                ComponentItem::Guard(guard) => (&guard.states, Some(&guard.port), None, guard.span),
+                ComponentItem::Transition(edge) => (&edge.from, edge.port.as_ref(), Some(&edge.to), edge.span),
+            };
+            let mut symbols = self.states(parent, from);
+            symbols.extend(to.map(|to| self.builder.mention(STATE, parent, to)));
+            if let Some(port) = port {
+                let port = self.builder.define(PORT, "", port);
+                self.builder.note(port, format!("offered by `{parent}`"));
+                symbols.push(port);
+            }
+            symbols.into_iter().for_each(|symbol| self.builder.quote(symbol, span));
+        }
+    }
+
+    fn states(&mut self, parent: &'a str, set: &'a StateSet) -> Vec<usize> {
+        let StateSet::Names(names) = set else { return Vec::new() };
+        names.iter().map(|state| self.builder.mention(STATE, parent, state)).collect()
+    }
+
+    fn rule(&mut self, rule: &'a Rule) {
+        self.system.get_or_insert(rule.span);
+        self.builder.declare(PREDICATE, "", &rule.head, rule.span);
+        let mut parameters = self.bind(&rule.parameters);
+        for body in &rule.bodies {
+            let count = self.rule_counts.entry(&rule.head.text).or_default();
+            *count += 1;
+            let label = format!("{}.{count}", rule.head.text);
+            let scope = self.builder.enter();
+            let fresh = self.bind(&body.fresh);
+            self.parameters.insert(label.clone(), std::mem::take(&mut parameters));
+            self.fresh.insert(label, fresh);
+            body.interactions.iter().for_each(|interaction| self.interaction(interaction));
+            body.forbids.iter().for_each(|forbid| self.forbid(forbid));
+            for atom in &body.atoms {
+                let is_component = self.builder.has(TYPE, &atom.name.text);
+                self.global(if is_component { TYPE } else { PREDICATE }, [&atom.name]);
+                if let Some(set) = &atom.initial {
+                    self.states(&atom.name.text, set);
+                }
+                self.variables(&atom.arguments);
+            }
+            self.builder.leave(scope);
+        }
+    }
+
+    fn interaction(&mut self, interaction: &'a Interaction) {
+        for atom in &interaction.atoms {
+            let has = |kind| self.builder.has(kind, &atom.name.text);
+            let is_link = interaction.single().is_some() && has(LINK) && !has(PORT);
+            self.global(TYPE, &atom.qualifier);
+            self.global(if is_link { LINK } else { PORT }, [&atom.name]);
+            self.variables(&atom.arguments);
+        }
+        for quantified in &interaction.quantified {
+            self.global(PORT, [&quantified.port]);
+            match &quantified.region {
+                Region::In { predicate, arguments } => {
+                    self.global(PREDICATE, [predicate]);
+                    self.variables(arguments.iter().flatten());
+                }
+                Region::Around { side, within } => {
+                    self.variables(side.iter().map(|(_, name)| name));
+                    self.global(PREDICATE, within);
+                }
+            }
+        }
+    }
+
+    fn forbid(&mut self, forbid: &'a Forbid) {
+        match &forbid.name {
+            Some(name) => _ = self.builder.declare(ERROR, "", name, forbid.span),
+            None => self.builder.declare_unnamed(ERROR, "forbidden", forbid.span),
+        }
+        for atom in forbid.patterns.iter().flat_map(|pattern| &pattern.atoms) {
+            self.state(atom.qualifier.as_ref(), &atom.name);
+            self.variables(&atom.arguments);
+        }
+    }
+
+    /// Records `Type.state`, or a state of every component type that has it.
+    fn state(&mut self, component: Option<&'a Ident>, state: &'a Ident) {
+        self.global(TYPE, component);
+        let parents = match component {
+            Some(component) => vec![component.text.as_str()],
+            None => self.builder.parents(STATE, &state.text).to_vec(),
+        };
+        for parent in parents {
+            self.builder.mention(STATE, parent, state);
+        }
+    }
+
+    fn terms(&mut self, terms: &'a [CountTerm]) {
+        terms.iter().for_each(|term| self.state(term.component.as_ref(), &term.state));
+    }
+
+    /// The parser bounds the depth of expressions and formulas.
+    fn expression(&mut self, expression: &'a ErrorExpression) {
+        match expression {
+            ErrorExpression::Deadlock(_) => {}
+            ErrorExpression::Name(name) => self.global(ERROR, [name]),
+            ErrorExpression::Count(count) => self.terms(&count.terms),
+            ErrorExpression::Wsks(wsks) => self.formula(&wsks.formula),
+            ErrorExpression::Arrangement(arrangement) => {
+                self.set(&arrangement.first);
+                for (relation, set) in &arrangement.rest {
+                    self.relation(relation);
+                    self.set(set);
+                }
+            }
+            ErrorExpression::Not(inner, _) => self.expression(inner),
+            ErrorExpression::And(parts) | ErrorExpression::Or(parts) => {
+                parts.iter().for_each(|part| self.expression(part));
+            }
+        }
+    }
+
+    fn formula(&mut self, formula: &'a WsksFormula) {
+        match formula {
+            WsksFormula::Constant(..) => {}
+            WsksFormula::Atom(WsksAtom { left, right, .. }) => {
+                self.set(left);
+                self.set(right);
+            }
+            WsksFormula::Structural(atom) => self.structural_atom(atom),
+            WsksFormula::Not(inner, _) => self.formula(inner),
+            WsksFormula::And(parts) | WsksFormula::Or(parts) => parts.iter().for_each(|part| self.formula(part)),
+            WsksFormula::Implies(left, right) | WsksFormula::Iff(left, right) => {
+                self.formula(left);
+                self.formula(right);
+            }
+            WsksFormula::Quantified(quantified) => {
+                let scope = self.builder.enter();
+                self.bind(&quantified.variables);
+                self.formula(&quantified.body);
+                self.builder.leave(scope);
+            }
+        }
+    }
+
+    fn structural_atom(&mut self, atom: &'a StructuralAtom) {
+        self.unqualified(&atom.subject);
+        match &atom.position {
+            Position::Related(relation, other) => {
+                self.relation(relation);
+                self.unqualified(other);
+            }
+            Position::Next(other, among) => {
+                self.unqualified(other);
+                among.iter().for_each(|set| self.set(set));
+            }
+            Position::End(_, among) => self.set(among),
+        }
+    }
+
+    fn relation(&mut self, relation: &'a Relation) {
+        match relation {
+            Relation::Side(_) | Relation::Above | Relation::Below => {}
+            Relation::Within(predicate) => self.global(PREDICATE, [predicate]),
+            Relation::Meets(left, right) => self.global(PORT, left.iter().chain(right)),
+        }
+    }
+
+    fn set(&mut self, set: &'a WsksName) {
+        match &set.component {
+            Some(component) => self.state(Some(component), &set.name),
+            None => self.unqualified(&set.name),
+        }
+    }
+
+    /// Records a name in a formula: a variable, a state, a component type or a predicate, in this order.
+    fn unqualified(&mut self, name: &'a Ident) {
+        if self.builder.mention_bound(name).is_some() {
+            return;
+        }
+        match [TYPE, PREDICATE].into_iter().find(|&kind| self.builder.has(kind, &name.text)) {
+            Some(kind) if !self.builder.has(STATE, &name.text) => self.global(kind, [name]),
+            _ => self.state(None, name),
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! Completion in rewriting systems.
+
+use paramcheck_driver::editor::Cursor;
+
+use super::{ERROR, LINK, PORT, PREDICATE, STATE, TYPE, VARIABLE};
+
+/// Adds the words that may appear at the cursor.
+pub(super) fn suggest(cursor: &mut Cursor<'_>) {
+    let item = current_item(cursor);
+    match item {
+        [] => {
+            cursor.keywords(&["component", "link", "error", "critical", "system", "live", "fair", "unfair"]);
+            cursor.symbols(&[PREDICATE]);
+        }
+        ["component", name, "{", body @ ..] => component(cursor, name, body),
+        ["component", ..] => {}
+        ["error", ..] => error(cursor, item),
+        ["critical", ..] => state(cursor),
+        ["system", ..] => cursor.symbols(&[PREDICATE]),
+        // `live`, `fair` and `unfair` are not reserved, so they may name a predicate.
+        [_, "(", ..] => rule(cursor, item),
+        ["live", _, "=", formula @ ..] => liveness(cursor, formula),
+        ["fair" | "unfair", ..] => fairness(cursor, item),
+        _ => rule(cursor, item),
+    }
+}
+
+/// The tokens of the top-level item that is being written.
+fn current_item<'a>(cursor: &Cursor<'a>) -> &'a [&'a str] {
+    let before = cursor.before();
+    let (mut start, mut depth) = (0, 0_usize);
+    for (position, &token) in before.iter().enumerate() {
+        match token {
+            "{" => depth += 1,
+            "}" => {
+                depth = depth.saturating_sub(1);
+                if depth == 0 && before[start] == "component" {
+                    start = position + 1;
+                }
+            }
+            ";" if depth == 0 => start = position + 1,
+            // These start an item even if the previous one is not closed yet.
+            "component" | "link" | "error" | "critical" | "system" if !cursor.is_name(token) => {
+                (start, depth) = (position, 0);
+            }
+            _ => {}
+        }
+    }
+    &before[start..]
+}
+
+/// The names that follow one of the tokens `starts`, up to the next token `end`.
+fn listed<'a>(cursor: &Cursor<'_>, tokens: &[&'a str], starts: &[&str], end: &str) -> Vec<&'a str> {
+    let mut is_list = false;
+    let names = tokens.iter().copied().filter(|token| {
+        let is_listed = is_list && cursor.is_name(token);
+        is_list = starts.contains(token) || is_list && *token != end;
+        is_listed
+    });
+    names.collect()
+}
+
+fn component(cursor: &mut Cursor<'_>, name: &str, body: &[&str]) {
+    // An unfinished component type is not in the index.
+    let states = |cursor: &mut Cursor<'_>| {
+        listed(cursor, body, &["states"], ";").iter().for_each(|state| cursor.add(STATE, name, state));
+        cursor.members(STATE, name);
+    };
+    match body.rsplit(|&token| token == ";").next().unwrap_or_default() {
+        [] => {
+            states(cursor);
+            cursor.keywords(&["states", "init", "final", "guard"]);
+        }
+        ["states", ..] => {}
+        ["init" | "final", ..] | [.., "->" | "," | ":"] => states(cursor),
+        [.., "-"] | ["guard"] => {
+            for window in body.windows(3) {
+                if let ["-", port, "->"] = window {
+                    cursor.add(PORT, name, port);
+                }
+            }
+            cursor.symbols(&[PORT]);
+        }
+        _ => {}
+    }
+}
+
+/// Suggests a state, with or without its component type.
+fn state(cursor: &mut Cursor<'_>) {
+    match cursor.before() {
+        [.., component, "."] => cursor.members(STATE, component),
+        _ => cursor.symbols(&[STATE, TYPE]),
+    }
+}
+
+/// Suggests the name of a set of components.
+fn set(cursor: &mut Cursor<'_>) {
+    state(cursor);
+    cursor.symbols(&[PREDICATE]);
+}
+
+fn error(cursor: &mut Cursor<'_>, item: &[&str]) {
+    let brace = item.iter().rposition(|&token| token == "{" || token == "}");
+    if let Some(open) = brace.filter(|&position| item[position] == "{") {
+        return formula(cursor, &item[open..]);
+    }
+    match item {
+        ["error"] | ["error", _] => {}
+        [.., "#" | "."] => state(cursor),
+        [.., "=" | "&" | "|" | "!" | "("] => {
+            cursor.symbols(&[ERROR]);
+            cursor.keywords(&["deadlock", "wsks", "some"]);
+        }
+        [.., "some", _] | [.., "some", _, ".", _] => {
+            cursor.keywords(&["left of", "right of", "above", "below", "within", "meets"]);
+        }
+        [.., "some"] => set(cursor),
+        [.., "left" | "right"] => cursor.keywords(&["of"]),
+        [.., "within", _] | [.., "of" | "above" | "below" | "meets"] => cursor.keywords(&["some"]),
+        [.., "within"] => cursor.symbols(&[PREDICATE]),
+        _ => {}
+    }
+}
+
+/// Completes inside `wsks { … }`.
+fn formula(cursor: &mut Cursor<'_>, tokens: &[&str]) {
+    let bound = listed(cursor, tokens, &["ex1", "all1", "ex2", "all2"], ":");
+    match tokens {
+        [.., name, "."] if bound.contains(name) => cursor.symbols(&[PORT]),
+        [.., "."] => state(cursor),
+        [.., name, ".", _] if bound.contains(name) => cursor.keywords(&["meets"]),
+        [.., "within"] => cursor.symbols(&[PREDICATE]),
+        [.., name] if bound.contains(name) => {
+            cursor.keywords(&["in", "notin", "sub", "left", "right", "next", "first in", "last in"]);
+            cursor.keywords(&["above", "below", "within", "meets"]);
+        }
+        _ => {
+            cursor.keywords(&["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"]);
+            variables(cursor, &bound);
+            set(cursor);
+        }
+    }
+}
+
+fn liveness(cursor: &mut Cursor<'_>, formula: &[&str]) {
+    match formula {
+        [] => {
+            cursor.keywords(&["always eventually", "eventually some", "possible", "terminates"]);
+            state(cursor);
+        }
+        ["always"] => cursor.keywords(&["eventually"]),
+        ["eventually"] | ["true", "~>"] => cursor.keywords(&["some"]),
+        ["possible"] | ["always", "eventually"] => {
+            cursor.keywords(&["some"]);
+            state(cursor);
+        }
+        [.., "some" | "~>" | "," | "."] => state(cursor),
+        _ => {}
+    }
+}
+
+fn fairness(cursor: &mut Cursor<'_>, item: &[&str]) {
+    match item {
+        ["fair"] => cursor.keywords(&["weak", "strong"]),
+        ["fair", _] | ["unfair"] | [.., ","] => cursor.symbols(&[PORT, TYPE]),
+        [.., component, "."] => {
+            cursor.symbols(&[PORT]);
+            cursor.members(STATE, component);
+        }
+        [.., component, ".", _, "->"] => cursor.members(STATE, component),
+        _ => {}
+    }
+}
+
+/// The open constructs in a rule or link.
+#[derive(Default)]
+struct Context<'a> {
+    in_body: bool,
+    in_new: bool,
+    in_angles: bool,
+    in_forbid: bool,
+    /// For each open parenthesis, whether it contains variables rather than atoms.
+    parentheses: Vec<bool>,
+    /// The component type before an open square bracket.
+    component: Option<&'a str>,
+    variables: Vec<&'a str>,
+}
+
+impl<'a> Context<'a> {
+    fn of(cursor: &Cursor<'_>, item: &[&'a str]) -> Self {
+        let mut context = Context::default();
+        for (&previous, &token) in item.iter().zip(item.iter().skip(1)) {
+            let is_binding = context.in_new || !context.in_body && context.in_arguments();
+            match token {
+                "<-" | "=" => context.in_body = true,
+                "new" | "ν" => context.in_new = true,
+                "." | "·" => context.in_new = false,
+                "forbid" => context.in_forbid = true,
+                "<" | "⟨" => context.in_angles = true,
+                ">" | "⟩" => (context.in_angles, context.in_forbid) = (false, false),
+                "(" => context.parentheses.push(cursor.is_name(previous) || previous == "]"),
+                ")" => _ = context.parentheses.pop(),
+                "[" => context.component = Some(previous),
+                "]" => context.component = None,
+                _ if is_binding && cursor.is_name(token) => context.variables.push(token),
+                _ => {}
+            }
+        }
+        context
+    }
+
+    fn in_arguments(&self) -> bool {
+        self.parentheses.last() == Some(&true)
+    }
+}
+
+fn rule(cursor: &mut Cursor<'_>, item: &[&str]) {
+    let context = Context::of(cursor, item);
+    match context {
+        Context { in_body: false, .. } | Context { in_new: true, .. } => {}
+        _ if context.in_arguments() => variables(cursor, &context.variables),
+        Context { component: Some(component), .. } => cursor.members(STATE, component),
+        Context { in_angles: true, in_forbid: true, .. } => state(cursor),
+        Context { in_angles: true, .. } => interaction(cursor, &context.variables),
+        Context { in_forbid: true, .. } => cursor.symbols(&[ERROR]),
+        _ => {
+            cursor.symbols(&[TYPE, PREDICATE]);
+            if context.parentheses.is_empty() {
+                cursor.keywords(&["new", "forbid"]);
+            }
+        }
+    }
+}
+
+fn variables(cursor: &mut Cursor<'_>, names: &[&str]) {
+    names.iter().for_each(|name| cursor.add(VARIABLE, "", name));
+}
+
+fn interaction(cursor: &mut Cursor<'_>, bound: &[&str]) {
+    match cursor.before() {
+        [.., "all" | "some", _] => cursor.keywords(&["in", "left of", "right of", "within"]),
+        [.., "of", _] => cursor.keywords(&["within"]),
+        [.., "all" | "some"] => return cursor.symbols(&[PORT]),
+        [.., "in" | "within"] => return cursor.symbols(&[PREDICATE]),
+        [.., "left" | "right"] => return cursor.keywords(&["of"]),
+        [.., "of"] => return variables(cursor, bound),
+        _ => {}
+    }
+    cursor.symbols(&[PORT, LINK]);
+    cursor.keywords(&["all", "some"]);
+}
