@@ -1,207 +1,84 @@
-//! What a text means: made once per version of a document, from the text alone.
-//!
-//! In: a text and its language. Out: an [`Analysis`]: tree, names, diagnostics, questions, and the system
-//! where there is one. Total, as reading is.
+//! The analysis of one version of a document: diagnostics, index and properties.
 
-use paramcheck_labs::{ast as labs_ast, model as labs_model};
-use paramcheck_model::error::NamedError;
-use paramcheck_model::lower;
-use paramcheck_model::syntax::{self, ast};
-use paramcheck_model::system::System;
-use paramcheck_process::{ast as process_ast, model as process_model, parser as process_parser};
-use paramcheck_rcheck::{ast as rcheck_ast, model as rcheck_model, parser as rcheck_parser};
+use std::sync::Arc;
+
+use paramcheck_driver::load;
+use paramcheck_interface::editor::{Category, Index};
+use paramcheck_interface::{Inclusion, Language, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::TOO_LARGE;
-use paramcheck_text::reading::Comment;
-use paramcheck_text::source::Span;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::answer::Subject;
-use crate::document::Language;
-use crate::index::{Index, index_process, index_rcheck, index_rewriting};
-use crate::words::{Word, words};
-
-mod labs;
-
-/// The maximum size of a document that is analyzed. Analysis runs in the server itself, and its time and memory
-/// grow with the text.
-const MAX_DOCUMENT_BYTES: usize = 1 << 20;
-/// The maximum number of properties of a document that are decided and shown.
+/// The maximum size of a document that is analyzed.
+pub(crate) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+/// The maximum number of properties of a document that are checked and shown.
 const MAX_PROPERTIES: usize = 1_000;
+/// Parameters have no values in an editor. A diagnostic is shown if it occurs with both of these.
+pub(crate) const SAMPLE_VALUES: [i64; 2] = [3, 5];
 
-/// What a text means.
+/// The results of analyzing a text.
+#[derive(Default)]
 pub(crate) struct Analysis {
-    pub(crate) words: Vec<Word>,
-    pub(crate) comments: Vec<Comment>,
     pub(crate) index: Index,
     pub(crate) diagnostics: Vec<Diagnostic>,
-    pub(crate) meaning: Meaning,
+    /// The properties that are checked by default; none if the text has errors.
+    pub(crate) properties: Vec<Anchor>,
+    /// The model's parameters. If there are any, no property is checked.
+    pub(crate) parameters: Vec<String>,
+    /// Whether the text was too expensive to analyze.
+    pub(crate) is_skipped: bool,
 }
 
-/// Tree and system.
-pub(crate) enum Meaning {
-    Rewriting { tree: ast::Model, system: Option<Box<System>> },
-    Process { tree: process_ast::Model, system: Option<Box<process_model::System>> },
-    Agents { tree: labs_ast::File, text: String, system: Option<Box<labs_model::System>> },
-    Rcheck { tree: rcheck_ast::File, text: String, system: Option<Box<rcheck_model::System>> },
-}
-
-/// A question of a document.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Question {
-    /// The name of the error or check.
+/// A property, and the position at which its result is shown.
+pub(crate) struct Anchor {
     pub(crate) name: String,
-    /// Where its answer is shown.
     pub(crate) span: Span,
 }
 
 impl Analysis {
-    /// The analysis of a document that is too expensive to analyze: one diagnostic with this `message`.
-    pub(crate) fn skipped(message: String, language: Language) -> Self {
+    /// The analysis of a text that is too expensive: one diagnostic with this `message`.
+    pub(crate) fn skipped(message: String) -> Self {
         let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
             .help("it is not analyzed in the editor: run `paramcheck` on the file");
-        Analysis { diagnostics: vec![too_large], ..Analysis::new("", language) }
+        Analysis { diagnostics: vec![too_large], is_skipped: true, ..Analysis::default() }
     }
 
-    /// Whether this is the result of [`Analysis::skipped`].
-    pub(crate) fn is_skipped(&self) -> bool {
-        matches!(&self.diagnostics[..], [only] if only.code.id == TOO_LARGE.id)
-    }
-
-    /// Reads a text.
-    pub(crate) fn new(text: &str, language: Language) -> Self {
-        if text.len() > MAX_DOCUMENT_BYTES {
-            let message = format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20);
-            return Analysis::skipped(message, language);
-        }
-        let (words, comments) = words(text, language);
-        if language == Language::Labs {
-            return labs::analysis(text, words, comments);
-        }
-        if language == Language::Rcheck {
-            let options = rcheck_parser::Options::default();
-            let (tree, loaded) =
-                (rcheck_parser::parse(text, options).file, paramcheck_rcheck::load(text, options));
-            let index = index_rcheck(&tree);
-            let meaning =
-                Meaning::Rcheck { tree, text: text.to_owned(), system: loaded.system.map(Box::new) };
-            return Analysis { words, comments, index, diagnostics: loaded.diagnostics, meaning };
-        }
-        let Some(process) = language.process() else {
-            let parsed = syntax::parse(text);
-            let index = index_rewriting(&parsed.model);
-            let mut diagnostics = parsed.diagnostics;
-            let mut system = None;
-            if !diagnostics.iter().any(Diagnostic::is_error) {
-                let lowered = lower::lower(&parsed.model);
-                diagnostics.extend(lowered.diagnostics);
-                system = lowered.system.map(Box::new);
-            }
-            let meaning = Meaning::Rewriting { tree: parsed.model, system };
-            return Analysis { words, comments, index, diagnostics, meaning };
+    /// Analyzes a text in this process, without limits.
+    pub(crate) fn new(language: &'static dyn Language, source: &Arc<SourceFile>) -> Self {
+        let load_with = |parameters: &[String], value: i64| {
+            let parameters = parameters.iter().map(|name| (name.clone(), value)).collect();
+            let settings = Settings { parameters, ..Settings::default() };
+            load(&[language], language, Arc::clone(source), &settings, &Budget::unlimited())
         };
-        let index = index_process(text, &words);
-        let tree = process_parser::parse(text, process).model;
-        let loaded = paramcheck_process::load(text, process);
-        let meaning = Meaning::Process { tree, system: loaded.system.map(Box::new) };
-        Analysis { words, comments, index, diagnostics: loaded.diagnostics, meaning }
-    }
-
-    /// The questions about the text, in the order in which they are decided; none where it means nothing.
-    pub(crate) fn questions(&self) -> Vec<Question> {
-        match &self.meaning {
-            Meaning::Rewriting { tree, system: Some(system) } => {
-                let errors = errors(system).into_iter().map(|error| error_question(tree, &error.name));
-                let lives = system.lives.iter().map(|live| error_question(tree, &live.name));
-                errors.chain(lives).take(MAX_PROPERTIES).collect()
-            }
-            Meaning::Process { system: Some(system), .. } => system
-                .checks
-                .iter()
-                .take(MAX_PROPERTIES)
-                .map(|check| Question { name: check.name.clone(), span: check.span })
-                .collect(),
-            Meaning::Agents { tree, system: Some(_), .. } => labs::questions(tree),
-            Meaning::Rcheck { system: Some(system), .. } => system
-                .specs
-                .iter()
-                .take(MAX_PROPERTIES)
-                .map(|spec| Question { name: spec.name(), span: spec.span })
-                .collect(),
-            _ => Vec::new(),
+        let mut loaded = load_with(&[], 0);
+        let parameters = std::mem::take(&mut loaded.parameters);
+        if !parameters.is_empty() {
+            let key = |diagnostic: &Diagnostic| (diagnostic.code.id, primary_span(diagnostic));
+            let others: FxHashSet<_> = load_with(&parameters, SAMPLE_VALUES[1]).diagnostics.iter().map(key).collect();
+            loaded = load_with(&parameters, SAMPLE_VALUES[0]);
+            loaded.diagnostics.retain(|diagnostic| others.contains(&key(diagnostic)));
         }
-    }
-
-    /// Calls `decide` with the system, unless the text has errors. `name` is the name of the document.
-    pub(crate) fn with_subject<T>(
-        &self,
-        name: &str,
-        decide: impl FnOnce(&Subject<'_>) -> Option<T>,
-    ) -> Option<T> {
-        match &self.meaning {
-            Meaning::Rewriting { system, .. } => {
-                let system = system.as_deref()?;
-                decide(&Subject::Rewriting { system, errors: &errors(system) })
-            }
-            Meaning::Process { system, .. } => decide(&Subject::Process { name, system: system.as_deref()? }),
-            Meaning::Agents { system, text, .. } => {
-                decide(&Subject::Agents { name, text, system: system.as_deref()? })
-            }
-            Meaning::Rcheck { system, text, .. } => {
-                decide(&Subject::Rcheck { name, text, system: system.as_deref()? })
-            }
-        }
-    }
-
-    /// Why nothing is decided, in words, where that is so; `FILE` stands for the document's name.
-    pub(crate) fn undecided(&self) -> Option<String> {
-        match &self.meaning {
-            Meaning::Agents { tree, .. } => labs::undecided(tree),
-            _ => None,
-        }
+        let index = language.index(source);
+        // In reverse, so that the first declaration of a name wins.
+        let declared: FxHashMap<&str, Span> = (index.declarations.iter().rev())
+            .filter(|declaration| declaration.kind.category == Category::Property)
+            .map(|declaration| (declaration.name.as_str(), declaration.span))
+            .collect();
+        let properties = (loaded.model.iter().flat_map(|model| model.properties()))
+            .filter(|property| property.inclusion == Inclusion::Default)
+            .take(MAX_PROPERTIES)
+            .map(|property| Anchor {
+                name: property.name.clone(),
+                span: declared.get(property.name.as_str()).copied().or(property.span).unwrap_or(index.system),
+            })
+            .collect();
+        Analysis { index, diagnostics: loaded.diagnostics, properties, parameters, is_skipped: false }
     }
 }
 
-/// The errors asked about: `deadlock`, and those of the system.
-fn errors(system: &System) -> Vec<NamedError> {
-    std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()
-}
-
-/// Where the answer about an error or a live property is shown: over its definition. `deadlock` has none: over
-/// `system`, or over the first rule, whose predicate is the system where nothing else says so.
-fn error_question(tree: &ast::Model, name: &str) -> Question {
-    let defined = tree.items.iter().find_map(|item| match item {
-        ast::Item::Error(error) if error.name.text == name => Some(error.span),
-        ast::Item::Live(live) if live.name.text == name => Some(live.span),
-        ast::Item::Critical(critical) if name == "critical" => Some(critical.span),
-        _ => None,
-    });
-    let forbids = tree.items.iter().flat_map(|item| match item {
-        ast::Item::Rule(rule) => rule.bodies.iter().flat_map(|body| &body.forbids).collect::<Vec<_>>(),
-        ast::Item::Link(link) => link.forbids.iter().collect(),
-        _ => Vec::new(),
-    });
-    let pattern = || {
-        let mut named = forbids.filter(|forbid| match &forbid.name {
-            Some(own) => own.text == name,
-            None => name == "forbidden",
-        });
-        named.next().map(|forbid| forbid.span)
-    };
-    let span = defined.or_else(pattern).unwrap_or_else(|| system_line(tree));
-    Question { name: name.to_owned(), span }
-}
-
-/// Where the text says what the system is.
-fn system_line(tree: &ast::Model) -> Span {
-    let declared = tree.items.iter().find_map(|item| match item {
-        ast::Item::System(system) => Some(system.span),
-        _ => None,
-    });
-    let first_rule = || {
-        tree.items.iter().find_map(|item| match item {
-            ast::Item::Rule(rule) => Some(rule.span),
-            _ => None,
-        })
-    };
-    declared.or_else(first_rule).unwrap_or_default()
+/// The position at which a diagnostic is shown.
+pub(crate) fn primary_span(diagnostic: &Diagnostic) -> Span {
+    diagnostic.labels.first().map(|label| label.span).unwrap_or_default()
 }

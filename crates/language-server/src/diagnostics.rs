@@ -1,40 +1,55 @@
-//! Diagnostics of a document, as the editor shows them.
-//!
-//! Code, severity, message and help; secondary labels as related places. What `paramcheck explain` prints
-//! about the code is in `data`, and one code action away.
+//! Diagnostics in the protocol's form. Secondary labels become related information.
 
+use itertools::Itertools;
 use lsp_types::{
-    Diagnostic as Shown, DiagnosticRelatedInformation, DiagnosticSeverity, Location, NumberOrString, Uri,
+    Command, DiagnosticRelatedInformation, DiagnosticSeverity, NumberOrString, Range
 };
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use serde_json::json;
 
+use crate::analysis::primary_span;
 use crate::document::Document;
 
+/// The command that returns the explanation of a diagnostic code.
+pub(crate) const EXPLAIN: &str = "paramcheck.explain";
 /// The maximum number of diagnostics that are published for a document.
 const MAX_PUBLISHED: usize = 1_000;
 
 /// The diagnostics of a document.
-pub(crate) fn diagnostics(document: &mut Document, uri: &Uri) -> Vec<Shown> {
+pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
     let analysis = document.analysis();
     let mut all = Vec::from_iter(&analysis.diagnostics);
     if all.len() > MAX_PUBLISHED {
         all.sort_by_key(|diagnostic| !diagnostic.is_error());
     }
-    all.into_iter().take(MAX_PUBLISHED).map(|diagnostic| shown(diagnostic, document, uri)).collect()
+    all.into_iter().take(MAX_PUBLISHED).map(|diagnostic| convert(diagnostic, document)).collect()
 }
 
-fn shown(diagnostic: &Diagnostic, document: &Document, uri: &Uri) -> Shown {
+/// The commands that explain the codes of the diagnostics in a range.
+pub(crate) fn explanations(document: &Document, range: Range) -> Vec<Command> {
+    let (start, end) = (document.offset(range.start), document.offset(range.end));
+    (document.analysis().diagnostics.iter())
+        .filter(|diagnostic| primary_span(diagnostic).start <= end && start <= primary_span(diagnostic).end)
+        .unique_by(|diagnostic| diagnostic.code.id)
+        .map(|Diagnostic { code, .. }| Command {
+            title: format!("Explain {}: {}", code.id, code.title),
+            command: EXPLAIN.to_owned(),
+            arguments: Some(vec![json!(code.id)]),
+        })
+        .collect()
+}
+
+fn convert(diagnostic: &Diagnostic, document: &Document) -> lsp_types::Diagnostic {
     let mut labels = diagnostic.labels.iter();
     let first = labels.next();
     let related: Vec<DiagnosticRelatedInformation> = labels
         .map(|label| DiagnosticRelatedInformation {
-            location: Location { uri: uri.clone(), range: document.range(label.span) },
+            location: document.location(label.span),
             message: if label.text.is_empty() { "here".to_owned() } else { label.text.clone() },
         })
         .collect();
     let mut message = diagnostic.message.clone();
-    // What a label adds to the message; many say the same in fewer words.
+    // Many labels only repeat a part of the message.
     if let Some(label) = first.filter(|label| !message.contains(&label.text)) {
         message.push_str(": ");
         message.push_str(&label.text);
@@ -43,8 +58,8 @@ fn shown(diagnostic: &Diagnostic, document: &Document, uri: &Uri) -> Shown {
         message.push_str("\nhelp: ");
         message.push_str(help);
     }
-    Shown {
-        range: document.range(first.map(|label| label.span).unwrap_or_default()),
+    lsp_types::Diagnostic {
+        range: document.range(primary_span(diagnostic)),
         severity: Some(match diagnostic.code.severity {
             Severity::Error => DiagnosticSeverity::ERROR,
             Severity::Warning => DiagnosticSeverity::WARNING,
@@ -54,6 +69,6 @@ fn shown(diagnostic: &Diagnostic, document: &Document, uri: &Uri) -> Shown {
         message,
         related_information: Some(related).filter(|related| !related.is_empty()),
         data: Some(json!({ "explanation": diagnostic.code.explanation.trim() })),
-        ..Shown::default()
+        ..lsp_types::Diagnostic::default()
     }
 }

@@ -1,144 +1,108 @@
-//! A document: its text as it is being typed, and its analysis.
-//!
-//! Changes of the editor come in. The text is changed at once, the analysis made anew when it is next needed:
-//! many keys that come together cost one.
+//! An open document. Edits are applied at once, but the analysis is deferred until it is needed.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
-use lsp_types::{Position, Range, TextDocumentContentChangeEvent};
-use paramcheck_model::ENDINGS;
-use paramcheck_process::Language as ProcessLanguage;
-use paramcheck_text::source::Span;
-use serde::{Deserialize, Serialize};
+use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
+use paramcheck_interface::{Language, Settings};
+use paramcheck_text::source::{SourceFile, Span};
 
-use crate::analysis::Analysis;
-use crate::job::Jobs;
+use crate::Configuration;
+use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
+use crate::job::Job;
 use crate::positions::{Encoding, Lines};
-
-/// The language of a document.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Language {
-    /// Rewriting systems, `.rws`, and `.rs` for ever.
-    Rewriting,
-    /// CCS, `.ccs`
-    Ccs,
-    /// Choreographies, `.chor`
-    Chor,
-    /// Agents of LAbS, `.labs`
-    Labs,
-    /// R-CHECK, `.rcp`
-    Rcheck,
-}
-
-impl Language {
-    /// By the editor's word for it, else by the end of the name; `None` for what is none of ours. Editors
-    /// take `.rs` for Rust: one that sends such a document here knows that it is none.
-    pub(crate) fn of(language_id: &str, uri: &str) -> Option<Self> {
-        match language_id {
-            "paramcheck" | "rws" => return Some(Language::Rewriting),
-            "ccs" | "paramcheck-ccs" => return Some(Language::Ccs),
-            "chor" | "paramcheck-chor" => return Some(Language::Chor),
-            "labs" | "paramcheck-labs" => return Some(Language::Labs),
-            "rcheck" | "paramcheck-rcheck" => return Some(Language::Rcheck),
-            _ => {}
-        }
-        let name = uri.split(['?', '#']).next().unwrap_or(uri);
-        match name.rsplit_once('.').map(|(_, extension)| extension) {
-            Some(extension) if ENDINGS.contains(&extension) => Some(Language::Rewriting),
-            Some("rcp") => Some(Language::Rcheck),
-            Some("labs") => Some(Language::Labs),
-            Some(extension) => Self::of_process(ProcessLanguage::of_extension(extension)?),
-            None => None,
-        }
-    }
-
-    fn of_process(language: ProcessLanguage) -> Option<Self> {
-        Some(match language {
-            ProcessLanguage::Ccs => Language::Ccs,
-            ProcessLanguage::Chor => Language::Chor,
-        })
-    }
-
-    /// The language of processes that it is.
-    pub(crate) fn process(self) -> Option<ProcessLanguage> {
-        match self {
-            Language::Rewriting | Language::Labs | Language::Rcheck => None,
-            Language::Ccs => Some(ProcessLanguage::Ccs),
-            Language::Chor => Some(ProcessLanguage::Chor),
-        }
-    }
-}
 
 /// An open document.
 pub(crate) struct Document {
-    pub(crate) uri: String,
-    pub(crate) language: Language,
+    pub(crate) uri: Uri,
+    pub(crate) language: &'static dyn Language,
     pub(crate) version: i32,
-    pub(crate) text: Arc<str>,
-    pub(crate) lines: Lines,
+    pub(crate) source: Arc<SourceFile>,
+    lines: Lines,
     encoding: Encoding,
-    jobs: Jobs,
-    analysis: Option<Arc<Analysis>>,
+    configuration: Configuration,
+    analysis: OnceCell<Analysis>,
 }
 
 impl Document {
-    /// A document as the editor opens it.
-    pub(crate) fn new(
-        uri: String,
-        language: Language,
-        version: i32,
-        text: &str,
-        encoding: Encoding,
-        jobs: Jobs,
-    ) -> Self {
-        let lines = Lines::new(text, encoding);
-        Document { uri, language, version, text: Arc::from(text), lines, encoding, jobs, analysis: None }
+    /// Opens a document; `None` if it is in none of the languages.
+    pub(crate) fn open(item: TextDocumentItem, encoding: Encoding, configuration: &Configuration) -> Option<Self> {
+        let name = item.uri.path().as_str().rsplit('/').next().unwrap_or_default();
+        Some(Document {
+            language: language_of(configuration.languages, &item.language_id, name)?,
+            version: item.version,
+            lines: Lines::new(&item.text, encoding),
+            source: Arc::new(SourceFile::new(name, item.text)),
+            uri: item.uri,
+            encoding,
+            configuration: configuration.clone(),
+            analysis: OnceCell::new(),
+        })
     }
 
-    /// Applies changes, one after the other.
+    /// Applies changes in order.
     pub(crate) fn change(&mut self, version: i32, changes: Vec<TextDocumentContentChangeEvent>) {
-        let mut text = self.text.to_string();
+        let text = &mut Arc::make_mut(&mut self.source).text;
         for change in changes {
-            match change.range {
-                None => text = change.text,
-                Some(range) => {
-                    let span = self.lines.span(&text, range);
-                    text.replace_range(span.start..span.end, &change.text);
-                }
-            }
-            self.lines = Lines::new(&text, self.encoding);
+            let span = change.range.map_or(Span::new(0, text.len()), |range| self.lines.span(text, range));
+            text.replace_range(span.start..span.end, &change.text);
+            self.lines = Lines::new(text, self.encoding);
         }
-        self.text = Arc::from(text);
         self.version = version;
-        self.analysis = None;
+        self.analysis.take();
     }
 
-    /// What the text means.
-    pub(crate) fn analysis(&mut self) -> Arc<Analysis> {
-        let analysis = self.analysis.take().unwrap_or_else(|| {
-            Arc::new(match self.jobs.try_analysis(&self.text, self.language) {
-                Ok(()) => Analysis::new(&self.text, self.language),
-                Err(reason) => {
-                    Analysis::skipped(format!("the document is too complex ({reason})"), self.language)
-                }
-            })
-        });
-        self.analysis = Some(Arc::clone(&analysis));
-        analysis
+    /// The analysis of the current text.
+    pub(crate) fn analysis(&self) -> &Analysis {
+        self.analysis.get_or_init(|| self.analyze(&self.source))
     }
 
-    /// The byte at a position.
+    /// Analyzes a text in the document's language, unless a trial in a child process exceeds a limit.
+    pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
+        if source.text.len() > MAX_DOCUMENT_BYTES {
+            return Analysis::skipped(format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20));
+        }
+        match Job::new(self.language, source, None).trial(&self.configuration) {
+            Ok(()) => Analysis::new(self.language, source),
+            Err(reason) => Analysis::skipped(format!("the document is too complex ({reason})")),
+        }
+    }
+
+    /// The edit that formats the document; none if it is formatted, has a syntax error or was not analyzed.
+    pub(crate) fn format(&self) -> Vec<TextEdit> {
+        if self.analysis().is_skipped {
+            return Vec::new();
+        }
+        let text = &self.source.text;
+        let formatted = self.language.format(&self.source, &Settings::default()).ok();
+        let range = self.range(Span::new(0, text.len()));
+        formatted.filter(|new_text| new_text != text).map(|new_text| TextEdit { range, new_text }).into_iter().collect()
+    }
+
+    /// The byte offset of a position.
     pub(crate) fn offset(&self, position: Position) -> usize {
-        self.lines.offset(&self.text, position)
+        self.lines.offset(&self.source.text, position)
     }
 
     /// The range of a span.
     pub(crate) fn range(&self, span: Span) -> Range {
-        self.lines.range(&self.text, span)
+        self.lines.range(&self.source.text, span)
     }
 
-    /// The last part of its address.
-    pub(crate) fn name(&self) -> &str {
-        self.uri.rsplit('/').next().unwrap_or(&self.uri)
+    /// The location of a span.
+    pub(crate) fn location(&self, span: Span) -> Location {
+        Location { uri: self.uri.clone(), range: self.range(span) }
     }
+}
+
+/// Finds a language by the editor's identifier, or else by the file's extension.
+fn language_of(languages: &[&'static dyn Language], id: &str, file_name: &str) -> Option<&'static dyn Language> {
+    if id == "paramcheck" {
+        return languages.first().copied();
+    }
+    let id = id.strip_prefix("paramcheck-").unwrap_or(id);
+    let extension = file_name.rsplit_once('.').map(|(_, extension)| extension);
+    let by_id = |language: &&dyn Language| language.info().name == id || language.info().extensions.first() == Some(&id);
+    let by_extension = |language: &&dyn Language| language.info().extensions.iter().any(|&own| Some(own) == extension);
+    languages.iter().copied().find(by_id).or_else(|| languages.iter().copied().find(by_extension))
 }

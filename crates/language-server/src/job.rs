@@ -1,87 +1,150 @@
-//! Jobs: the protocol between the server and a child process that decides one property.
+//! Jobs: the protocol between the server and a child process that checks one property.
 //!
-//! The child reads a [`Job`] as one line of JSON and prints one line: the result of [`Job::run`], or
-//! `{"stopped":"time"}` (or `"memory"`, `"interrupted"`) if it was stopped from outside. The server keeps the
-//! child's standard input open, and the child must exit when it is closed. So no child outlives the server, even
-//! if the server is killed.
+//! The child reads a [`Job`] as one line of JSON and prints a [`Reply`] as one line. The server keeps the child's
+//! standard input open, and the child must exit when it is closed. So no child outlives the server, even if the
+//! server is killed.
 //!
-//! The server analyzes and formats documents in its own memory. A child tries both first ([`Jobs::try_analysis`]),
-//! so that the server can decline a document that exceeds the limits.
+//! The server analyzes and formats documents in its own memory. A child tries both first ([`Job::trial`]), so that
+//! the server can decline a document that exceeds the limits.
 
+use std::hint::black_box;
 use std::io::{self, BufRead, BufReader, Read, Write};
+use std::ops::Range;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use itertools::Itertools;
+use paramcheck_driver::{Plan, Request, check_all, language_of, load, select, text};
+use paramcheck_interface::{Answer, Bug, Failure, Language, Options, Settings, Verdict};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
 
+use crate::Configuration;
 use crate::analysis::Analysis;
-use crate::answer::{Answer, Subject};
-use crate::document::Language;
-use crate::format::formatted;
 
 /// The time after its limit at which a child is killed. It should have stopped by itself before.
 const GRACE: Duration = Duration::from_secs(1);
-/// The maximum number of steps of a counterexample that are listed with their places.
+/// The time limit for analyzing and formatting a document.
+const TRIAL_TIME_LIMIT: Duration = Duration::from_secs(10);
+/// The maximum number of steps of a counterexample that are listed with their positions.
 const MAX_STEPS: usize = 10_000;
 /// The maximum size of a reply. The server keeps every reply in memory.
 const MAX_REPLY_BYTES: u64 = 16 << 20;
 
-/// One property of one document, to be decided by a child process.
+/// One property of one document, to be checked by a child process.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Job {
-    pub(crate) name: String,
-    pub(crate) language: Language,
+    language: String,
+    name: String,
+    text: String,
+    /// The name of the property; `None` to only analyze and format the document.
+    pub(crate) property: Option<String>,
+}
+
+/// The result of a [`Job`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Reply {
+    /// The document was analyzed and formatted.
+    Analyzed,
+    /// The property was checked.
+    Checked(Report),
+    /// The job did not finish, for this reason.
+    Failed(String),
+}
+
+/// The result for a property, as the editor shows it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Report {
+    pub(crate) verdict: Verdict,
+    /// The verdict line.
+    pub(crate) title: String,
+    /// The whole result, as the command line prints it.
     pub(crate) text: String,
-    /// The index of the property; `None` to only analyze and format the document.
-    pub(crate) property: Option<usize>,
+    /// The first steps of the counterexample.
+    pub(crate) steps: Vec<ReportedStep>,
+}
+
+/// A step of a counterexample, with the position of its action in the text.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct ReportedStep {
+    pub(crate) label: String,
+    pub(crate) span: Option<Range<usize>>,
+}
+
+impl Report {
+    /// The report about a property whose job has failed.
+    pub(crate) fn unknown(property: &str, reason: &str) -> Self {
+        let title = format!("unknown {property}: {reason}");
+        Report { verdict: Verdict::Unknown, text: format!("{title}\n"), title, steps: Vec::new() }
+    }
+
+    /// The report about `answer`. `all` also contains the runtime errors that were found with it.
+    fn new(answer: &Answer, all: &[Answer]) -> Self {
+        let trace = answer.trace().or_else(|| all.iter().find_map(Answer::trace));
+        let steps = trace.iter().flat_map(|trace| &trace.steps).take(MAX_STEPS).map(|step| ReportedStep {
+            label: step.event.label.clone(),
+            span: step.event.span.map(|span| span.start..span.end),
+        });
+        let style = text::Style::default();
+        Report {
+            verdict: answer.verdict(),
+            title: text::verdict_line(answer, &style).split_whitespace().join(" "),
+            text: all.iter().map(|answer| text::answer(answer, &style)).collect(),
+            steps: steps.collect(),
+        }
+    }
 }
 
 impl Job {
-    /// Reads the document and calls `decide` with its system and the index of the property. `None` means a bug,
-    /// unless the job has no property.
-    pub fn run(&self, decide: impl FnOnce(&Subject<'_>, usize) -> Option<Answer>) -> Option<Answer> {
-        let analysis = Analysis::new(&self.text, self.language);
-        let Some(property) = self.property else {
-            if !analysis.is_skipped() {
-                std::hint::black_box(formatted(&self.text, self.language));
-            }
-            return None;
-        };
-        let mut answer = analysis.with_subject(&self.name, |subject| decide(subject, property))?;
-        answer.steps.truncate(MAX_STEPS);
-        Some(answer)
+    pub(crate) fn new(language: &dyn Language, source: &SourceFile, property: Option<String>) -> Self {
+        let SourceFile { name, text } = source.clone();
+        Job { language: language.info().name.to_owned(), name, text, property }
     }
-}
 
-/// The time limit for analyzing and formatting a document.
-const ANALYSIS_TIME_LIMIT: Duration = Duration::from_secs(10);
+    /// Runs the job in this process, with the default settings and engine and on one thread.
+    pub fn run(self, languages: &[&'static dyn Language], budget: &Budget) -> Reply {
+        self.try_run(languages, budget).unwrap_or_else(|failure| Reply::Failed(failure.to_string()))
+    }
 
-/// Builds the command of a child process with the given time limit.
-#[derive(Clone)]
-pub(crate) struct Jobs(pub(crate) Arc<dyn Fn(Duration) -> Command + Send + Sync>);
+    fn try_run(self, languages: &[&'static dyn Language], budget: &Budget) -> Result<Reply, Failure> {
+        let language = language_of(languages, &self.name, Some(&self.language))?;
+        let source = Arc::new(SourceFile::new(self.name, self.text));
+        let Some(property) = self.property else {
+            let analysis = Analysis::new(language, &source);
+            black_box((analysis, language.format(&source, &Settings::default()).is_ok()));
+            return Ok(Reply::Analyzed);
+        };
+        let Some(mut model) = load(languages, language, source, &Settings::default(), budget).model else {
+            budget.check()?;
+            return Err(Bug::new("the model loads in the server, but not in its child").into());
+        };
+        let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
+        let results = check_all(model.as_ref(), &selected.properties, &Plan::default(), &Options::default(), budget)?;
+        let answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
+        let answer = answers.iter().find(|answer| answer.property.name == property);
+        let answer = answer.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
+        Ok(Reply::Checked(Report::new(answer, &answers)))
+    }
 
-impl Jobs {
-    /// Analyzes and formats a document in a child process.
+    /// Runs a job without a property in a child process.
     ///
     /// # Errors
-    /// The reason why the analysis did not finish.
-    pub(crate) fn try_analysis(&self, text: &str, language: Language) -> Result<(), String> {
-        let job = Job { name: String::new(), language, text: text.to_owned(), property: None };
-        // If no child can be started, the size limits of the analysis are the only protection.
-        let Ok((_process, pipes)) = Process::start(self.0(ANALYSIS_TIME_LIMIT)) else { return Ok(()) };
-        pipes.decide(&job, ANALYSIS_TIME_LIMIT).map_or(Ok(()), |unknown| Err(unknown.title))
+    /// The reason why it did not finish.
+    pub(crate) fn trial(&self, configuration: &Configuration) -> Result<(), String> {
+        // If no child can be started, the limit on the document's size is the only protection.
+        let Ok((_process, pipes)) = Process::start((configuration.job_command)(TRIAL_TIME_LIMIT)) else {
+            return Ok(());
+        };
+        match pipes.run(self, TRIAL_TIME_LIMIT) {
+            Reply::Failed(reason) => Err(reason),
+            Reply::Analyzed | Reply::Checked(_) => Ok(()),
+        }
     }
-}
-
-/// The line that a child prints.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Reply {
-    Stopped { stopped: String },
-    Finished(Option<Answer>),
 }
 
 /// A child process, which is killed when this is dropped.
@@ -111,24 +174,17 @@ pub(crate) struct Pipes {
 }
 
 impl Pipes {
-    /// Sends `job` and waits for its result, until the child ends or is overdue. `None` means a bug.
-    pub(crate) fn decide(self, job: &Job, time_limit: Duration) -> Option<Answer> {
-        let begin = Instant::now();
-        let request = serde_json::to_string(job).ok()? + "\n";
+    /// Sends `job` and waits for the reply, until the child ends or is overdue.
+    pub(crate) fn run(self, job: &Job, time_limit: Duration) -> Reply {
+        let request = serde_json::to_string(job).unwrap_or_default() + "\n";
         let (sender, receiver) = mpsc::channel();
         // Pipes have no timeout. The thread ends when the child is killed, at the latest.
         let _ = thread::Builder::new().spawn(move || sender.send(self.exchange(&request)));
-        let reply = match receiver.recv_timeout(time_limit.saturating_add(GRACE)) {
-            Err(RecvTimeoutError::Timeout) => Some(Reply::Stopped { stopped: "time".to_owned() }),
-            received => received.ok().flatten(),
-        };
-        let reason = match reply {
-            Some(Reply::Finished(answer)) => return answer,
-            Some(Reply::Stopped { stopped }) if stopped == "interrupted" => stopped,
-            Some(Reply::Stopped { stopped }) => format!("{stopped} limit reached"),
-            None => "the process that was deciding it ended without a result".to_owned(),
-        };
-        Some(Answer::unknown(&format!("{reason} ({:.1} s)", begin.elapsed().as_secs_f64())))
+        match receiver.recv_timeout(time_limit.saturating_add(GRACE)) {
+            Ok(Some(reply)) => reply,
+            Err(RecvTimeoutError::Timeout) => Reply::Failed(Stop::Time.to_string()),
+            Ok(None) | Err(_) => Reply::Failed("the child process ended without a result".to_owned()),
+        }
     }
 
     fn exchange(mut self, request: &str) -> Option<Reply> {
@@ -145,33 +201,30 @@ impl Pipes {
 mod tests {
     use super::*;
 
-    /// Returns the title of the result, without its time, when a shell script plays the child.
-    fn title(script: &str, time_limit: Duration) -> Option<String> {
+    /// The reason why a job fails when a shell script plays the child.
+    fn failure(script: &str, time_limit: Duration) -> String {
         let mut command = Command::new("sh");
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
         // More than a pipe holds, and no script reads it.
-        let job = Job {
-            name: String::new(),
-            language: Language::Ccs,
-            text: " ".repeat(1 << 20),
-            property: Some(0),
-        };
-        Some(pipes.decide(&job, time_limit)?.title.split(" (").next()?.to_owned())
+        let job = Job { language: String::new(), name: String::new(), text: " ".repeat(1 << 20), property: None };
+        match pipes.run(&job, time_limit) {
+            Reply::Failed(reason) => reason,
+            reply => panic!("{reply:?}"),
+        }
     }
 
     #[test]
-    fn a_child_that_misbehaves_leaves_the_property_unknown() {
-        let died = "unknown: the process that was deciding it ended without a result";
+    fn a_child_that_misbehaves_fails_the_job() {
+        let died = "the child process ended without a result";
         for (script, expected) in [
-            (r#"echo '{"stopped":"memory"}'; exit 3"#, Some("unknown: memory limit reached")),
-            (r#"echo '{"stopped":"interrupted"}'; exit 130"#, Some("unknown: interrupted")),
-            (r#"printf '{"verdict":"proved","title":"pro'; kill -9 $$"#, Some(died)),
-            ("exec yes <&-", Some(died)),
-            ("echo null", None),
+            (r#"echo '{"failed":"interrupted"}'; exit 130"#, "interrupted"),
+            (r#"printf '{"checked":{"verdict":"proved","title":"pro'; kill -9 $$"#, died),
+            ("exec yes <&-", died),
+            ("echo null", died),
         ] {
-            assert_eq!(title(script, Duration::MAX).as_deref(), expected, "{script}");
+            assert_eq!(failure(script, Duration::MAX), expected, "{script}");
         }
-        assert_eq!(title("exec sleep 3600", Duration::ZERO).unwrap(), "unknown: time limit reached");
+        assert_eq!(failure("exec sleep 3600", Duration::ZERO), Stop::Time.to_string());
     }
 }

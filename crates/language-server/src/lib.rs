@@ -1,48 +1,64 @@
-//! Models in an editor: a server of the language server protocol.
+//! A language server for all modeling languages.
 //!
-//! [`serve`] talks with one editor until it says `exit`. Documents come in as they are typed; diagnostics,
-//! what names mean and where they stand, completions, formatted text and verdicts go out. Each document is
-//! read once per version, into an `analysis` with an `index` of its names; every feature is a file that reads
-//! these. All languages are served: rewriting systems, CCS, choreographies,
-//! agents of LAbS and R-CHECK.
+//! [`serve`] speaks the language server protocol with one editor. Each version of a document is analyzed once, by
+//! its [`Language`](paramcheck_interface::Language). Diagnostics come from loading the model. Outline, hover,
+//! navigation and renaming come from its [`Index`](paramcheck_interface::editor::Index).
 //!
-//! Nothing is decided here. Each property is a [`Job`] for a child process, whose command the caller provides, and
-//! its [`Answer`] is shown above the property. A process can be killed at the next edit or at a limit, and its
-//! crash does not affect the server. No file is opened: the editor has them.
+//! Each property is checked by a child process (see [`Job`]), and the result is shown above its declaration. The
+//! child can be killed at the next edit or at a limit, and its crash does not affect the server. The server opens
+//! no file.
 //!
 //! # Example
 //!
 //! ```
-//! use paramcheck_language_server::{Settings, serve};
+//! use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, serve};
 //!
-//! let job = |_time_limit| std::process::Command::new("my-checker");
+//! let configuration = Configuration {
+//!     languages: &[],
+//!     job_command: std::sync::Arc::new(|_time_limit| std::process::Command::new("my-checker")),
+//!     time_limit: DEFAULT_TIME_LIMIT,
+//!     glossary: |_term| None,
+//! };
 //! let message = |text: &str| format!("Content-Length: {}\r\n\r\n{text}", text.len());
 //! let input = message(r#"{"jsonrpc":"2.0","id":1,"method":"shutdown"}"#)
 //!     + &message(r#"{"jsonrpc":"2.0","method":"exit"}"#);
-//! let ended = serve(std::io::Cursor::new(input), std::io::sink(), job, Settings::default());
-//! assert_eq!(ended, Ok(()));
+//! assert_eq!(serve(std::io::Cursor::new(input), std::io::sink(), configuration), Ok(()));
 //! ```
 
 mod analysis;
-mod answer;
-mod completion;
 mod diagnostics;
 mod document;
-mod format;
 mod hover;
-mod index;
 mod job;
 mod lenses;
 mod navigation;
-mod places;
 mod positions;
 mod rename;
 mod server;
-mod symbols;
 mod transport;
-mod words;
 mod worker;
 
-pub use answer::{Answer, Place, Step, Subject};
-pub use job::Job;
-pub use server::{Settings, serve};
+use std::process::Command;
+use std::sync::Arc;
+use std::time::Duration;
+
+use paramcheck_interface::Language;
+
+pub use job::{Job, Reply};
+pub use server::serve;
+
+/// The usual value of [`Configuration::time_limit`].
+pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);
+
+/// The server's environment.
+#[derive(Clone)]
+pub struct Configuration {
+    /// The languages to serve.
+    pub languages: &'static [&'static dyn Language],
+    /// Builds the command of a child process that runs one [`Job`] within the given time limit.
+    pub job_command: Arc<dyn Fn(Duration) -> Command + Send + Sync>,
+    /// The time limit for one property. A child process that overruns it by a second is killed.
+    pub time_limit: Duration,
+    /// Looks up the definition of a term, which is shown when the user hovers over the term in a comment.
+    pub glossary: fn(&str) -> Option<String>,
+}

@@ -1,47 +1,100 @@
-//! From a name to where it is defined, and to all its places.
+//! Definitions, references, highlights, the outline and completions, in the protocol's form.
 
-use lsp_types::{DocumentHighlight, DocumentHighlightKind, Location, Position, Uri};
+use itertools::Itertools;
+use lsp_types::{
+    CompletionItem, CompletionItemKind, DocumentHighlight, DocumentHighlightKind, DocumentSymbol, Location,
+    SymbolKind,
+};
+use paramcheck_interface::editor::{Category, Completion, Occurrence};
 use paramcheck_text::source::Span;
 
 use crate::document::Document;
 
-/// Where the name at a position is defined.
-pub(crate) fn definition(document: &mut Document, uri: &Uri, position: Position) -> Vec<Location> {
-    let analysis = document.analysis();
-    let found = analysis.index.at(document.offset(position));
-    let spans = found.iter().flat_map(|one| analysis.index.definitions(one.symbol));
-    locations(document, uri, spans)
+/// All occurrences of the symbols that the name at `offset` denotes, in text order.
+fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occurrence> {
+    let index = &document.analysis().index;
+    let names = index.at(offset);
+    let all = index.occurrences.iter().filter(|occurrence| names.iter().any(|name| name.symbol == occurrence.symbol));
+    all.dedup_by(|left, right| left.span == right.span)
 }
 
-/// Where the name at a position is written; its definitions too, if they are wanted.
-pub(crate) fn references(
-    document: &mut Document,
-    uri: &Uri,
-    position: Position,
-    with_definitions: bool,
-) -> Vec<Location> {
-    let analysis = document.analysis();
-    let found = analysis.index.at(document.offset(position));
-    let all = found.iter().flat_map(|one| analysis.index.of(one.symbol));
-    let spans = all.filter(|one| with_definitions || !one.is_definition).map(|one| one.span);
-    locations(document, uri, spans)
+/// The definitions of the name at `offset`, or its first use if it has none.
+pub(crate) fn definitions(document: &Document, offset: usize) -> Vec<Location> {
+    let mut found = occurrences(document, offset).filter(|occurrence| occurrence.is_definition).collect_vec();
+    if found.is_empty() {
+        found.extend(occurrences(document, offset).next());
+    }
+    found.iter().map(|occurrence| document.location(occurrence.span)).collect()
 }
 
-/// The places of the name at a position, to be marked.
-pub(crate) fn highlights(document: &mut Document, position: Position) -> Vec<DocumentHighlight> {
-    let analysis = document.analysis();
-    let found = analysis.index.at(document.offset(position));
-    let all = found.iter().flat_map(|one| analysis.index.of(one.symbol));
-    let kind = |is_definition| {
-        if is_definition { DocumentHighlightKind::WRITE } else { DocumentHighlightKind::READ }
+/// The uses of the name at `offset`.
+pub(crate) fn references(document: &Document, offset: usize, with_definitions: bool) -> Vec<Location> {
+    let found = occurrences(document, offset).filter(|occurrence| with_definitions || !occurrence.is_definition);
+    found.map(|occurrence| document.location(occurrence.span)).collect()
+}
+
+/// The occurrences of the name at `offset`.
+pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHighlight> {
+    let highlight = |occurrence: &Occurrence| DocumentHighlight {
+        range: document.range(occurrence.span),
+        kind: Some(if occurrence.is_definition { DocumentHighlightKind::WRITE } else { DocumentHighlightKind::READ }),
     };
-    all.map(|one| DocumentHighlight { range: document.range(one.span), kind: Some(kind(one.is_definition)) })
-        .collect()
+    occurrences(document, offset).map(highlight).collect()
 }
 
-fn locations(document: &Document, uri: &Uri, spans: impl Iterator<Item = Span>) -> Vec<Location> {
-    let mut spans: Vec<Span> = spans.collect();
-    spans.sort();
-    spans.dedup();
-    spans.into_iter().map(|span| Location { uri: uri.clone(), range: document.range(span) }).collect()
+/// The declarations of a document, in two levels.
+pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
+    let (mut outline, mut outer) = (Vec::<DocumentSymbol>::new(), Span::default());
+    for declaration in &document.analysis().index.declarations {
+        #[allow(deprecated)] // the protocol still has the field
+        let symbol = DocumentSymbol {
+            name: declaration.name.clone(),
+            detail: Some(declaration.kind.noun.to_owned()),
+            kind: icons(declaration.kind.category).0,
+            tags: None,
+            deprecated: None,
+            range: document.range(declaration.span),
+            selection_range: document.range(declaration.selection),
+            children: None,
+        };
+        match outline.last_mut().filter(|_| declaration.span.end <= outer.end) {
+            Some(parent) => parent.children.get_or_insert_default().push(symbol),
+            None => {
+                outer = declaration.span;
+                outline.push(symbol);
+            }
+        }
+    }
+    outline
+}
+
+/// The words that may appear at `offset`. The editor filters them by what has been typed.
+pub(crate) fn completions(document: &Document, offset: usize) -> Vec<CompletionItem> {
+    if document.analysis().is_skipped {
+        return Vec::new();
+    }
+    let item = |Completion { label, category, detail }| CompletionItem {
+        label,
+        kind: Some(icons(category).1),
+        detail: Some(detail),
+        ..CompletionItem::default()
+    };
+    document.language.complete(&document.source, offset).into_iter().map(item).collect()
+}
+
+/// The icons of a category in the outline and in the list of completions.
+fn icons(category: Category) -> (SymbolKind, CompletionItemKind) {
+    match category {
+        Category::Module => (SymbolKind::MODULE, CompletionItemKind::MODULE),
+        Category::Class => (SymbolKind::CLASS, CompletionItemKind::CLASS),
+        Category::Interface => (SymbolKind::INTERFACE, CompletionItemKind::INTERFACE),
+        Category::Enum => (SymbolKind::ENUM, CompletionItemKind::ENUM),
+        Category::EnumMember => (SymbolKind::ENUM_MEMBER, CompletionItemKind::ENUM_MEMBER),
+        Category::Function => (SymbolKind::FUNCTION, CompletionItemKind::FUNCTION),
+        Category::Field => (SymbolKind::FIELD, CompletionItemKind::FIELD),
+        Category::Variable => (SymbolKind::VARIABLE, CompletionItemKind::VARIABLE),
+        Category::Constant => (SymbolKind::CONSTANT, CompletionItemKind::CONSTANT),
+        Category::Keyword => (SymbolKind::KEY, CompletionItemKind::KEYWORD),
+        Category::Property => (SymbolKind::EVENT, CompletionItemKind::EVENT),
+    }
 }

@@ -1,19 +1,18 @@
-//! Places in a text as the protocol counts them: lines, and columns in UTF-16 units or in bytes.
+//! Conversion between byte offsets and the protocol's positions, whose columns count UTF-16 units or bytes.
 //!
-//! In: byte offsets and spans, or positions of an editor. Out: the other of the two. A line ends with `\n`,
-//! `\r\n` or `\r`. A position beyond the end of its line, or within a character, is taken as the next one
-//! before it.
+//! A line ends with `\n`, `\r\n` or `\r`. A position beyond the end of its line, or within a character, is rounded
+//! down.
 
 use lsp_types::{Position, PositionEncodingKind, Range};
 use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
-/// In what columns are counted.
+/// The unit of columns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Encoding {
     /// Bytes, if the editor offers it.
     Utf8,
-    /// UTF-16 units, which every editor can.
+    /// UTF-16 units, which every editor supports.
     #[default]
     Utf16,
 }
@@ -43,7 +42,7 @@ impl Encoding {
     }
 }
 
-/// Where the lines of a text begin.
+/// The start of each line of a text.
 #[derive(Clone, Debug)]
 pub(crate) struct Lines {
     starts: Vec<usize>,
@@ -66,7 +65,7 @@ impl Lines {
         Lines { starts, wide: wide.collect(), encoding }
     }
 
-    /// What a line consists of, without its end.
+    /// The text of a line, without its ending.
     fn line<'a>(&self, text: &'a str, line: usize) -> &'a str {
         let start = self.starts.get(line).copied().unwrap_or(text.len());
         let end = self.starts.get(line + 1).copied().unwrap_or(text.len());
@@ -114,11 +113,6 @@ impl Lines {
     pub(crate) fn span(&self, text: &str, range: Range) -> Span {
         let start = self.offset(text, range.start);
         Span::new(start, self.offset(text, range.end).max(start))
-    }
-
-    /// The position behind the last character.
-    pub(crate) fn end(&self, text: &str) -> Position {
-        self.position(text, text.len())
     }
 }
 

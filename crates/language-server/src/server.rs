@@ -1,18 +1,15 @@
-//! The server: one editor, from `initialize` to `exit`.
+//! The message loop, from `initialize` to `exit`.
 //!
-//! Messages come in by a thread that reads; all else but verdicts is done by the thread that calls [`serve`].
-//! It takes all messages that have come before it publishes diagnostics and has verdicts decided, so a burst
-//! of keys costs once. A message that can't be answered is answered by an error; none ends the server but
-//! `exit` and the end of the input.
+//! One thread reads messages, and the thread that calls [`serve`] handles them. It handles all pending messages
+//! before it publishes diagnostics and starts checking, so a burst of keystrokes costs one analysis. Only `exit`
+//! and the end of the input stop the server.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::process::Command;
 use std::sync::Arc;
 use std::sync::mpsc::{self, TryRecvError};
 use std::thread;
-use std::time::Duration;
 
 use lsp_server::{ErrorCode, Message, Notification, Request};
 use lsp_types::{
@@ -22,9 +19,9 @@ use lsp_types::{
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::Configuration;
 use crate::diagnostics::diagnostics;
-use crate::document::{Document, Language};
-use crate::job::Jobs;
+use crate::document::Document;
 use crate::positions::Encoding;
 use crate::transport::{Incoming, Outgoing, read};
 use crate::worker::Worker;
@@ -32,25 +29,7 @@ use crate::worker::Worker;
 mod capabilities;
 mod requests;
 
-/// How long a question may take by default.
-const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);
-
-/// What whoever starts the server chooses.
-#[derive(Clone, Copy, Debug)]
-pub struct Settings {
-    /// The time limit for one property. A child process that overruns it by a second is killed.
-    pub time_limit: Duration,
-    /// What a word of the field means, such as a kind of invariant; `None` for other words.
-    pub explain: fn(&str) -> Option<String>,
-}
-
-impl Default for Settings {
-    fn default() -> Self {
-        Settings { time_limit: DEFAULT_TIME_LIMIT, explain: |_| None }
-    }
-}
-
-/// Where a session is.
+/// The phase of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     /// Before `initialize`.
@@ -61,28 +40,21 @@ enum Phase {
 }
 
 /// The result of a request as JSON text, or an error. A [`Value`] would take twenty times as much memory.
-type Answered = Result<String, (ErrorCode, String)>;
+type Response = Result<String, (ErrorCode, String)>;
 
-/// Serves one editor, until it says `exit` or its stream ends.
-///
-/// `job_command` builds the command of a job with a given time limit; see [`Job`](crate::Job). No such process is left
-/// when this function returns.
+/// Serves one editor until it sends `exit` or closes its stream. No child process is left afterwards.
 ///
 /// # Errors
-/// Why the session ended in another way than by `shutdown`.
+/// The reason why the session ended, unless `shutdown` came first.
 pub fn serve(
     input: impl BufRead + Send + 'static,
     output: impl Write + Send + 'static,
-    job_command: impl Fn(Duration) -> Command + Send + Sync + 'static,
-    settings: Settings,
+    configuration: Configuration,
 ) -> Result<(), String> {
     let outgoing = Arc::new(Outgoing::new(output));
-    let jobs = Jobs(Arc::new(job_command));
-    let Jobs(command) = jobs.clone();
-    let worker =
-        Worker::start(move || command(settings.time_limit), Arc::clone(&outgoing), settings.time_limit);
+    let worker = Worker::start(configuration.clone(), Arc::clone(&outgoing));
     let (sender, receiver) = mpsc::channel();
-    // The end of the program ends its wait for the next message.
+    // The reader is never joined: it may be blocked until the program exits.
     let spawned = thread::Builder::new().spawn(move || {
         let mut input = input;
         loop {
@@ -103,8 +75,7 @@ pub fn serve(
         waiting: Vec::new(),
         outgoing,
         worker,
-        jobs,
-        explain: settings.explain,
+        configuration,
     };
     loop {
         let incoming = match receiver.try_recv() {
@@ -131,7 +102,7 @@ pub fn serve(
     }
 }
 
-/// The parameters of a message, or why they are none.
+/// Deserializes the parameters of a message.
 fn parse<T: DeserializeOwned>(params: Value) -> Result<T, (ErrorCode, String)> {
     serde_json::from_value(params).map_err(|error| (ErrorCode::InvalidParams, error.to_string()))
 }
@@ -144,20 +115,18 @@ struct Server {
     waiting: Vec<Uri>,
     outgoing: Arc<Outgoing>,
     worker: Worker,
-    jobs: Jobs,
-    /// What a word of the field means.
-    explain: fn(&str) -> Option<String>,
+    configuration: Configuration,
 }
 
 impl Server {
-    /// How the session ends: for `reason` if not orderly.
+    /// The result of the session: `reason`, unless it was shut down.
     fn end(&self, reason: &str) -> Result<(), String> {
         if self.phase == Phase::ShutDown { Ok(()) } else { Err(reason.to_owned()) }
     }
 
     fn request(&mut self, request: Request) {
         let Request { id, method, params } = request;
-        let answered = match (self.phase, method.as_str()) {
+        let response = match (self.phase, method.as_str()) {
             (Phase::New, "initialize") => self.initialize(params),
             (_, "shutdown") => {
                 self.phase = Phase::ShutDown;
@@ -166,16 +135,16 @@ impl Server {
             (Phase::New, _) => Err((ErrorCode::ServerNotInitialized, "`initialize` comes first".to_owned())),
             (Phase::ShutDown, _) => Err((ErrorCode::InvalidRequest, "the server is shut down".to_owned())),
             (Phase::Running, "initialize") => {
-                Err((ErrorCode::InvalidRequest, "it is initialized".to_owned()))
+                Err((ErrorCode::InvalidRequest, "the server is already initialized".to_owned()))
             }
-            // A bug in one feature must not take the others from the user.
+            // A bug in one feature must not disable the others.
             (Phase::Running, _) => catch_unwind(AssertUnwindSafe(|| self.answer(&method, params)))
                 .unwrap_or_else(|_| Err((ErrorCode::InternalError, "a bug: please report it".to_owned()))),
         };
-        self.outgoing.respond(id, answered);
+        self.outgoing.respond(id, response);
     }
 
-    fn initialize(&mut self, params: Value) -> Answered {
+    fn initialize(&mut self, params: Value) -> Response {
         let params: InitializeParams = parse(params)?;
         let general = params.capabilities.general.as_ref();
         self.encoding =
@@ -192,7 +161,7 @@ impl Server {
             return;
         }
         let Notification { method, params } = notification;
-        // Nobody could be answered that the parameters are wrong.
+        // A notification has no response in which to report an error.
         let _ = catch_unwind(AssertUnwindSafe(|| match method.as_str() {
             "textDocument/didOpen" => parse(params).map(|params| self.open(params)),
             "textDocument/didChange" => parse(params).map(|params| self.change(params)),
@@ -202,20 +171,12 @@ impl Server {
     }
 
     fn open(&mut self, params: DidOpenTextDocumentParams) {
-        let opened = params.text_document;
-        let name = opened.uri.as_str().to_owned();
-        let Some(language) = Language::of(&opened.language_id, &name) else { return };
-        self.worker.cancel(&name);
-        let document = Document::new(
-            name.clone(),
-            language,
-            opened.version,
-            &opened.text,
-            self.encoding,
-            self.jobs.clone(),
-        );
-        self.documents.insert(name, document);
-        self.waiting.push(opened.uri);
+        let Some(document) = Document::open(params.text_document, self.encoding, &self.configuration) else {
+            return;
+        };
+        self.worker.cancel(document.uri.as_str());
+        self.waiting.push(document.uri.clone());
+        self.documents.insert(document.uri.as_str().to_owned(), document);
     }
 
     fn change(&mut self, params: DidChangeTextDocumentParams) {
@@ -237,16 +198,13 @@ impl Server {
         }
     }
 
-    /// Nothing has come for now: publishes diagnostics, and has verdicts decided.
+    /// Publishes the diagnostics of changed documents, and starts checking their properties.
     fn settle(&mut self) {
         for uri in std::mem::take(&mut self.waiting) {
             let published = catch_unwind(AssertUnwindSafe(|| {
-                let document = self.documents.get_mut(uri.as_str())?;
-                let found = diagnostics(document, &uri);
-                let analysis = document.analysis();
-                if analysis.undecided().is_none() {
-                    self.worker.ask(document, analysis.questions().len());
-                }
+                let document = self.documents.get(uri.as_str())?;
+                let found = diagnostics(document);
+                self.worker.check(document);
                 Some(PublishDiagnosticsParams::new(uri.clone(), found, Some(document.version)))
             }));
             if let Ok(Some(params)) = published {
@@ -263,6 +221,6 @@ impl Server {
 }
 
 /// Serializes a result.
-fn to_json(result: impl serde::Serialize) -> Answered {
+fn to_json(result: impl serde::Serialize) -> Response {
     serde_json::to_string(&result).map_err(|error| (ErrorCode::InternalError, error.to_string()))
 }

@@ -1,8 +1,7 @@
 //! Messages on a pair of streams: a header with a length, then JSON.
 //!
-//! Bytes come in, messages go out, and the other way round. A message that is no JSON, or no message of the
-//! protocol, is a value: what follows is read all the same. Only a header without a length, or one that is
-//! too long, ends reading: where the next message begins is not known then.
+//! Reading continues after a malformed body. It stops at a header without a valid length, because the start of
+//! the next message is then unknown.
 
 use std::io::{self, BufRead, Read, Write};
 use std::sync::{Mutex, PoisonError};
@@ -10,20 +9,20 @@ use std::sync::{Mutex, PoisonError};
 use lsp_server::{Message, Notification, Request, RequestId, Response};
 use serde_json::Value;
 
-/// Longer messages end the session: no document is so large.
+/// The maximum size of a message.
 const MAX_MESSAGE_BYTES: u64 = 1 << 28;
-/// Longer header lines do so too.
+/// The maximum size of a header line.
 const MAX_HEADER_BYTES: u64 = 1 << 12;
 
-/// What was read.
+/// The result of reading a message.
 pub(crate) enum Incoming {
     /// A message.
     Message(Message),
-    /// No message, but something between two: what is wrong with it.
+    /// A body that is not a message of the protocol, with the reason.
     Malformed(String),
     /// The input has ended, between two messages.
     End,
-    /// Nothing more can be read, for this reason: where the next message begins is not known.
+    /// The stream cannot be read any further, for this reason.
     Broken(String),
 }
 
@@ -50,10 +49,10 @@ pub(crate) fn read(input: &mut impl BufRead) -> Incoming {
     }
 }
 
-/// The length of what follows; `None` where nothing does.
+/// Reads a header and returns the length of the body; `None` at the end of the input.
 ///
 /// # Errors
-/// Why nothing can be read any more.
+/// The reason why the stream cannot be read any further.
 fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
     let (mut length, mut is_first) = (None, true);
     loop {
@@ -79,7 +78,7 @@ fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
             && name.trim().eq_ignore_ascii_case("content-length")
         {
             let number = value.trim().parse::<u64>();
-            length = Some(number.map_err(|_| format!("`{}` is no length", shown(line)))?);
+            length = Some(number.map_err(|_| format!("`{}` is not a valid length", shown(line)))?);
         }
     }
     match length {
@@ -91,15 +90,15 @@ fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
     }
 }
 
-/// A line that came in, as it may be printed.
+/// Escapes and shortens a line for a message.
 fn shown(line: &str) -> String {
-    /// Longer ones are cut.
+    /// The maximum number of characters.
     const MAX_SHOWN: usize = 60;
     let end = if line.chars().nth(MAX_SHOWN).is_some() { "…" } else { "" };
     line.chars().take(MAX_SHOWN).flat_map(char::escape_debug).chain(end.chars()).collect()
 }
 
-/// Where messages go; several threads write.
+/// The output stream, shared by all threads.
 pub(crate) struct Outgoing(Mutex<Box<dyn Write + Send>>);
 
 impl Outgoing {
@@ -108,7 +107,7 @@ impl Outgoing {
         Outgoing(Mutex::new(Box::new(output)))
     }
 
-    /// Sends a message. That nobody reads any more is found out by the reader.
+    /// Sends a message. Errors are ignored: the reader notices when the editor is gone.
     pub(crate) fn send(&self, message: impl Into<Message>) {
         let mut output = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let _: io::Result<()> = message.into().write(&mut *output);
@@ -124,7 +123,7 @@ impl Outgoing {
         self.send(Request { id: RequestId::from(id), method: method.to_owned(), params: Value::Null });
     }
 
-    /// Reports what could not be read: the answer to a request without a number.
+    /// Reports a malformed message, in a response without an id.
     pub(crate) fn malformed(&self, what: &str) {
         let error = serde_json::json!({
             "jsonrpc": "2.0",

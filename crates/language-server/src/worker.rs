@@ -1,48 +1,35 @@
-//! Verdicts in the background: a thread that has one property after another decided by a child process.
+//! The background thread that checks one property after another, each in a child process.
 //!
-//! Documents come in; the results so far go out, with a request to the editor to refresh its lenses. Documents
-//! take turns, so a hard one does not starve the others. An edit kills the process that works on that document and
-//! discards its results.
+//! Documents take turns, so a hard one does not starve the others. An edit kills the process that works on that
+//! document and discards its results. After each result, the editor is asked to refresh its lenses.
 
 use std::collections::VecDeque;
-use std::process::Command;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
-use std::time::Duration;
 
 use rustc_hash::FxHashMap;
 
-use crate::answer::Answer;
+use crate::Configuration;
 use crate::document::Document;
-use crate::job::{Job, Process};
+use crate::job::{Job, Process, Reply, Report};
 use crate::transport::Outgoing;
 
-/// What there is to say about a question.
-#[derive(Clone, Debug, Default)]
-pub(crate) enum Given {
-    /// Not decided yet.
-    #[default]
-    Waiting,
-    /// The answer.
-    Answer(Arc<Answer>),
-    /// There is none, because of a bug.
-    Nothing,
-}
-
-/// The answers about a version of a document.
-struct Answers {
-    version: i32,
-    given: Vec<Given>,
+/// The remaining work on a document.
+struct Task {
+    uri: String,
+    job: Job,
+    /// The properties that have not been started.
+    properties: VecDeque<String>,
 }
 
 #[derive(Default)]
 struct State {
-    /// The next job of each waiting document, with the document's URI.
-    jobs: VecDeque<(String, Job)>,
+    tasks: VecDeque<Task>,
     /// The running process, with the URI of its document. Removing it cancels the job.
     current: Option<(String, Process)>,
-    answers: FxHashMap<String, Answers>,
-    /// Whether the editor wants to be asked to ask again.
+    /// The results so far by URI, in the order of the document's properties.
+    reports: FxHashMap<String, Vec<Arc<Report>>>,
+    /// Whether the editor supports refreshing its lenses.
     is_refreshing: bool,
     refreshes: usize,
 }
@@ -50,8 +37,6 @@ struct State {
 struct Shared {
     state: Mutex<State>,
     wake: Condvar,
-    outgoing: Arc<Outgoing>,
-    time_limit: Duration,
 }
 
 impl Shared {
@@ -60,66 +45,51 @@ impl Shared {
     }
 }
 
-/// The thread and what it has found. Dropping it kills the running process.
+/// The handle of the thread. Dropping it kills the running process.
 pub(crate) struct Worker(Arc<Shared>);
 
 impl Worker {
-    /// Starts the thread. `command` builds the command of a child, and each child may take `time_limit`.
-    pub(crate) fn start(
-        command: impl Fn() -> Command + Send + 'static,
-        outgoing: Arc<Outgoing>,
-        time_limit: Duration,
-    ) -> Self {
-        let shared = Shared { state: Mutex::default(), wake: Condvar::new(), outgoing, time_limit };
-        let shared = Arc::new(shared);
+    /// Starts the thread.
+    pub(crate) fn start(configuration: Configuration, outgoing: Arc<Outgoing>) -> Self {
+        let shared = Arc::new(Shared { state: Mutex::default(), wake: Condvar::new() });
         let worker = Arc::clone(&shared);
-        // Without a thread there are no verdicts, and everything else.
+        // If the thread cannot be started, all other features still work.
         let _ = thread::Builder::new().spawn(move || {
             loop {
-                run_next_job(&worker, command());
+                run_next_job(&worker, &configuration, &outgoing);
             }
         });
         Worker(shared)
     }
 
-    /// Whether the editor can be asked to ask again.
+    /// Sets whether the editor supports refreshing its lenses.
     pub(crate) fn set_refreshing(&self, is_refreshing: bool) {
         self.0.lock().is_refreshing = is_refreshing;
     }
 
-    /// Ends what is being decided about a document, and forgets what was.
+    /// Stops checking a document, and discards its results.
     pub(crate) fn cancel(&self, uri: &str) {
         let mut state = self.0.lock();
-        state.jobs.retain(|(waiting, _)| waiting != uri);
-        state.answers.remove(uri);
+        state.tasks.retain(|task| task.uri != uri);
+        state.reports.remove(uri);
         state.current.take_if(|(current, _)| current == uri);
     }
 
-    /// Has the `count` properties of a document decided, unless that was asked for this version already.
-    pub(crate) fn ask(&self, document: &Document, count: usize) {
-        let Document { uri, version, language, text, .. } = document;
+    /// Starts checking the properties of a document, unless that has happened since it was last canceled.
+    pub(crate) fn check(&self, document: &Document) {
+        let (analysis, uri) = (document.analysis(), document.uri.as_str().to_owned());
         let mut state = self.0.lock();
-        if state.answers.get(uri).is_some_and(|answers| answers.version == *version) {
-            return;
-        }
-        state.answers.insert(uri.clone(), Answers { version: *version, given: vec![Given::Waiting; count] });
-        if count > 0 {
-            let job = Job {
-                name: document.name().to_owned(),
-                language: *language,
-                text: text.to_string(),
-                property: Some(0),
-            };
-            state.jobs.push_back((uri.clone(), job));
+        if analysis.parameters.is_empty() && !state.reports.contains_key(&uri) {
+            state.reports.insert(uri.clone(), Vec::new());
+            let properties = analysis.properties.iter().map(|anchor| anchor.name.clone()).collect();
+            state.tasks.push_back(Task { uri, job: Job::new(document.language, &document.source, None), properties });
             self.0.wake.notify_one();
         }
     }
 
-    /// What was answered about a version of a document.
-    pub(crate) fn answers(&self, uri: &str, version: i32) -> Vec<Given> {
-        let state = self.0.lock();
-        let answers = state.answers.get(uri).filter(|answers| answers.version == version);
-        answers.map(|answers| answers.given.clone()).unwrap_or_default()
+    /// The results for the first properties of a document.
+    pub(crate) fn reports(&self, document: &Document) -> Vec<Arc<Report>> {
+        self.0.lock().reports.get(document.uri.as_str()).cloned().unwrap_or_default()
     }
 }
 
@@ -129,36 +99,38 @@ impl Drop for Worker {
     }
 }
 
-/// Waits for a job, runs it as `command`, and publishes its result unless it was canceled.
-fn run_next_job(shared: &Shared, command: Command) {
-    let waited = shared.wake.wait_while(shared.lock(), |state| state.jobs.is_empty());
+/// Waits for a job, runs it, and publishes its result unless it was canceled.
+fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgoing) {
+    let waited = shared.wake.wait_while(shared.lock(), |state| state.tasks.is_empty());
     let mut state = waited.unwrap_or_else(PoisonError::into_inner);
-    let Some((uri, job)) = state.jobs.pop_front() else { return };
+    let Some(mut task) = state.tasks.pop_front() else { return };
+    let Some(property) = task.properties.pop_front() else { return };
+    task.job.property = Some(property.clone());
     // The lock is held until the process is registered, so that no cancellation can miss it.
-    let answer = match Process::start(command) {
+    let reply = match Process::start((configuration.job_command)(configuration.time_limit)) {
         Ok((process, pipes)) => {
-            state.current = Some((uri.clone(), process));
+            state.current = Some((task.uri.clone(), process));
             drop(state);
-            let answer = pipes.decide(&job, shared.time_limit);
+            let reply = pipes.run(&task.job, configuration.time_limit);
             state = shared.lock();
             if state.current.take().is_none() {
                 return;
             }
-            answer
+            reply
         }
-        Err(error) => Some(Answer::unknown(&format!("cannot start a process to decide it: {error}"))),
+        Err(error) => Reply::Failed(format!("cannot start a child process: {error}")),
     };
-    let Some(Answers { given, .. }) = state.answers.get_mut(&uri) else { return };
-    let Some(property) = job.property else { return };
-    let Some([result, later @ ..]) = given.get_mut(property..) else { return };
-    *result = answer.map_or(Given::Nothing, |answer| Given::Answer(Arc::new(answer)));
-    if !later.is_empty() {
-        state.jobs.push_back((uri, Job { property: Some(property + 1), ..job }));
-    }
+    let Some(reports) = state.reports.get_mut(&task.uri) else { return };
+    reports.push(Arc::new(match reply {
+        Reply::Checked(report) => report,
+        Reply::Failed(reason) => Report::unknown(&property, &reason),
+        Reply::Analyzed => Report::unknown(&property, "the child process did not check it"),
+    }));
+    state.tasks.push_back(task);
     if state.is_refreshing {
         state.refreshes += 1;
         let id = format!("refresh-{}", state.refreshes);
         drop(state);
-        shared.outgoing.request(id, "workspace/codeLens/refresh");
+        outgoing.request(id, "workspace/codeLens/refresh");
     }
 }

@@ -1,4 +1,4 @@
-//! What the server can do, as it says at the beginning.
+//! The capabilities that the server announces.
 
 use lsp_types::{
     CodeActionProviderCapability, CodeLensOptions, CompletionOptions, ExecuteCommandOptions,
@@ -6,11 +6,11 @@ use lsp_types::{
     TextDocumentSyncCapability, TextDocumentSyncKind, TextDocumentSyncOptions, WorkDoneProgressOptions,
 };
 
-use super::requests::EXPLAIN;
+use crate::diagnostics::EXPLAIN;
 use crate::lenses::SHOW_TRACE;
 use crate::positions::Encoding;
 
-/// The answer to `initialize`.
+/// The response to `initialize`.
 pub(super) fn result(encoding: Encoding) -> InitializeResult {
     let triggers = ["#", ".", "<", "(", "[", "-", "'", "@", "{", ","];
     let capabilities = ServerCapabilities {

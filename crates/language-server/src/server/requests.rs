@@ -1,138 +1,93 @@
-//! Requests of a running session: each is read, handed to its feature, and answered.
+//! The dispatch of requests to features.
 
 use lsp_server::ErrorCode;
 use lsp_types::{
-    CodeActionParams, CodeLensParams, Command, CompletionParams, DocumentFormattingParams,
-    DocumentHighlightParams, DocumentSymbolParams, ExecuteCommandParams, GotoDefinitionParams, HoverParams,
-    Range, ReferenceParams, RenameParams, TextDocumentPositionParams, Uri, WorkspaceEdit,
+    CodeActionParams, ExecuteCommandParams, ReferenceParams, RenameParams, TextDocumentIdentifier,
+    TextDocumentPositionParams,
 };
 use paramcheck_text::diagnostic::codes;
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde_json::Value;
 
-use super::{Answered, Server, parse, to_json};
+use super::{Response, Server, parse, to_json};
+use crate::diagnostics::{EXPLAIN, explanations};
 use crate::document::Document;
-use crate::lenses::{self, SHOW_TRACE};
-use crate::{completion, format, hover, navigation, rename, symbols};
+use crate::hover::hover;
+use crate::lenses::{SHOW_TRACE, lenses};
+use crate::{navigation, rename};
 
-/// The command that answers with what `paramcheck explain` prints about a code.
-pub(super) const EXPLAIN: &str = "paramcheck.explain";
+/// The part that the parameters of all requests about a document share.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct DocumentParams {
+    text_document: TextDocumentIdentifier,
+}
 
 impl Server {
-    /// Answers a request.
-    pub(super) fn answer(&mut self, method: &str, params: Value) -> Answered {
+    /// Handles a request of a running session.
+    pub(super) fn answer(&self, method: &str, params: Value) -> Response {
+        let reports = |document| self.worker.reports(document);
         match method {
-            "textDocument/hover" => {
-                let HoverParams { text_document_position_params: at, .. } = parse(params)?;
-                let Some(document) = self.documents.get_mut(at.text_document.uri.as_str()) else {
-                    return none();
-                };
-                let shown: Vec<_> =
-                    lenses::shown(document, &self.worker).into_iter().map(|(_, shown)| shown).collect();
-                to_json(hover::hover(document, at.position, &shown, self.explain))
-            }
+            "textDocument/hover" => self.at(params, &|document, offset| {
+                to_json(hover(document, offset, &self.worker.reports(document), self.configuration.glossary))
+            }),
             "textDocument/definition" => {
-                let GotoDefinitionParams { text_document_position_params: at, .. } = parse(params)?;
-                self.at(at, |document, uri, position| {
-                    to_json(navigation::definition(document, uri, position))
-                })
+                self.at(params, &|document, offset| to_json(navigation::definitions(document, offset)))
             }
             "textDocument/references" => {
-                let ReferenceParams { text_document_position: at, context, .. } = parse(params)?;
-                self.at(at, |document, uri, position| {
-                    to_json(navigation::references(document, uri, position, context.include_declaration))
+                let ReferenceParams { context, .. } = parse(params.clone())?;
+                self.at(params, &|document, offset| {
+                    to_json(navigation::references(document, offset, context.include_declaration))
                 })
             }
             "textDocument/documentHighlight" => {
-                let DocumentHighlightParams { text_document_position_params: at, .. } = parse(params)?;
-                self.at(at, |document, _, position| to_json(navigation::highlights(document, position)))
+                self.at(params, &|document, offset| to_json(navigation::highlights(document, offset)))
             }
             "textDocument/completion" => {
-                let CompletionParams { text_document_position: at, .. } = parse(params)?;
-                self.at(at, |document, _, position| to_json(completion::complete(document, position)))
+                self.at(params, &|document, offset| to_json(navigation::completions(document, offset)))
             }
-            "textDocument/prepareRename" => {
-                let at: TextDocumentPositionParams = parse(params)?;
-                self.at(at, |document, _, position| to_json(rename::prepare(document, position)))
-            }
+            "textDocument/prepareRename" => self.at(params, &|document, offset| {
+                to_json(document.analysis().index.at(offset).first().map(|name| document.range(name.span)))
+            }),
             "textDocument/rename" => {
-                let RenameParams { text_document_position: at, new_name, .. } = parse(params)?;
-                self.at(at, |document, uri, position| renamed(document, uri, position, &new_name))
-            }
-            "textDocument/documentSymbol" => {
-                let params: DocumentSymbolParams = parse(params)?;
-                self.document(&params.text_document.uri, |document| to_json(symbols::symbols(document)))
-            }
-            "textDocument/formatting" => {
-                let params: DocumentFormattingParams = parse(params)?;
-                self.document(&params.text_document.uri, |document| to_json(format::format(document)))
-            }
-            "textDocument/codeLens" => {
-                let params: CodeLensParams = parse(params)?;
-                let uri = params.text_document.uri;
-                let Some(document) = self.documents.get_mut(uri.as_str()) else { return none() };
-                to_json(lenses::lenses(document, &uri, &self.worker))
-            }
-            "textDocument/codeAction" => {
-                let params: CodeActionParams = parse(params)?;
-                self.document(&params.text_document.uri, |document| {
-                    to_json(explanations(document, params.range))
+                let RenameParams { new_name, .. } = parse(params.clone())?;
+                self.at(params, &|document, offset| {
+                    let edit = rename::rename(document, offset, &new_name);
+                    to_json(edit.map_err(|reason| (ErrorCode::RequestFailed, reason))?)
                 })
             }
-            "workspace/executeCommand" => execute(parse(params)?),
-            _ => Err((ErrorCode::MethodNotFound, format!("`{method}` is not known"))),
+            "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::outline)),
+            "textDocument/formatting" => to_json(self.document(params)?.map(Document::format)),
+            "textDocument/codeLens" => {
+                to_json(self.document(params)?.map(|document| lenses(document, &reports(document))))
+            }
+            "textDocument/codeAction" => {
+                let CodeActionParams { range, .. } = parse(params.clone())?;
+                to_json(self.document(params)?.map(|document| explanations(document, range)))
+            }
+            "workspace/executeCommand" => execute(&parse(params)?),
+            _ => Err((ErrorCode::MethodNotFound, format!("unknown method `{method}`"))),
         }
     }
 
-    /// Answers about a document; nothing, if it is none of ours.
-    fn document(&mut self, uri: &Uri, answer: impl FnOnce(&mut Document) -> Answered) -> Answered {
-        self.documents.get_mut(uri.as_str()).map_or_else(none, answer)
+    /// The document of a request, if it is open.
+    fn document(&self, params: Value) -> Result<Option<&Document>, (ErrorCode, String)> {
+        let DocumentParams { text_document } = parse(params)?;
+        Ok(self.documents.get(text_document.uri.as_str()))
     }
 
-    /// Answers about a position.
-    fn at(
-        &mut self,
-        at: TextDocumentPositionParams,
-        answer: impl FnOnce(&mut Document, &Uri, lsp_types::Position) -> Answered,
-    ) -> Answered {
-        let uri = at.text_document.uri;
-        self.document(&uri, |document| answer(document, &uri, at.position))
-    }
-}
-
-/// The answer that there is nothing.
-fn none() -> Answered {
-    to_json(Value::Null)
-}
-
-fn renamed(document: &mut Document, uri: &Uri, position: lsp_types::Position, new_name: &str) -> Answered {
-    let edits =
-        rename::rename(document, position, new_name).map_err(|why| (ErrorCode::RequestFailed, why))?;
-    #[allow(clippy::mutable_key_type)] // the type is the protocol's
-    let changes = [(uri.clone(), edits)].into_iter().collect();
-    to_json(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
-}
-
-/// Per kind of diagnostic in a range the command that explains it.
-fn explanations(document: &mut Document, range: Range) -> Vec<Command> {
-    let analysis = document.analysis();
-    let wanted = document.lines.span(&document.text, range);
-    let mut commands: Vec<Command> = Vec::new();
-    for diagnostic in &analysis.diagnostics {
-        let span = diagnostic.labels.first().map(|label| label.span).unwrap_or_default();
-        let id = diagnostic.code.id;
-        let title = format!("Explain {id}: {}", diagnostic.code.title);
-        if span.start <= wanted.end
-            && wanted.start <= span.end
-            && commands.iter().all(|one| one.title != title)
-        {
-            commands.push(Command { title, command: EXPLAIN.to_owned(), arguments: Some(vec![json!(id)]) });
+    /// Calls `respond` with the document and the byte offset of a request. Returns `null` if it is not open.
+    fn at(&self, params: Value, respond: &dyn Fn(&Document, usize) -> Response) -> Response {
+        let TextDocumentPositionParams { text_document, position } = parse(params)?;
+        match self.documents.get(text_document.uri.as_str()) {
+            Some(document) => respond(document, document.offset(position)),
+            None => to_json(Value::Null),
         }
     }
-    commands
 }
 
-/// A command answers with a text.
-fn execute(params: ExecuteCommandParams) -> Answered {
+/// Runs a command. Each returns a text.
+fn execute(params: &ExecuteCommandParams) -> Response {
     let argument = params.arguments.first();
     let text = match params.command.as_str() {
         SHOW_TRACE => argument.and_then(|trace| trace.get("text")?.as_str()).map(str::to_owned),
@@ -142,5 +97,5 @@ fn execute(params: ExecuteCommandParams) -> Answered {
             .map(|code| format!("{}: {}\n\n{}\n", code.id, code.title, code.explanation.trim())),
         _ => None,
     };
-    to_json(text.ok_or_else(|| (ErrorCode::InvalidParams, "no such command, or nothing to show".to_owned()))?)
+    to_json(text.ok_or_else(|| (ErrorCode::InvalidParams, "unknown command or invalid argument".to_owned()))?)
 }
