@@ -6,6 +6,7 @@
 //! [`text`] prints the results. This crate knows no language, opens no file and prints nothing.
 
 mod check;
+pub mod editor;
 pub mod interpreter;
 mod load;
 mod replay;

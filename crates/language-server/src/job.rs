@@ -93,8 +93,8 @@ impl Report {
         let style = text::Style::default();
         Report {
             verdict: answer.verdict(),
-            title: text::verdict_line(answer, &style).split_whitespace().join(" "),
-            text: all.iter().map(|answer| text::answer(answer, &style)).collect(),
+            title: text::verdict_line(answer, false).split_whitespace().join(" "),
+            text: all.iter().map(|answer| text::answer(answer, &style, &|_| String::new())).collect(),
             steps: steps.collect(),
         }
     }

@@ -26,7 +26,6 @@ struct DocumentParams {
 impl Server {
     /// Handles a request of a running session.
     pub(super) fn answer(&self, method: &str, params: Value) -> Response {
-        let reports = |document| self.worker.reports(document);
         match method {
             "textDocument/hover" => self.at(params, &|document, offset| {
                 to_json(hover(document, offset, &self.worker.reports(document), self.configuration.glossary))
@@ -59,7 +58,7 @@ impl Server {
             "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::outline)),
             "textDocument/formatting" => to_json(self.document(params)?.map(Document::format)),
             "textDocument/codeLens" => {
-                to_json(self.document(params)?.map(|document| lenses(document, &reports(document))))
+                to_json(self.document(params)?.map(|document| lenses(document, &self.worker.reports(document))))
             }
             "textDocument/codeAction" => {
                 let CodeActionParams { range, .. } = parse(params.clone())?;
