@@ -56,7 +56,8 @@ impl Analysis {
         let parameters = std::mem::take(&mut loaded.parameters);
         if !parameters.is_empty() {
             let key = |diagnostic: &Diagnostic| (diagnostic.code.id, primary_span(diagnostic));
-            let others: FxHashSet<_> = load_with(&parameters, SAMPLE_VALUES[1]).diagnostics.iter().map(key).collect();
+            let others: FxHashSet<_> =
+                load_with(&parameters, SAMPLE_VALUES[1]).diagnostics.iter().map(key).collect();
             loaded = load_with(&parameters, SAMPLE_VALUES[0]);
             loaded.diagnostics.retain(|diagnostic| others.contains(&key(diagnostic)));
         }

@@ -1,9 +1,7 @@
 //! Diagnostics in the protocol's form. Secondary labels become related information.
 
 use itertools::Itertools;
-use lsp_types::{
-    Command, DiagnosticRelatedInformation, DiagnosticSeverity, NumberOrString, Range
-};
+use lsp_types::{Command, DiagnosticRelatedInformation, DiagnosticSeverity, NumberOrString, Range};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use serde_json::json;
 

@@ -26,7 +26,11 @@ pub(crate) struct Document {
 
 impl Document {
     /// Opens a document; `None` if it is in none of the languages.
-    pub(crate) fn open(item: TextDocumentItem, encoding: Encoding, configuration: &Configuration) -> Option<Self> {
+    pub(crate) fn open(
+        item: TextDocumentItem,
+        encoding: Encoding,
+        configuration: &Configuration,
+    ) -> Option<Self> {
         let name = item.uri.path().as_str().rsplit('/').next().unwrap_or_default();
         Some(Document {
             language: language_of(configuration.languages, &item.language_id, name)?,
@@ -60,7 +64,10 @@ impl Document {
     /// Analyzes a text in the document's language, unless a trial in a child process exceeds a limit.
     pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
         if source.text.len() > MAX_DOCUMENT_BYTES {
-            return Analysis::skipped(format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20));
+            return Analysis::skipped(format!(
+                "the document is larger than {} MiB",
+                MAX_DOCUMENT_BYTES >> 20
+            ));
         }
         match Job::new(self.language, source, None).trial(&self.configuration) {
             Ok(()) => Analysis::new(self.language, source),
@@ -76,7 +83,11 @@ impl Document {
         let text = &self.source.text;
         let formatted = self.language.format(&self.source, &Settings::default()).ok();
         let range = self.range(Span::new(0, text.len()));
-        formatted.filter(|new_text| new_text != text).map(|new_text| TextEdit { range, new_text }).into_iter().collect()
+        formatted
+            .filter(|new_text| new_text != text)
+            .map(|new_text| TextEdit { range, new_text })
+            .into_iter()
+            .collect()
     }
 
     /// The byte offset of a position.
@@ -96,13 +107,20 @@ impl Document {
 }
 
 /// Finds a language by the editor's identifier, or else by the file's extension.
-fn language_of(languages: &[&'static dyn Language], id: &str, file_name: &str) -> Option<&'static dyn Language> {
+fn language_of(
+    languages: &[&'static dyn Language],
+    id: &str,
+    file_name: &str,
+) -> Option<&'static dyn Language> {
     if id == "paramcheck" {
         return languages.first().copied();
     }
     let id = id.strip_prefix("paramcheck-").unwrap_or(id);
     let extension = file_name.rsplit_once('.').map(|(_, extension)| extension);
-    let by_id = |language: &&dyn Language| language.info().name == id || language.info().extensions.first() == Some(&id);
-    let by_extension = |language: &&dyn Language| language.info().extensions.iter().any(|&own| Some(own) == extension);
+    let by_id = |language: &&dyn Language| {
+        language.info().name == id || language.info().extensions.first() == Some(&id)
+    };
+    let by_extension =
+        |language: &&dyn Language| language.info().extensions.iter().any(|&own| Some(own) == extension);
     languages.iter().copied().find(by_id).or_else(|| languages.iter().copied().find(by_extension))
 }

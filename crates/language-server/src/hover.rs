@@ -45,7 +45,8 @@ pub(crate) fn hover(
     } else {
         // Some keywords contain a dash, and others may be followed by one.
         let mut words = ['-', '_'].into_iter().filter_map(|joiner| word_at(text, offset, joiner));
-        let (span, word, meaning) = words.find_map(|(span, word)| Some((span, word, keyword(index.keywords, word)?)))?;
+        let (span, word, meaning) =
+            words.find_map(|(span, word)| Some((span, word, keyword(index.keywords, word)?)))?;
         paragraphs.push(meaning);
         paragraphs.extend(results(&|anchor| anchor.span.start == span.start || anchor.name == word));
         span
@@ -77,7 +78,8 @@ fn excerpt(text: &str, span: Span) -> impl Iterator<Item = &str> {
 /// Looks up a word in [`Index::keywords`](paramcheck_interface::editor::Index::keywords).
 fn keyword(keywords: &str, word: &str) -> Option<String> {
     let mut items = keywords.split("\n- `").skip(1).filter_map(|item| item.split_once("`: "));
-    let (_, meaning) = items.find(|(spellings, _)| spellings.split("`, `").any(|spelling| spelling == word))?;
+    let (_, meaning) =
+        items.find(|(spellings, _)| spellings.split("`, `").any(|spelling| spelling == word))?;
     Some(meaning.trim_end().replace("\n  ", " "))
 }
 
@@ -85,7 +87,10 @@ fn keyword(keywords: &str, word: &str) -> Option<String> {
 fn word_at(text: &str, offset: usize, joiner: char) -> Option<(Span, &str)> {
     let is_part = |character: char| character.is_alphanumeric() || character == joiner;
     let (before, after) = text.split_at_checked(offset)?;
-    let span = Span::new(before.trim_end_matches(is_part).len(), text.len() - after.trim_start_matches(is_part).len());
+    let span = Span::new(
+        before.trim_end_matches(is_part).len(),
+        text.len() - after.trim_start_matches(is_part).len(),
+    );
     Some((span, text.get(span.start..span.end).filter(|word| !word.is_empty())?))
 }
 

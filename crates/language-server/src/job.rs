@@ -124,7 +124,8 @@ impl Job {
             return Err(Bug::new("the model loads in the server, but not in its child").into());
         };
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
-        let results = check_all(model.as_ref(), &selected.properties, &Plan::default(), &Options::default(), budget)?;
+        let results =
+            check_all(model.as_ref(), &selected.properties, &Plan::default(), &Options::default(), budget)?;
         let answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
         let answer = answers.iter().find(|answer| answer.property.name == property);
         let answer = answer.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
@@ -207,7 +208,8 @@ mod tests {
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
         // More than a pipe holds, and no script reads it.
-        let job = Job { language: String::new(), name: String::new(), text: " ".repeat(1 << 20), property: None };
+        let job =
+            Job { language: String::new(), name: String::new(), text: " ".repeat(1 << 20), property: None };
         match pipes.run(&job, time_limit) {
             Reply::Failed(reason) => reason,
             reply => panic!("{reply:?}"),

@@ -41,16 +41,29 @@ struct LocatedStep<'a> {
 pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLens> {
     let analysis = document.analysis();
     let label = |title| Command { title, command: String::new(), arguments: None };
-    let lens = |anchor: &Anchor, command| CodeLens { range: document.range(anchor.span), command: Some(command), data: None };
+    let lens = |anchor: &Anchor, command| CodeLens {
+        range: document.range(anchor.span),
+        command: Some(command),
+        data: None,
+    };
     if !analysis.parameters.is_empty() {
         let values = analysis.parameters.iter().map(|name| format!("{name}={}", SAMPLE_VALUES[0])).join(" ");
-        let title = format!("not checked: parameters need values, as in `paramcheck {} {values}`", document.source.name);
-        return analysis.properties.iter().take(MAX_UNCHECKED).map(|anchor| lens(anchor, label(title.clone()))).collect();
+        let title = format!(
+            "not checked: parameters need values, as in `paramcheck {} {values}`",
+            document.source.name
+        );
+        return analysis
+            .properties
+            .iter()
+            .take(MAX_UNCHECKED)
+            .map(|anchor| lens(anchor, label(title.clone())))
+            .collect();
     }
-    let lenses = analysis.properties.iter().enumerate().map(|(position, anchor)| match reports.get(position) {
-        Some(report) => lens(anchor, show_trace(document, anchor, report)),
-        None => lens(anchor, label(format!("checking {} …", anchor.name))),
-    });
+    let lenses =
+        analysis.properties.iter().enumerate().map(|(position, anchor)| match reports.get(position) {
+            Some(report) => lens(anchor, show_trace(document, anchor, report)),
+            None => lens(anchor, label(format!("checking {} …", anchor.name))),
+        });
     lenses.collect()
 }
 

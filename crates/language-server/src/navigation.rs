@@ -14,7 +14,10 @@ use crate::document::Document;
 fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occurrence> {
     let index = &document.analysis().index;
     let names = index.at(offset);
-    let all = index.occurrences.iter().filter(|occurrence| names.iter().any(|name| name.symbol == occurrence.symbol));
+    let all = index
+        .occurrences
+        .iter()
+        .filter(|occurrence| names.iter().any(|name| name.symbol == occurrence.symbol));
     all.dedup_by(|left, right| left.span == right.span)
 }
 
@@ -29,7 +32,8 @@ pub(crate) fn definitions(document: &Document, offset: usize) -> Vec<Location> {
 
 /// The uses of the name at `offset`.
 pub(crate) fn references(document: &Document, offset: usize, with_definitions: bool) -> Vec<Location> {
-    let found = occurrences(document, offset).filter(|occurrence| with_definitions || !occurrence.is_definition);
+    let found =
+        occurrences(document, offset).filter(|occurrence| with_definitions || !occurrence.is_definition);
     found.map(|occurrence| document.location(occurrence.span)).collect()
 }
 
@@ -37,7 +41,11 @@ pub(crate) fn references(document: &Document, offset: usize, with_definitions: b
 pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHighlight> {
     let highlight = |occurrence: &Occurrence| DocumentHighlight {
         range: document.range(occurrence.span),
-        kind: Some(if occurrence.is_definition { DocumentHighlightKind::WRITE } else { DocumentHighlightKind::READ }),
+        kind: Some(if occurrence.is_definition {
+            DocumentHighlightKind::WRITE
+        } else {
+            DocumentHighlightKind::READ
+        }),
     };
     occurrences(document, offset).map(highlight).collect()
 }

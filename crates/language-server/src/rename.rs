@@ -25,7 +25,9 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
         names => {
             let symbols = names.iter().filter_map(|name| before.index.symbols.get(name.symbol));
             let parents = symbols.map(|symbol| format!("`{}`", symbol.parent)).join(" and ");
-            return Err(format!("this name refers to members of {parents}: qualify it, then rename one of them"));
+            return Err(format!(
+                "this name refers to members of {parents}: qualify it, then rename one of them"
+            ));
         }
     };
     let spans = before.index.of(symbol).map(|occurrence| occurrence.span).dedup().collect_vec();
@@ -34,7 +36,8 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
     }
     let text = replace(&document.source.text, &spans, new_name);
     let after = document.analyze(&Arc::new(SourceFile::new(&document.source.name, text)));
-    let codes = |analysis: &Analysis| analysis.diagnostics.iter().map(|found| found.code.id).sorted().collect_vec();
+    let codes =
+        |analysis: &Analysis| analysis.diagnostics.iter().map(|found| found.code.id).sorted().collect_vec();
     let known = codes(before);
     if let Some(new) = after.diagnostics.iter().find(|found| known.binary_search(&found.code.id).is_err()) {
         return Err(format!("cannot rename to `{new_name}`: {}", new.message));
@@ -43,7 +46,8 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
     if !has_name || !is_isomorphic(&before.index, &after.index) || known != codes(&after) {
         return Err(format!("cannot rename to `{new_name}`: the name is in use, or not valid here"));
     }
-    let edits = spans.iter().map(|&span| TextEdit { range: document.range(span), new_text: new_name.to_owned() });
+    let edits =
+        spans.iter().map(|&span| TextEdit { range: document.range(span), new_text: new_name.to_owned() });
     Ok(WorkspaceEdit::new([(document.uri.clone(), edits.collect())].into()))
 }
 

@@ -82,7 +82,11 @@ impl Worker {
         if analysis.parameters.is_empty() && !state.reports.contains_key(&uri) {
             state.reports.insert(uri.clone(), Vec::new());
             let properties = analysis.properties.iter().map(|anchor| anchor.name.clone()).collect();
-            state.tasks.push_back(Task { uri, job: Job::new(document.language, &document.source, None), properties });
+            state.tasks.push_back(Task {
+                uri,
+                job: Job::new(document.language, &document.source, None),
+                properties,
+            });
             self.0.wake.notify_one();
         }
     }

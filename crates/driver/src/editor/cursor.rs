@@ -39,7 +39,8 @@ impl<'a> Cursor<'a> {
         let (mut before, mut names) = (Vec::new(), FxHashSet::default());
         for token in &lexed.tokens {
             let is_word = matches!(token.kind, TokenKind::Name | TokenKind::Keyword(_));
-            if token.span.end > offset || is_word && token.span.end == offset || token.kind == TokenKind::End {
+            if token.span.end > offset || is_word && token.span.end == offset || token.kind == TokenKind::End
+            {
                 break;
             }
             let word = text.get(token.span.start..token.span.end).unwrap_or_default();
@@ -75,7 +76,8 @@ impl<'a> Cursor<'a> {
 
     /// Suggests a name that need not be in the index.
     pub fn add(&mut self, kind: SymbolKind, parent: &str, name: &str) {
-        let detail = if parent.is_empty() { kind.noun.to_owned() } else { format!("{} of {parent}", kind.noun) };
+        let detail =
+            if parent.is_empty() { kind.noun.to_owned() } else { format!("{} of {parent}", kind.noun) };
         self.completions.push(Completion { label: name.to_owned(), category: kind.category, detail });
     }
 

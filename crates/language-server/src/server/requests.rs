@@ -57,9 +57,9 @@ impl Server {
             }
             "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::outline)),
             "textDocument/formatting" => to_json(self.document(params)?.map(Document::format)),
-            "textDocument/codeLens" => {
-                to_json(self.document(params)?.map(|document| lenses(document, &self.worker.reports(document))))
-            }
+            "textDocument/codeLens" => to_json(
+                self.document(params)?.map(|document| lenses(document, &self.worker.reports(document))),
+            ),
             "textDocument/codeAction" => {
                 let CodeActionParams { range, .. } = parse(params.clone())?;
                 to_json(self.document(params)?.map(|document| explanations(document, range)))

@@ -9,8 +9,8 @@ use itertools::Itertools;
 use paramcheck_driver::editor::{Cursor, IndexBuilder, Name};
 use paramcheck_interface::editor::{Category, Completion, Index, SymbolKind};
 use paramcheck_labs::ast::{
-    Arrow, Assignment, Declaration, Definition, Expr, ExprKind, Initial, Modality, Pick, Process, ProcessKind,
-    Property, Section, Statement, SystemSection, Variable, Who, Within,
+    Arrow, Assignment, Declaration, Definition, Expr, ExprKind, Initial, Modality, Pick, Process,
+    ProcessKind, Property, Section, Statement, SystemSection, Variable, Who, Within,
 };
 use paramcheck_labs::parser::parse;
 use paramcheck_labs::vocabulary::Labs;
@@ -122,9 +122,12 @@ impl<'a> Indexer<'a> {
         let (values, initially) = match initial {
             None | Some(Initial::Undefined(_)) => (Vec::new(), "undefined".to_owned()),
             Some(Initial::Value(value)) => (vec![value], format!("`{}`", self.spelling([value]))),
-            Some(Initial::OneOf(values)) => (values.iter().collect(), format!("one of `{}`", self.spelling(values))),
+            Some(Initial::OneOf(values)) => {
+                (values.iter().collect(), format!("one of `{}`", self.spelling(values)))
+            }
             Some(Initial::Range(low, high)) => {
-                let range = format!("at least `{}` and less than `{}`", self.spelling([low]), self.spelling([high]));
+                let range =
+                    format!("at least `{}` and less than `{}`", self.spelling([low]), self.spelling([high]));
                 (vec![low, high], range)
             }
         };
@@ -170,7 +173,9 @@ impl<'a> Indexer<'a> {
                 self.expression(guard);
                 self.process(body);
             }
-            ProcessKind::Block(statements) => statements.iter().for_each(|statement| self.statement(statement)),
+            ProcessKind::Block(statements) => {
+                statements.iter().for_each(|statement| self.statement(statement))
+            }
             ProcessKind::Assign(assignment) => self.assignment(assignment),
             ProcessKind::Skip | ProcessKind::Nil => {}
             ProcessKind::Call(name) => {
@@ -203,11 +208,15 @@ impl<'a> Indexer<'a> {
     }
 
     fn assignment(&mut self, assignment: &'a Assignment) {
-        self.expressions(assignment.targets.iter().flat_map(|target| &target.indices).chain(&assignment.values));
+        self.expressions(
+            assignment.targets.iter().flat_map(|target| &target.indices).chain(&assignment.values),
+        );
         for target in &assignment.targets {
             match assignment.arrow {
                 Arrow::Local => self.assign_local(&target.name),
-                Arrow::Attribute | Arrow::Stigmergy | Arrow::Environment => self.global(VARIABLE, [&target.name]),
+                Arrow::Attribute | Arrow::Stigmergy | Arrow::Environment => {
+                    self.global(VARIABLE, [&target.name])
+                }
             }
         }
     }

@@ -42,7 +42,9 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
     let mut builder = IndexBuilder::default();
     for item in &model.items {
         match item {
-            Item::Definition(definition) => _ = builder.declare(PROCESS, "", &definition.name, definition.span),
+            Item::Definition(definition) => {
+                _ = builder.declare(PROCESS, "", &definition.name, definition.span)
+            }
             Item::System(system) => {
                 builder.declare_unnamed(SYSTEM, "system", system.span);
                 builder.set_system(system.span);
@@ -66,8 +68,10 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
                 _ if name.text.starts_with(char::is_uppercase) => PROCESS,
                 _ => ACTION,
             };
-            let symbol = if is_definition { builder.define(kind, "", name) } else { builder.mention(kind, "", name) };
-            let item = model.items.get(model.items.partition_point(|item| item.span().end <= name.span.start));
+            let symbol =
+                if is_definition { builder.define(kind, "", name) } else { builder.mention(kind, "", name) };
+            let item =
+                model.items.get(model.items.partition_point(|item| item.span().end <= name.span.start));
             if let Some(item) = item.filter(|item| kind == ACTION && item.span().start <= name.span.start) {
                 builder.quote(symbol, item.span());
             }

@@ -39,7 +39,9 @@ pub(super) fn index(source: &SourceFile) -> Index {
 pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
     let file = parse(&source.text, Options::default()).file;
     let index = build(&file, &source.text);
-    Cursor::complete(Rcheck::default(), &source.text, &index, offset, &|cursor| completion::suggest(&file, cursor))
+    Cursor::complete(Rcheck::default(), &source.text, &index, offset, &|cursor| {
+        completion::suggest(&file, cursor)
+    })
 }
 
 fn build(file: &File, text: &str) -> Index {
@@ -66,7 +68,12 @@ struct Indexer<'a> {
 }
 
 impl<'a> Indexer<'a> {
-    fn declare(&mut self, kind: SymbolKind, parent: &'a str, declarations: impl IntoIterator<Item = &'a Declaration>) {
+    fn declare(
+        &mut self,
+        kind: SymbolKind,
+        parent: &'a str,
+        declarations: impl IntoIterator<Item = &'a Declaration>,
+    ) {
         for declaration in declarations {
             self.builder.declare(kind, parent, &declaration.name, declaration.span);
         }
@@ -147,7 +154,9 @@ impl<'a> Indexer<'a> {
             match &part.kind {
                 PartKind::Local(variables) => self.types(variables),
                 PartKind::Init(condition) | PartKind::ReceiveGuard(condition) => self.expression(condition),
-                PartKind::Relabel(pairs) => pairs.iter().for_each(|(name, value)| self.assignment(name, value)),
+                PartKind::Relabel(pairs) => {
+                    pairs.iter().for_each(|(name, value)| self.assignment(name, value))
+                }
                 PartKind::Repeat(_) => {}
             }
         }

@@ -85,7 +85,9 @@ impl<'a> Indexer<'a> {
                 for item in &component.items {
                     match item {
                         ComponentItem::States(states) => {
-                            states.iter().for_each(|state| self.builder.announce(STATE, &component.name.text, state));
+                            states
+                                .iter()
+                                .for_each(|state| self.builder.announce(STATE, &component.name.text, state));
                         }
                         ComponentItem::Transition(transition) => {
                             transition.port.iter().for_each(|port| self.builder.announce(PORT, "", port));
@@ -206,7 +208,9 @@ impl<'a> Indexer<'a> {
                     continue;
                 }
                 ComponentItem::Guard(guard) => (&guard.states, Some(&guard.port), None, guard.span),
-                ComponentItem::Transition(edge) => (&edge.from, edge.port.as_ref(), Some(&edge.to), edge.span),
+                ComponentItem::Transition(edge) => {
+                    (&edge.from, edge.port.as_ref(), Some(&edge.to), edge.span)
+                }
             };
             let mut symbols = self.states(parent, from);
             symbols.extend(to.map(|to| self.builder.mention(STATE, parent, to)));
@@ -330,7 +334,9 @@ impl<'a> Indexer<'a> {
             }
             WsksFormula::Structural(atom) => self.structural_atom(atom),
             WsksFormula::Not(inner, _) => self.formula(inner),
-            WsksFormula::And(parts) | WsksFormula::Or(parts) => parts.iter().for_each(|part| self.formula(part)),
+            WsksFormula::And(parts) | WsksFormula::Or(parts) => {
+                parts.iter().for_each(|part| self.formula(part))
+            }
             WsksFormula::Implies(left, right) | WsksFormula::Iff(left, right) => {
                 self.formula(left);
                 self.formula(right);
