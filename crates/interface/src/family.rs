@@ -23,6 +23,9 @@ pub trait Family {
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure>;
 
+    /// The sizes up to `max_size` that have an instance, in ascending order. It enumerates no instances.
+    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure>;
+
     /// Counts the selected instances, and lists at most `limit` of them.
     fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure>;
 
@@ -97,6 +100,8 @@ pub struct SizeCount {
     pub instances: String,
     /// The total number of their states, in decimal, if they were explored.
     pub states: Option<String>,
+    /// The number of their nets up to isomorphism, in decimal, if it was computed.
+    pub nets: Option<String>,
 }
 
 /// An instance of a parameterized model.

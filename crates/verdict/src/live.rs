@@ -27,8 +27,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::rewriting::engine_budget;
 use super::{Explored, InternalBug, Status, Tuning};
-use fairness::below;
-pub use fairness::{granted, level, strongest};
+pub use fairness::{below, granted, level, strongest};
 pub use instance::LiveInstance;
 use search::Search;
 

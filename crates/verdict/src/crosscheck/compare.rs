@@ -1,10 +1,9 @@
-//! One verdict against what exploration found.
+//! The comparison of one verdict on an error condition with exploration.
 
 use thiserror::Error;
 
-use super::claim::Claim;
 use super::sweep::{Observation, Plan};
-use crate::{EngineName, Status, Verdict};
+use crate::{EngineName, Finding, Status, Verdict};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -16,7 +15,7 @@ use paramcheck_nets::instance::marking::evaluate;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::Budget;
 
-/// How a verdict and exploration agree.
+/// The ways in which a verdict can be consistent with exploration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
     /// Proved for every size, and no instance of up to this size reaches the error.
@@ -60,7 +59,7 @@ pub enum Agreement {
     },
 }
 
-/// What must not be: a bug of this program.
+/// An inconsistency between a verdict and exploration, which is a bug.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Contradiction {
     /// An engine proved what is reached.
@@ -133,17 +132,17 @@ pub enum Contradiction {
         /// How many instances it has.
         instances: usize,
     },
-    /// Exploration itself is wrong: its trace is none.
-    #[error("the trace by which exploration reaches `{error}` is none: {reason}")]
+    /// Exploration itself is wrong: its trace is invalid.
+    #[error("the trace by which exploration reaches `{error}` is invalid: {reason}")]
     Exploration {
         /// The error.
         error: String,
-        /// Why.
+        /// The defect.
         reason: String,
     },
 }
 
-/// Holds `verdict`, an answer about `system`, against `seen`, where its error stands at `position`. The
+/// Compares a verdict with `seen`, in which its error condition has the index `position`. The
 /// instance of a violation is explored once more, within `plan` and `budget`.
 ///
 /// # Errors
@@ -160,7 +159,7 @@ pub fn compare(
     if let Some(reached) = seen.smallest.get(position).and_then(Option::as_deref) {
         check_trace(system, error, reached)?;
     }
-    let agreement = Claim::of(verdict).against(&seen.facts(position))?;
+    let agreement = agreement(verdict, seen, position)?;
     if let Status::Violated(violated) = &verdict.status
         && violated.tree.size() <= plan.max_size
         && violated.is_shortest
@@ -173,11 +172,52 @@ pub fn compare(
     Ok(agreement)
 }
 
-/// Replays the trace of exploration by the plain semantics, in a net of its own.
-///
-/// # Errors
-/// It is no trace to `error`.
-pub fn check_trace(system: &System, error: &NamedError, reached: &ReachedError) -> Result<(), Contradiction> {
+/// Compares the sizes and trace lengths of a verdict with those that exploration found.
+fn agreement(verdict: &Verdict, seen: &Observation, position: usize) -> Result<Agreement, Contradiction> {
+    let (error, up_to) = (verdict.error.name.clone(), seen.excluded_up_to(position));
+    let claimed = verdict.smallest.size();
+    let mut complete = seen.sizes.iter().filter(|total| total.is_complete);
+    let wrong = complete
+        .find(|total| if total.instances == 0 { total.size == claimed } else { total.size < claimed });
+    if let Some(total) = wrong {
+        return Err(Contradiction::SmallestInstance {
+            claimed,
+            size: total.size,
+            instances: total.instances,
+        });
+    }
+    let reached = seen.smallest.get(position).and_then(Option::as_deref);
+    let reached = reached.map(|reached| (reached.tree.size(), reached.trace.steps.len()));
+    // An engine's proof is a claim even if the verdict is another.
+    let prover = verdict.engines.iter().find(|run| run.finding == Finding::Proved);
+    if let Some((size, steps)) = reached
+        && (prover.is_some() || matches!(verdict.status, Status::Proved(_)))
+    {
+        let engine = prover.or(verdict.engines.first()).map_or(EngineName::Direct, |run| run.engine);
+        return Err(Contradiction::ProvedButReached { error, engine, size, steps });
+    }
+    match (&verdict.status, reached) {
+        (Status::Proved(_), _) => Ok(Agreement::ProvedAndUnreached { up_to }),
+        (Status::Violated(violated), _) => match (violated.tree.size(), reached) {
+            (size, _) if size <= up_to => Err(Contradiction::ViolatedButUnreached { error, size, up_to }),
+            (size, Some((smallest, _))) if smallest == size => {
+                Ok(Agreement::ViolatedAndReached { size, steps: violated.trace.steps.len() })
+            }
+            (size, Some((smallest, _))) if smallest < size => {
+                Ok(Agreement::ViolatedButSmaller { size, smallest })
+            }
+            (size, _) => Ok(Agreement::ViolatedBeyond { size, up_to }),
+        },
+        (Status::Unknown(_), None) => Ok(Agreement::UnknownAndUnreached { up_to }),
+        (Status::Unknown(unknown), Some((size, steps))) => match unknown.explored.up_to_size {
+            up_to if size <= up_to => Err(Contradiction::ExploredButReached { error, up_to, size, steps }),
+            _ => Ok(Agreement::UnknownButReached { size, steps }),
+        },
+    }
+}
+
+/// Replays a trace of exploration on the reference semantics, in a freshly unfolded net.
+fn check_trace(system: &System, error: &NamedError, reached: &ReachedError) -> Result<(), Contradiction> {
     let wrong = |reason: String| Err(Contradiction::Exploration { error: error.name.clone(), reason });
     let net = unfold(system, &reached.tree);
     match replay(&net, &reached.trace) {
@@ -189,7 +229,7 @@ pub fn check_trace(system: &System, error: &NamedError, reached: &ReachedError) 
     }
 }
 
-/// The length of a shortest way to the error in one instance; `None` where limits come first.
+/// The length of a shortest trace to the error in one instance; `None` if a limit is reached.
 fn shortest(
     system: &System,
     error: &NamedError,

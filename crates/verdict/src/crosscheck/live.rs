@@ -1,6 +1,6 @@
-//! A verdict about a live property against the search for fair cycles in every instance up to a size.
+//! The comparison of a verdict on a liveness property with the search for fair cycles in small instances.
 //!
-//! A proof is held against the runs of its own rung: it claims that no more fairness is needed.
+//! A proof is checked under its own fairness level, because it claims that no more fairness is needed.
 
 use thiserror::Error;
 
@@ -14,16 +14,16 @@ use paramcheck_nets::explore::sweep::{ExploredInstance, Sweep};
 use paramcheck_nets::instance::select::Selection;
 use paramcheck_text::limits::Budget;
 
-/// What the search found.
+/// The result of [`sweep`].
 #[derive(Clone, Debug)]
 pub struct LiveObservation {
-    /// Every instance with up to so many components has the property.
+    /// Every instance with up to this number of components has the property.
     pub holds_up_to: usize,
     /// A violation of the smallest size, rechecked.
     pub smallest: Option<LiveViolated>,
 }
 
-/// What must not be: a bug of this program.
+/// An inconsistency between a verdict and the search, which is a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum LiveContradiction {
     /// It is proved, and an instance of this size violates it.
@@ -42,7 +42,7 @@ pub enum LiveContradiction {
 /// Searches the instances of `plan`, the smallest first, until one violates the property of `verdict`.
 ///
 /// # Errors
-/// A lasso does not stand up to its recheck.
+/// A lasso fails its recheck.
 pub fn sweep(
     system: &System,
     verdict: &LiveVerdict,
@@ -75,10 +75,10 @@ pub fn sweep(
     Ok(LiveObservation { holds_up_to, smallest: None })
 }
 
-/// How `verdict` agrees with what was `seen`; "reached" is said of a violation.
+/// Compares a verdict with the search. In the result, "reached" means violated.
 ///
 /// # Errors
-/// It does not.
+/// They contradict each other.
 pub fn compare(verdict: &LiveVerdict, seen: &LiveObservation) -> Result<Agreement, LiveContradiction> {
     let up_to = seen.holds_up_to;
     let smallest = seen.smallest.as_ref().map(|found| (found.tree.size(), found.lasso.trace.steps.len()));

@@ -1,8 +1,5 @@
 //! Exhaustive exploration of every instance up to a size, for several errors at once.
 
-use std::ops::RangeInclusive;
-
-use super::Facts;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -13,18 +10,18 @@ use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::select::Selection;
 use paramcheck_text::limits::Budget;
 
-/// What is to be explored.
+/// The bounds of an exploration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
     /// The largest number of components.
     pub max_size: usize,
-    /// How many states may be visited in all instances together.
+    /// The maximum number of states of all instances together.
     pub max_states: usize,
-    /// How many threads explore.
+    /// The number of threads.
     pub threads: usize,
 }
 
-/// What exploration found.
+/// The result of [`sweep`].
 #[derive(Clone, Debug)]
 pub struct Observation {
     /// The sizes, ascending and without gaps; all complete but perhaps the last.
@@ -32,7 +29,7 @@ pub struct Observation {
     /// Per error an instance of the smallest size at which it was reached, of these one with a shortest
     /// trace.
     pub smallest: Vec<Option<Box<ReachedError>>>,
-    /// Why it ended: [`End::Exhausted`] where all was explored.
+    /// The reason why it ended; [`End::Exhausted`] if everything was explored.
     pub end: End,
 }
 
@@ -48,17 +45,6 @@ impl Observation {
         self.up_to(|_| true)
     }
 
-    /// What a [`Claim`](super::Claim) about the error at this position is held against.
-    pub(super) fn facts(&self, error: usize) -> Facts {
-        let complete = self.sizes.iter().filter(|total| total.is_complete);
-        let reached = self.smallest.get(error).and_then(Option::as_deref);
-        Facts {
-            instances: complete.map(|total| (total.size, total.instances)).collect(),
-            unreached_up_to: self.excluded_up_to(error),
-            reached: reached.map(|reached| (reached.tree.size(), reached.trace.steps.len())),
-        }
-    }
-
     fn up_to(&self, holds: impl Fn(&SizeTotal) -> bool) -> usize {
         let sizes = self.sizes.iter().take_while(|total| total.is_complete && holds(total));
         sizes.last().map_or(0, |total| total.size)
@@ -68,20 +54,10 @@ impl Observation {
 /// Explores every instance of `system` with up to `plan.max_size` components completely, and finds out which
 /// reach which of `errors`.
 pub fn sweep(system: &System, errors: &[NamedError], plan: &Plan, budget: &Budget) -> Observation {
-    sweep_sizes(system, errors, 1..=plan.max_size, plan, budget)
-}
-
-/// As [`sweep`], for the instances with `sizes` components only. "Up to" then says nothing of smaller ones.
-pub fn sweep_sizes(
-    system: &System,
-    errors: &[NamedError],
-    sizes: RangeInclusive<usize>,
-    plan: &Plan,
-    budget: &Budget,
-) -> Observation {
     let options = SearchOptions { threads: plan.threads, ..SearchOptions::default() };
     let formulas = errors.iter().map(|error| &error.formula);
-    let mut sweep = Sweep::new(system, &Selection::Sizes(sizes), formulas, options).within(plan.max_states);
+    let mut sweep =
+        Sweep::new(system, &Selection::Sizes(1..=plan.max_size), formulas, options).within(plan.max_states);
     let mut smallest: Vec<Option<Box<ReachedError>>> = errors.iter().map(|_| None).collect();
     let length = |tree: &_, trace: &Trace| (RewritingTree::size(tree), trace.steps.len());
     while let Some(instance) = sweep.next_within(budget) {

@@ -15,7 +15,7 @@ pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
 }
 
 /// The levels that are tried before [`granted`], the weakest first. An explicit choice has none.
-pub(super) fn below(choice: Option<Level>, written: &Fairness) -> Vec<Fairness> {
+pub fn below(choice: Option<Level>, written: &Fairness) -> Vec<Fairness> {
     let weaker = [Strength::Progress, Strength::Weak].map(|most| written.at_most(most));
     weaker.into_iter().filter(|level| choice.is_none() && level != written).collect()
 }
