@@ -13,9 +13,12 @@
 )]
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
+use paramcheck_interface::Options;
+use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{Answer, Options, ProcessChecker, ProcessChecks, StateSource};
+use paramcheck_verdict::process::{ProcessChecker, ProcessChecks};
 
 fn scheduler(cells: usize) -> String {
     let mut text = String::new();
@@ -37,32 +40,28 @@ fn emulation(criterion: &mut Criterion) {
     group.sample_size(10);
     for cells in [8, 10, 12] {
         let system = load(&scheduler(cells), Language::Ccs).system.expect("the model has a meaning");
-        let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
-        let decide = |options: &Options, source| {
-            let found = ProcessChecker::new(&subject, options, source).decide();
-            let is_proved = |answer: &Result<Answer<_>, _>| {
-                answer.as_ref().is_ok_and(|answer| matches!(answer.status, Status::Proved(_)))
-            };
-            assert!(found.explored.is_complete && found.answers.iter().all(is_proved));
+        let process = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+        let budget = Budget::unlimited();
+        let decide = |checker: &ProcessChecker<'_>, by_rules: bool| {
+            let found = if by_rules { checker.decide_from(None) } else { checker.decide() };
+            assert!(found.checks.iter().all(|checked| matches!(checked.status, Ok(Status::Proved(_)))));
             found.explored.states
         };
-        let with = |max_lts_states, threads| Options {
-            max_states: usize::MAX,
-            max_lts_states,
-            threads,
-            ..Options::default()
+        let with = |max_lts_states, threads| {
+            let options = Options { threads, ..Options::default() };
+            ProcessChecker { process, schedule: Schedule::Any, options, max_lts_states, budget: &budget }
         };
         let ways = [
-            ("rules", with(usize::MAX, 1), StateSource::Rules),
-            ("triples, with transitions", with(usize::MAX, 1), StateSource::Triples),
-            ("triples, engine, threads: 1", with(1, 1), StateSource::Triples),
-            ("triples, engine, threads: 2", with(1, 2), StateSource::Triples),
+            ("rules", with(usize::MAX, 1), true),
+            ("triples, with transitions", with(usize::MAX, 1), false),
+            ("triples, engine, threads: 1", with(1, 1), false),
+            ("triples, engine, threads: 2", with(1, 2), false),
         ];
-        let states = decide(&ways[0].1, StateSource::Rules);
+        let states = decide(&ways[0].1, true);
         println!("{cells} cells: {states} states");
-        for (name, options, source) in ways {
+        for (name, checker, by_rules) in ways {
             group.bench_function(BenchmarkId::new(name, cells), |bencher| {
-                bencher.iter(|| assert_eq!(decide(&options, source), states));
+                bencher.iter(|| assert_eq!(decide(&checker, by_rules), states));
             });
         }
     }

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_interface::{Fairness, Options};
 use paramcheck_model::lower::{load, lower_property};
 use paramcheck_model::property::Property;
 use paramcheck_model::syntax::parser::parse_property;
@@ -11,9 +12,9 @@ use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{Net, NetTransitionId};
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{InstanceQuestions, InstanceRun, Options, RunRefusal, decide, violates};
+use paramcheck_verdict::instance::{InstanceRun, RunRefusal, check_ltl, violates};
 
 use super::support::{random, seeds};
 
@@ -26,15 +27,11 @@ fn property(system: &System, text: &str) -> Property {
 }
 
 /// A run that violates a property, if there is one.
-fn violation(system: &System, net: &Net, property: &Property, schedule: Schedule) -> Option<InstanceRun> {
-    let properties = std::slice::from_ref(property);
-    let questions = InstanceQuestions { name: "it", system, net, errors: &[], properties };
-    let options = Options { schedule, ..Options::default() };
-    let verdict = decide(&questions, true, &[], &options).verdicts.remove(0);
-    match verdict.answer().unwrap_or_else(|| panic!("{:?}", verdict.bug)).status.clone() {
+fn violation(system: &System, net: &Net, property: &Property, fairness: Fairness) -> Option<InstanceRun> {
+    match check_ltl(system, net, property, fairness, &Options::default(), &Budget::unlimited()).unwrap() {
         Status::Proved(_) => None,
         Status::Violated(run) => Some(run),
-        Status::Unknown(why) => panic!("{}: {why}", property.text),
+        Status::Unknown(why) => panic!("{}: {why:?}", property.text),
     }
 }
 
@@ -121,8 +118,8 @@ fn properties_of_random_instances_are_those_of_their_moments() {
                     for (formula, expected) in [(format!("G {atom}"), all), (format!("F {atom}"), some)] {
                         let property = property(&system, &format!("it = {formula}"));
                         let [any, weak, strong] =
-                            [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair]
-                                .map(|schedule| violation(&system, &net, &property, schedule).is_none());
+                            [Fairness::None, Fairness::Weak, Fairness::Strong]
+                                .map(|fairness| violation(&system, &net, &property, fairness).is_none());
                         assert_eq!(any, expected, "{context}: {formula}");
                         assert!(any <= weak && weak <= strong, "{context}: {formula}");
                         *if any { &mut held } else { &mut violated } += 1;
@@ -152,7 +149,7 @@ fn ring() -> (System, Net) {
 fn the_token_goes_round() {
     let (system, net) = ring();
     let holds = |formula: &str| {
-        violation(&system, &net, &property(&system, &format!("it = {formula}")), Schedule::Any).is_none()
+        violation(&system, &net, &property(&system, &format!("it = {formula}")), Fairness::None).is_none()
     };
     for formula in [
         "G !two",
@@ -178,12 +175,12 @@ fn the_token_goes_round() {
 fn a_forged_run_is_refused() {
     let (system, net) = ring();
     let wanted = property(&system, "it = F two");
-    let run = violation(&system, &net, &wanted, Schedule::Any).unwrap();
+    let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
     assert_eq!((run.loop_start, run.trace.steps.len()), (Some(0), 3));
     let judged = |property: &Property, change: &dyn Fn(&mut InstanceRun)| {
         let mut run = run.clone();
         change(&mut run);
-        violates(&system, &net, property, &run, Schedule::StronglyFair)
+        violates(&system, &net, property, &run, Fairness::Strong)
     };
     assert_eq!(judged(&wanted, &|_| {}), Ok(()));
     assert_eq!(judged(&property(&system, "it = F Node#1.busy"), &|_| {}), Err(RunRefusal::Satisfies));
@@ -203,7 +200,7 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
     let system = load(text).system.unwrap();
     let net = unfold(&system, &trees(&system, 2).next().unwrap());
     let wanted = property(&system, "it = F Cell#2.on");
-    let run = violation(&system, &net, &wanted, Schedule::Any).unwrap();
-    assert_eq!(violates(&system, &net, &wanted, &run, Schedule::WeaklyFair), Err(RunRefusal::Unfair));
-    assert_eq!(violation(&system, &net, &wanted, Schedule::WeaklyFair), None);
+    let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
+    assert_eq!(violates(&system, &net, &wanted, &run, Fairness::Weak), Err(RunRefusal::Unfair));
+    assert_eq!(violation(&system, &net, &wanted, Fairness::Weak), None);
 }

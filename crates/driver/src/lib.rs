@@ -6,6 +6,7 @@
 //! [`text`] prints the results. This crate knows no language, opens no file and prints nothing.
 
 mod check;
+mod declaration;
 pub mod editor;
 pub mod interpreter;
 mod load;
@@ -15,6 +16,7 @@ pub mod text;
 mod walk;
 
 pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, check, check_all};
+pub use declaration::Declaration;
 pub use load::{language_of, load, parse_parameter, require, validate};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};
 pub use select::{Problem, Request, Selected, property, select};

@@ -16,11 +16,8 @@ use paramcheck_interface::Language;
 /// All languages. The first is the default for a file whose extension no language claims.
 pub static ALL: &[&dyn Language] = &[
     &rewriting::Rewriting,
-
-    // &process::CCS,
-    // &process::CHOREOGRAPHY,
-
+    &process::CCS,
+    &process::CHOREOGRAPHY,
     // &labs::Labs,
-
-    // &rcheck::Rcheck,
+    &rcheck::Rcheck,
 ];

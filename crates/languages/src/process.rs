@@ -1,1 +1,88 @@
-//! process
+//! CCS processes and choreographies. Both are lowered to the same terms, so they share everything but their syntax.
+
+mod check;
+mod editor;
+mod emit;
+mod judge;
+mod model;
+mod semantics;
+
+use std::sync::Arc;
+
+use paramcheck_interface::editor::{Completion, Index};
+use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings, Template};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::verifiers::ENGINES;
+
+/// One of the two languages.
+pub(crate) struct Processes {
+    syntax: paramcheck_process::Language,
+    info: &'static Info,
+}
+
+const COMMON: Info =
+    Info { schedules: &[Schedule::Any, Schedule::RoundRobin], engines: &ENGINES, ..Info::EMPTY };
+
+/// CCS with the parallel operator of CSP.
+pub(crate) static CCS: Processes = Processes {
+    syntax: paramcheck_process::Language::Ccs,
+    info: &Info {
+        name: "ccs",
+        title: "CCS",
+        extensions: &["ccs"],
+        formats: emit::FORMATS.split_at(emit::FORMATS.len() - 1).0,
+        templates: &[Template {
+            name: "process",
+            help: "CCS processes that synchronize",
+            text: include_str!("../../../templates/process.ccs"),
+            parameters: &[],
+        }],
+        examples: &[Choice {
+            name: "2pc.ccs --fairness weak",
+            help: "Check a CCS model under weak fairness",
+        }],
+        ..COMMON
+    },
+};
+
+/// Choreographies.
+pub(crate) static CHOREOGRAPHY: Processes = Processes {
+    syntax: paramcheck_process::Language::Chor,
+    info: &Info {
+        name: "chor",
+        title: "choreographies",
+        extensions: &["chor"],
+        formats: emit::FORMATS,
+        templates: &[Template {
+            name: "choreography",
+            help: "A choreography of several peers",
+            text: include_str!("../../../templates/choreography.chor"),
+            parameters: &[],
+        }],
+        ..COMMON
+    },
+};
+
+impl Language for Processes {
+    fn info(&self) -> &'static Info {
+        self.info
+    }
+
+    fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded {
+        model::load(self, source, settings, budget)
+    }
+
+    fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
+        paramcheck_process::format::format(&source.text, self.syntax)
+    }
+
+    fn index(&self, source: &SourceFile) -> Index {
+        editor::index(self.syntax, source)
+    }
+
+    fn complete(&self, source: &SourceFile, offset: usize) -> Vec<Completion> {
+        editor::complete(self.syntax, source, offset)
+    }
+}

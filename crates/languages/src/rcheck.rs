@@ -1,1 +1,88 @@
-//! rcheck
+//! R-CHECK: reconfigurable communicating agents with LTL and LTOL properties.
+
+mod check;
+mod disabled;
+mod editor;
+mod emit;
+mod model;
+mod semantics;
+
+use std::sync::Arc;
+
+use paramcheck_interface::editor::{Completion, Index};
+use paramcheck_interface::{Choice, Info, Language, LanguageOption, Loaded, Settings, Template};
+use paramcheck_rcheck::format::{format, format_to_today};
+use paramcheck_rcheck::vocabulary::Syntax;
+use paramcheck_rcheck::{parser, published};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::verifiers::ENGINES;
+
+/// The language.
+pub(crate) struct Rcheck;
+
+static INFO: Info = Info {
+    name: "rcheck",
+    title: "R-CHECK",
+    extensions: &["rcp"],
+    options: &[
+        LanguageOption {
+            name: "as-rcheck",
+            help: "Use the precedence and semantics of the published R-CHECK tool",
+            values: &[],
+            is_for_formatting: false,
+        },
+        LanguageOption {
+            name: "to",
+            help: "Convert the article's syntax to that of the current tool",
+            values: &["today"],
+            is_for_formatting: true,
+        },
+    ],
+    engines: &ENGINES,
+    formats: emit::FORMATS,
+    templates: &[Template {
+        name: "team",
+        help: "R-CHECK agents that communicate on channels",
+        text: include_str!("../../../templates/agents.rcp"),
+        parameters: &[],
+    }],
+    examples: &[Choice { name: "lock.rcp -p 2", help: "Check the second SPEC of an R-CHECK model" }],
+    ..Info::EMPTY
+};
+
+fn parser_options(settings: &Settings) -> parser::Options {
+    parser::Options { as_rcheck: settings.flag("as-rcheck") }
+}
+
+impl Language for Rcheck {
+    fn info(&self) -> &'static Info {
+        &INFO
+    }
+
+    fn load(&self, source: Arc<SourceFile>, settings: &Settings, _: &Budget) -> Loaded {
+        model::load(source, settings)
+    }
+
+    fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>> {
+        match settings.option("to") {
+            Some(_) => format_to_today(&source.text, parser_options(settings)),
+            None => format(&source.text, parser_options(settings)),
+        }
+    }
+
+    fn format_warnings(&self, source: &SourceFile, settings: &Settings) -> Vec<Diagnostic> {
+        let file = parser::parse(&source.text, parser_options(settings)).file;
+        let is_current = settings.option("to").is_some() || file.syntax == Syntax::Today;
+        if is_current { published::refused(&file) } else { Vec::new() }
+    }
+
+    fn index(&self, source: &SourceFile) -> Index {
+        editor::index(source)
+    }
+
+    fn complete(&self, source: &SourceFile, offset: usize) -> Vec<Completion> {
+        editor::complete(source, offset)
+    }
+}

@@ -1,28 +1,31 @@
 //! From question to verdict: what an engine finds is rechecked here, and only then believed.
 //!
 //! [`decide`] answers a question about a rewriting system for every size: engine, recheck of its certificate,
-//! search of its candidate. [`process::decide`](fn@process::decide) answers the checks of one system of one
-//! size, a process or an instance, by this program and by other verifiers; [`labs::decide`](fn@labs::decide)
-//! those about agents of LAbS. [`crosscheck`] holds verdicts against exploration. A system and a question
+//! search of its candidate. [`process`], [`labs`], [`rcheck`] and [`instance`] decide the properties of concrete
+//! systems, with the built-in engines or with other [`verifiers`].
+//! [`crosscheck`] holds verdicts against exploration. A system and a question
 //! come in, a [`Status`] with its evidence goes out: *proved* a certificate that the independent checker has
 //! accepted (or MONA's word, where MONA alone was queried), *violated* a firing sequence that was replayed by
 //! the plain semantics, *unknown* the candidate and what was explored. Nothing is proved here, no file is
-//! read and no process started: a back end is what the caller hands in as a [`Verifier`](process::Verifier).
+//! read and no process started: other verifiers run on the host that the caller provides.
 //!
 //! [`live::decide`] answers about a live property for every size, in the same way.
 //!
 //! # Example
 //!
 //! ```
+//! use paramcheck_interface::Options;
+//! use paramcheck_process::semantics::check::Schedule;
 //! use paramcheck_process::{Language, load};
+//! use paramcheck_text::limits::Budget;
 //! use paramcheck_verdict::Status;
-//! use paramcheck_verdict::process::{Options, ProcessChecks, decide};
+//! use paramcheck_verdict::process::{ProcessChecker, ProcessChecks};
 //!
 //! let text = "A = a.b.A; system A | A; check order = always !(did b & can b); check ends = deadlock;";
 //! let system = load(text, Language::Ccs).system.expect("the process has a meaning");
-//! let subject = ProcessChecks { name: "two", system: &system, checks: &system.checks };
-//! let decision = decide(&subject, true, &[], &Options::default());
-//! let status = |check: usize| decision.verdicts[check].answer().map(|answer| &answer.status);
+//! let process = ProcessChecks { name: "two", system: &system, checks: &system.checks };
+//! let found = ProcessChecker::new(process, Schedule::Any, &Options::default(), &Budget::unlimited()).decide();
+//! let status = |check: usize| found.checks[check].status.as_ref().ok();
 //! // Two steps `b` in a row take place after a, a.
 //! assert!(matches!(status(0), Some(Status::Violated(run)) if run.steps.len() == 3));
 //! // Nothing ever stops.
@@ -35,6 +38,7 @@ pub mod export;
 #[cfg(feature = "wsks")]
 mod formulas;
 mod further_candidates;
+pub mod instance;
 pub mod labs;
 pub mod live;
 pub mod process;
@@ -307,4 +311,14 @@ pub struct Explored {
     pub instances: usize,
     /// How many states were visited.
     pub states: usize,
+}
+
+/// The same fairness assumption for the crate `temporal`.
+pub fn temporal_fairness(fairness: paramcheck_interface::Fairness) -> paramcheck_temporal::system::Fairness {
+    use paramcheck_temporal::system::Fairness;
+    match fairness {
+        paramcheck_interface::Fairness::None => Fairness::None,
+        paramcheck_interface::Fairness::Weak => Fairness::Weak,
+        paramcheck_interface::Fairness::Strong => Fairness::Strong,
+    }
 }

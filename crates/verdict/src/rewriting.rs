@@ -22,7 +22,6 @@ use paramcheck_process::semantics::check::Mismatch;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::further_candidates::{Origin, further_candidates};
-use super::process::RunRefusal;
 use super::recheck::{TraceError, recheck};
 use super::scout::Explorer;
 use super::shared::Decider;
@@ -93,25 +92,9 @@ pub enum InternalBug {
     /// A run of a process does not replay, and the rules find no other.
     #[error("{0}")]
     Run(Mismatch),
-    /// A run of an instance does not violate the property that it was found for.
-    #[error("the run that was found for `{property}` {reason}")]
-    Property {
-        /// The property in question.
-        property: String,
-        /// Why.
-        reason: RunRefusal,
-    },
     /// The proof of a check of a process is refuted by its recheck.
     #[error("the proof is refused: {0}")]
     Proof(String),
-    /// Two verifiers contradict each other about a system of one size.
-    #[error("{proved} says that it is proved, {violated} has a run that violates it")]
-    Conflict {
-        /// The verifier that claims a proof.
-        proved: String,
-        /// The verifier that has a run, which replays.
-        violated: String,
-    },
     /// The system has no instance: lowering should have refused it.
     #[error("the system has no instance")]
     NoInstance,

@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options as Reading;
@@ -12,7 +13,7 @@ use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Answer, Decision, NoAnswer, NoStart, Options, Proof, Run, decide};
+use paramcheck_verdict::rcheck::{Goal, Outcome, Proof, Run, decide};
 use serde_json::Value;
 
 #[path = "../../rcheck/tests/support/random.rs"]
@@ -22,20 +23,28 @@ fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system
 }
 
-fn options(fairness: Fairness) -> Options {
-    let budget = Budget::unlimited();
-    Options { fairness, max_states: 1_000_000, memory: None, deadlock: true, budget }
+/// The outcomes of all goals of a system.
+struct Decision {
+    answers: Vec<Outcome>,
+    deadlock: Outcome,
+    fault: Outcome,
+}
+
+fn within(system: &System, fairness: Fairness, max_states: usize) -> Result<Decision, Failure> {
+    let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, fairness));
+    let goals: Vec<Goal> = [Goal::Deadlock, Goal::Fault].into_iter().chain(specs).collect();
+    let options = Options { max_states: Some(max_states), ..Options::default() };
+    let mut answers = decide(system, &goals, &options, &Budget::unlimited())?;
+    assert!(answers.iter().all(|answer| answer.status.is_ok()), "{answers:?}");
+    Ok(Decision { deadlock: answers.remove(0), fault: answers.remove(0), answers })
 }
 
 fn decided(system: &System, fairness: Fairness) -> Decision {
-    let decision = decide(system, &options(fairness)).unwrap();
-    let all = decision.answers.iter().chain(&decision.deadlock).chain(&decision.fault);
-    all.for_each(|answer| assert_eq!(answer.bug, None));
-    decision
+    within(system, fairness, 1_000_000).unwrap()
 }
 
-fn word(answer: &Answer) -> &'static str {
-    match &answer.status {
+fn word(answer: &Outcome) -> &'static str {
+    match answer.status.as_ref().unwrap() {
         Status::Proved(_) => "holds",
         Status::Violated(_) => "violated",
         Status::Unknown(_) => "unknown",
@@ -53,7 +62,7 @@ fn every_known_answer_comes_out() {
             let text = std::fs::read_to_string(folder.join(file)).unwrap();
             let plain = decided(&system(&text, false).unwrap(), Fairness::None);
             let deadlocks = entry["deadlocks"].as_u64().unwrap();
-            let is_stuck = matches!(plain.deadlock.as_ref().unwrap().status, Status::Violated(_));
+            let is_stuck = word(&plain.deadlock) == "violated";
             assert_eq!(is_stuck, deadlocks > 0, "{file}");
             let fair = decided(&system(&text, false).unwrap(), Fairness::Weak);
             let theirs = system(&text, true).map(|system| decided(&system, Fairness::None));
@@ -85,18 +94,16 @@ fn evidence_about_random_systems_stands_up() {
     for (seed, text, as_rcheck) in plain.chain(sensitive) {
         let system = system(&text, as_rcheck).unwrap();
         for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
-            let options = Options { max_states: 3_000, ..options(fairness) };
-            let Ok(decision) = decide(&system, &options) else { continue };
+            let Ok(decision) = within(&system, fairness, 3_000) else { continue };
             for (answer, spec) in decision.answers.iter().zip(&system.specs) {
-                assert_eq!(answer.bug, None, "seed {seed}:\n{text}");
-                if let Status::Violated(found) = &answer.status {
+                if let Ok(Status::Violated(found)) = &answer.status {
                     assert_eq!(found.run.truth(&system, spec), Ok(Truth::False), "seed {seed}:\n{text}");
                     assert_eq!(found.run.starved(&system, fairness), None, "seed {seed}:\n{text}");
                     assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
                 }
                 violated += usize::from(word(answer) == "violated");
                 proved += usize::from(word(answer) == "holds");
-                let is_fault = decision.fault.as_ref().is_some_and(|fault| word(fault) == "violated");
+                let is_fault = word(&decision.fault) == "violated";
                 assert!(!is_fault || word(answer) != "holds", "seed {seed}:\n{text}");
             }
         }
@@ -121,7 +128,7 @@ fn a_large_property_of_few_states_is_not_checked_again() {
     let agent = "agent A local: x : bool init: !x repeat: {true} *! (false)()[x := !x]";
     let text = format!("{agent} system = {} SPEC exists k : A . G F k-x", instances.join(" || "));
     let decision = decided(&system(&text, false).unwrap(), Fairness::None);
-    assert!(matches!(decision.answers[0].status, Status::Proved(Proof::Searched)));
+    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Searched))));
 }
 
 #[test]
@@ -150,34 +157,36 @@ fn nothing_is_proved_of_a_model_with_an_error() {
     let decision = decided(&system, Fairness::None);
     let words: Vec<_> = decision.answers.iter().map(word).collect();
     assert_eq!(words, ["unknown", "violated", "unknown"]);
-    assert!(matches!(decision.answers[0].status, Status::Unknown(NoAnswer::Fault)));
-    let Some(Answer { status: Status::Violated(found), .. }) = decision.fault else { panic!() };
+    assert!(
+        matches!(&decision.answers[0].status, Ok(Status::Unknown(why)) if why.reason == Reason::RuntimeError)
+    );
+    let Ok(Status::Violated(found)) = decision.fault.status else { panic!() };
     assert_eq!((found.run.steps.len(), found.run.end), (2, End::Open));
     assert_eq!(found.fault.unwrap().message, "`n := 3` leaves the range 0..2");
 }
 
 #[test]
-fn what_can_be_no_error_is_not_looked_for() {
+fn a_proof_about_few_states_is_rechecked() {
     let system = one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", "SPEC G F one-n = 2");
-    let options = Options { deadlock: false, ..options(Fairness::None) };
-    let decision = decide(&system, &options).unwrap();
-    assert!(matches!(decision.answers[0].status, Status::Proved(Proof::Rechecked)));
-    assert!(decision.fault.is_none() && decision.deadlock.is_none());
+    let decision = decided(&system, Fairness::None);
+    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Rechecked))));
+    assert_eq!(word(&decision.fault), "holds");
 }
 
 #[test]
 fn limits_are_answers() {
     let system =
         one("n : int", "n = 0", "{true} c! (true)()[n := n + 1]", "SPEC G one-n >= 0; SPEC G one-n < 9");
-    let options = Options { max_states: 100, ..options(Fairness::None) };
-    let decision = decide(&system, &options).unwrap();
+    let decision = within(&system, Fairness::None, 100).unwrap();
     let words: Vec<_> = decision.answers.iter().map(word).collect();
     assert_eq!(words, ["unknown", "violated"]);
-    assert!(matches!(decision.answers[0].status, Status::Unknown(NoAnswer::States(100))));
+    assert!(
+        matches!(&decision.answers[0].status, Ok(Status::Unknown(why)) if *why == Unknown::state_limit(100))
+    );
 }
 
 #[test]
 fn without_initial_states_there_is_no_answer() {
     let system = one("n : 0..2", "n = 0 & n = 1", "{true} c! (true)()[]", "SPEC F false");
-    assert!(matches!(decide(&system, &options(Fairness::None)), Err(NoStart::NoInitialState)));
+    assert!(matches!(within(&system, Fairness::None, 100), Err(Failure::Input(_))));
 }

@@ -6,7 +6,7 @@ use paramcheck_process::semantics::bisimulation::are_bisimilar;
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::process::{Process, ProcessChecks};
+use paramcheck_verdict::process::ProcessChecks;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 

@@ -126,11 +126,12 @@ fn combine(results: impl Iterator<Item = Decided>) -> Decided {
     {
         let (name, proof, violation) = (&answer.property.name, &proof.engine, &violation.engine);
         let details = answers.iter().flat_map(|answer| &answer.details);
+        let details = details.map(|detail| format!("{}: {}", detail.key, detail.text));
         return Err(Bug {
             message: format!(
                 "the engines contradict each other: {proof} proves `{name}`, {violation} refutes it"
             ),
-            transcript: details.map(|detail| format!("{}: {}", detail.key, detail.text)).join("\n"),
+            transcript: details.chain(answers.iter().map(|answer| answer.transcript.clone())).join("\n"),
         });
     }
     let best = answers.iter().position(|answer| answer.verdict() != Verdict::Unknown).unwrap_or(0);

@@ -1,13 +1,15 @@
-//! This program's own answers about a process: from its triples, rechecked, or by its rules.
+//! The built-in engine for processes: a search of the triples with rechecks, or of the reference semantics.
 
 use std::cell::OnceCell;
 use std::time::{Duration, Instant};
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::process::NotEncoded;
+use paramcheck_emulation::process::{NotEncoded, encode};
+use paramcheck_interface::{Options, Unknown};
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::Goal;
-use paramcheck_process::semantics::check::{Finding, Mismatch, RunStep, Schedule, find};
+use paramcheck_process::semantics::check::{Execution, Finding, Mismatch, RunStep, Schedule, find};
+use paramcheck_process::semantics::explore::{explore, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::{Budget, Phase, Stop};
@@ -15,84 +17,24 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use super::inductive::{self, Fault};
 use super::offered::{ActionLabels, Unseen, never_offered};
 use super::state_space::{Search, StateSpace};
-use super::{Answer, Explored, NATIVE, NativeAnswers, NoAnswer, Options, ProcessProof, Subject};
+use super::{Checked, Explored, Findings, MAX_LTS_STATES, ProcessChecks, ProcessProof, unknown};
 use crate::{InternalBug, Status};
 
 mod safety;
 
-/// A process with rules of its own: what a [`ProcessChecker`] needs to know beside the triples.
-pub trait Process: Subject {
-    /// What is demanded by each check, in the labels of the triples.
-    fn goals(&self) -> Vec<Goal>;
-
-    /// All states by the rules, or `max_states` of them where there are more.
-    fn states(&self, max_states: usize, budget: &Budget) -> Lts;
-
-    /// The states that are reached by the rules when agents take turns, each with whose turn it is, or
-    /// `max_states` of them where there are more. The transitions are those of whoever has the turn, so that
-    /// any run is one in turn. `None` where there is nothing to explore.
-    fn states_in_turn(&self, max_states: usize, budget: &Budget) -> Option<Lts>;
-
-    /// Whether the triples are strongly bisimilar to the process by its rules, with termination and with who
-    /// takes part in each step. False also where that takes too much work to show: no more than `max_states`
-    /// states of one agent are looked at.
-    ///
-    /// # Errors
-    /// The budget ended.
-    fn is_faithful(&self, structure: &Structure, max_states: usize, budget: &Budget) -> Result<bool, Stop>;
-
-    /// Finds and replays a run by the rules that takes these steps and violates a check.
-    ///
-    /// # Errors
-    /// There is none, or none was found.
-    fn retrace(
-        &self,
-        goal: &Goal,
-        schedule: Schedule,
-        steps: &[RunStep],
-        loop_start: Option<usize>,
-        budget: &Budget,
-    ) -> Result<Self::Violation, Mismatch>;
-
-    /// Decides a check by the rules alone.
-    ///
-    /// # Errors
-    /// The budget ended; or a run found does not replay.
-    fn decide_by_rules(
-        &self,
-        goal: &Goal,
-        schedule: Schedule,
-        max_states: usize,
-        budget: &Budget,
-    ) -> Result<Outcome<Self::Violation>, Mismatch>;
-}
-
-/// What was found about a check.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome<V> {
-    /// It holds.
-    Holds,
-    /// This violates it.
-    Violated(V),
-    /// Not all states are known, and those that are do not violate it.
-    Unknown(Incomplete),
-}
-
-/// What the states of a process are found by.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StateSource {
-    /// Its triples, where there are not too many of them.
-    Triples,
-    /// Its rules: for what is held against answers that others give about triples.
-    Rules,
-}
-
-/// Answers the checks of a process.
-pub struct ProcessChecker<'a, P> {
-    process: &'a P,
-    options: &'a Options,
-    source: StateSource,
-    job: Option<Job<'a>>,
+/// The built-in engine for processes. With a cluster, its processes search for deadlock and `always` together.
+#[derive(Clone, Copy, Debug)]
+pub struct ProcessChecker<'a> {
+    /// The model and its checks.
+    pub process: ProcessChecks<'a>,
+    /// The order in which agents act.
+    pub schedule: Schedule,
+    /// The limits and resources.
+    pub options: Options<'a>,
+    /// The number of states above which `always` and deadlock are decided without storing transitions.
+    pub max_lts_states: usize,
+    /// Time and interruption.
+    pub budget: &'a Budget,
 }
 
 /// How many states a recheck may look at for each that was found, or may be found; and at least.
@@ -143,6 +85,21 @@ impl Known<'_> {
         self.search.as_ref().map_or_else(|| self.lts().states(), |(search, _)| search.states)
     }
 
+    fn explored(&self) -> Explored {
+        if let Some((Search { states, transitions, incomplete, .. }, _)) = self.search {
+            return Explored { states, transitions, deadlocks: None, incomplete };
+        }
+        let lts = self.lts();
+        let is_stuck = |&state: &u32| lts.transitions(state).is_empty() && !lts.is_terminated(state);
+        let deadlocks = lts.incomplete.is_none().then(|| (0..).take(lts.states()).filter(is_stuck).count());
+        Explored {
+            states: lts.states(),
+            transitions: lts.transition_count(),
+            deadlocks,
+            incomplete: lts.incomplete,
+        }
+    }
+
     /// Per check the actions of which it speaks and that no state offers, where all states are known.
     fn never_offered(&self, goals: &[Goal]) -> Vec<Vec<ActionLabels>> {
         match &self.search {
@@ -165,66 +122,93 @@ impl Known<'_> {
     }
 }
 
-type Answered<V> = Result<Status<ProcessProof, V, NoAnswer>, InternalBug>;
+type Answered = Result<Status<ProcessProof, Execution, Unknown>, InternalBug>;
 
-impl<'a, P: Process> ProcessChecker<'a, P> {
-    /// A checker that finds states from `source`.
-    pub fn new(process: &'a P, options: &'a Options, source: StateSource) -> Self {
-        ProcessChecker { process, options, source, job: None }
+impl<'a> ProcessChecker<'a> {
+    /// A checker with the default [`ProcessChecker::max_lts_states`].
+    pub fn new(
+        process: ProcessChecks<'a>,
+        schedule: Schedule,
+        options: &Options<'a>,
+        budget: &'a Budget,
+    ) -> Self {
+        ProcessChecker { process, schedule, options: *options, max_lts_states: MAX_LTS_STATES, budget }
     }
 
-    /// The same, together with the other processes of `job` where there is one.
-    #[must_use]
-    pub fn on(self, job: Option<Job<'a>>) -> Self {
-        ProcessChecker { job, ..self }
+    /// Explores the state space and decides the checks.
+    pub fn decide(&self) -> Findings {
+        match self.structure() {
+            Ok(structure) => self.decide_from(structure.as_ref()),
+            Err(incomplete) => {
+                let status = Ok(Status::Unknown(unknown(incomplete)));
+                let checked = Checked { status, never_offered: Vec::new(), is_alone: false };
+                let explored = Explored { incomplete: Some(incomplete), ..Explored::default() };
+                Findings { explored, checks: vec![checked; self.process.checks.len()] }
+            }
+        }
     }
 
-    /// Finds the states and answers the checks.
-    pub fn decide(&self) -> NativeAnswers<P::Violation> {
-        let begin = Instant::now();
-        let budget = &self.options.budget;
-        let goals = self.process.goals();
-        let agents = match self.process.agents(budget) {
-            Ok(agents) => agents,
-            Err(incomplete) => return self.nothing(goals.len(), incomplete),
-        };
-        let structure = match self.source {
-            StateSource::Rules => None,
-            StateSource::Triples => match self.process.structure(budget) {
-                Ok(structure) => Some(structure),
-                Err(NotEncoded::Stopped(stop)) => return self.nothing(goals.len(), stop.into()),
-                Err(NotEncoded::Triples | NotEncoded::Conditions) => None,
-            },
-        };
-        let known = match &structure {
-            Some(structure) => {
-                self.explore_together(structure, &goals).unwrap_or_else(|| self.explore(structure, &goals))
-            }
-            None => {
-                let states = self.process.states(self.options.max_states, budget);
-                let turns = if is_beyond(&states) { self.in_turn() } else { None };
-                Known::new(None, turns.map_or(Space::Rules(states), Space::Turns), None)
-            }
-        };
-        let lts = known.lts();
-        let (states, transitions, incomplete) = match &known.search {
-            Some((search, _)) => (search.states, search.transitions, search.incomplete),
-            None => (lts.states(), lts.transition_count(), lts.incomplete),
-        };
-        let is_complete = incomplete.is_none();
-        let explored =
-            Explored { states, transitions: Some(transitions), is_complete, elapsed: begin.elapsed() };
-        let never_offered = if is_complete { known.never_offered(&goals) } else { Vec::new() };
-        let alone =
-            (0..goals.len()).filter(|check| lts.states() > 0 && known.searched(*check).is_none()).collect();
-        NativeAnswers { agents, explored, answers: self.answers(&known, &goals), never_offered, alone }
+    /// Like [`ProcessChecker::decide`], with given triples, which are not trusted. Without any, the reference
+    /// semantics is explored.
+    pub fn decide_from(&self, structure: Option<&Structure>) -> Findings {
+        let goals: Vec<Goal> = self.process.checks.iter().map(|check| check.goal.clone()).collect();
+        let known = self.known(structure, &goals);
+        let explored = known.explored();
+        let mut never_offered =
+            explored.incomplete.map_or_else(|| known.never_offered(&goals), |_| Vec::new());
+        never_offered.resize(goals.len(), Vec::new());
+        let results = self.answers(&known, &goals).into_iter().zip(never_offered).enumerate();
+        let checks = results.map(|(check, (status, never_offered))| {
+            let is_alone = known.lts().states() > 0 && known.searched(check).is_none();
+            Checked { status, never_offered, is_alone }
+        });
+        Findings { explored, checks: checks.collect() }
+    }
+
+    /// Counts the states; under round-robin, each with whose turn it is.
+    pub fn count(&self) -> Explored {
+        if let Some(turns) = self.in_turn() {
+            return Known::new(None, Space::Turns(turns), None).explored();
+        }
+        match self.structure() {
+            Ok(structure) => self.known(structure.as_ref(), &[Goal::NoDeadlock]).explored(),
+            Err(incomplete) => Explored { incomplete: Some(incomplete), ..Explored::default() },
+        }
+    }
+
+    fn job(&self) -> Option<Job<'a>> {
+        self.options.cluster.map(Job::of)
+    }
+
+    /// The triples, unless there would be too many. If the budget is exhausted, the cluster is notified.
+    fn structure(&self) -> Result<Option<Structure>, Incomplete> {
+        let (system, budget) = (self.process.system, self.budget);
+        let structure =
+            with_interpreter(system, budget, |_| ()).and_then(|()| match encode(system, budget) {
+                Ok(structure) => Ok(Some(structure)),
+                Err(NotEncoded::Stopped(stop)) => Err(stop.into()),
+                Err(NotEncoded::Triples | NotEncoded::Conditions) => Ok(None),
+            });
+        if let (Some(job), Err(Incomplete::Stopped(stop))) = (self.job(), &structure) {
+            job.withdraw(*stop, budget);
+        }
+        structure
+    }
+
+    /// Explores as much as `goals` need.
+    fn known<'b>(&self, structure: Option<&'b Structure>, goals: &[Goal]) -> Known<'b> {
+        if let Some(structure) = structure {
+            return self.explore_together(structure, goals).unwrap_or_else(|| self.explore(structure, goals));
+        }
+        let states = explore(self.process.system, self.options.state_limit(), self.budget).lts;
+        let turns = if is_beyond(&states) { self.in_turn() } else { None };
+        Known::new(None, turns.map_or(Space::Rules(states), Space::Turns), None)
     }
 
     /// The states that are reached in turn, where turns are taken.
     fn in_turn(&self) -> Option<Lts> {
-        let Options { schedule, max_states, budget, .. } = self.options;
-        let is_wanted = *schedule == Schedule::RoundRobin;
-        is_wanted.then(|| self.process.states_in_turn(*max_states, budget)).flatten()
+        let is_wanted = self.schedule == Schedule::RoundRobin;
+        is_wanted.then(|| self.process.states_in_turn(self.options.state_limit(), self.budget)).flatten()
     }
 
     /// Whether turns are taken, and the rules show that a check then holds.
@@ -239,9 +223,9 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
     /// What is known from the states `turns` that are reached in turn, or from all, which are more than
     /// `limit`: in turn a state counts once for each turn, so that all may be few enough where those are not.
     fn turns_or_all<'b>(&self, structure: &'b Structure, turns: Lts, limit: usize) -> Known<'b> {
-        let Options { max_states, budget, .. } = self.options;
-        if is_beyond(&turns) && limit < *max_states {
-            let all = StateSpace::new(structure, *max_states, budget);
+        let (max_states, budget) = (self.options.state_limit(), self.budget);
+        if is_beyond(&turns) && limit < max_states {
+            let all = StateSpace::new(structure, max_states, budget);
             if all.lts.incomplete.is_none() {
                 return Known::new(Some(structure), Space::Triples(all), None);
             }
@@ -249,32 +233,17 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         Known::new(None, Space::Turns(turns), None)
     }
 
-    /// The answers where not even the first state is known.
-    fn nothing(&self, checks: usize, incomplete: Incomplete) -> NativeAnswers<P::Violation> {
-        if let (Some(job), Incomplete::Stopped(stop)) = (self.job, incomplete) {
-            job.withdraw(stop, &self.options.budget);
-        }
-        let unknown = |_| Ok(native(Status::Unknown(NoAnswer::Incomplete(incomplete)), None, Instant::now()));
-        NativeAnswers {
-            agents: Vec::new(),
-            explored: Explored::default(),
-            answers: (0..checks).map(unknown).collect(),
-            never_offered: Vec::new(),
-            alone: Vec::new(),
-        }
-    }
-
     /// Explores triples: few states with their transitions, which answers everything; more without them where
     /// that is enough.
     fn explore<'b>(&self, structure: &'b Structure, goals: &[Goal]) -> Known<'b> {
-        let Options { max_states, max_lts_states, budget, .. } = self.options;
-        let limit = *max_states.min(max_lts_states);
+        let (max_states, budget) = (self.options.state_limit(), self.budget);
+        let limit = max_states.min(self.max_lts_states);
         let mut space = StateSpace::new(structure, limit, budget);
         let turns = if is_beyond(&space.lts) { self.in_turn() } else { None };
         if let Some(turns) = turns {
             return self.turns_or_all(structure, turns, limit);
         }
-        if limit == *max_states || !is_beyond(&space.lts) {
+        if limit == max_states || !is_beyond(&space.lts) {
             return Known::new(Some(structure), Space::Triples(space), None);
         }
         let found = self.search(None, structure, goals);
@@ -283,7 +252,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         match found.as_ref().err().copied().or(budget.check().err()) {
             Some(stop) => space.lts.incomplete = Some(stop.into()),
             None if is_all => {}
-            None => space = StateSpace::new(structure, *max_states, budget),
+            None => space = StateSpace::new(structure, max_states, budget),
         }
         Known::new(Some(structure), Space::Triples(space), found.ok().flatten())
     }
@@ -291,20 +260,18 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
     /// Answers all checks. Where the budget ends on the way, the rest is answered from the states found, for
     /// a violation among them should not be lost: each check may take its share of a moment, unless it has
     /// taken as long already. What takes most memory, *eventually* and *ltl*, comes last.
-    fn answers(&self, known: &Known<'_>, goals: &[Goal]) -> Vec<Result<Answer<P::Violation>, InternalBug>> {
-        let budget = &self.options.budget;
-        let mut answers: Vec<Option<Result<_, _>>> = goals.iter().map(|_| None).collect();
+    fn answers(&self, known: &Known<'_>, goals: &[Goal]) -> Vec<Answered> {
+        let budget = self.budget;
+        let mut answers: Vec<Option<Answered>> = goals.iter().map(|_| None).collect();
         let mut late: Vec<(usize, Duration)> = Vec::new();
-        let names = self.process.checks();
-        let conclude = |check: usize, status: Status<_, _, _>, begin| {
-            status.record(&names[check], budget);
-            native(status, Some(P::steps), begin)
+        let conclude = |check: usize, status: Answered| {
+            Some(status.inspect(|status| status.record(&self.process.checks[check].name, budget)))
         };
         for check in 0..goals.len() {
             let begin = Instant::now();
             let status = budget.check().and_then(|()| self.answer(known, check, &goals[check], budget));
             match status {
-                Ok(status) => answers[check] = Some(status.map(|status| conclude(check, status, begin))),
+                Ok(status) => answers[check] = conclude(check, status),
                 Err(_) => late.push((check, begin.elapsed())),
             }
         }
@@ -325,9 +292,9 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
                 let incomplete =
                     known.searched(check).map_or(known.lts().incomplete, |(search, _)| search.incomplete);
                 let incomplete = incomplete.unwrap_or(Incomplete::Stopped(stop));
-                Ok(Status::Unknown(NoAnswer::Incomplete(incomplete)))
+                Ok(Status::Unknown(unknown(incomplete)))
             });
-            answers[check] = Some(status.map(|status| conclude(check, status, begin)));
+            answers[check] = conclude(check, status);
         }
         answers.into_iter().flatten().collect()
     }
@@ -339,18 +306,18 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         check: usize,
         goal: &Goal,
         budget: &Budget,
-    ) -> Result<Answered<P::Violation>, Stop> {
-        let schedule = self.options.schedule;
+    ) -> Result<Answered, Stop> {
+        let schedule = self.schedule;
         let (steps, loop_start) = match known.searched(check) {
             Some((_, Some(steps))) => (steps.clone(), None),
             Some((Search { incomplete: Some(incomplete), .. }, None)) => {
-                return Ok(Ok(Status::Unknown(NoAnswer::Incomplete(*incomplete))));
+                return Ok(Ok(Status::Unknown(unknown(*incomplete))));
             }
             Some((search, None)) => return self.proof(known, search.recheck, goal, budget),
             None => match find(known.lts(), goal, known.schedule(schedule), budget)? {
                 Finding::Violated(path) => (path.steps, path.loop_start),
                 Finding::Unknown(incomplete) => {
-                    return Ok(Ok(Status::Unknown(NoAnswer::Incomplete(incomplete))));
+                    return Ok(Ok(Status::Unknown(unknown(incomplete))));
                 }
                 Finding::Holds => {
                     let recheck = match (known.structure, &known.space) {
@@ -382,7 +349,7 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         recheck: Result<(), Fault>,
         goal: &Goal,
         budget: &Budget,
-    ) -> Result<Answered<P::Violation>, Stop> {
+    ) -> Result<Answered, Stop> {
         match recheck {
             Ok(()) => {}
             Err(Fault::Stopped(stop)) => return Ok(Ok(Status::Unknown(stop.into()))),
@@ -403,13 +370,8 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         })
     }
 
-    fn by_rules(
-        &self,
-        known: &Known<'_>,
-        goal: &Goal,
-        budget: &Budget,
-    ) -> Result<Answered<P::Violation>, Stop> {
-        let Options { schedule, max_states, .. } = *self.options;
+    fn by_rules(&self, known: &Known<'_>, goal: &Goal, budget: &Budget) -> Result<Answered, Stop> {
+        let (schedule, max_states) = (self.schedule, self.options.state_limit());
         // After a search in turn, all states may be far too many.
         if known.search.is_some() && self.holds_in_turn(known, goal, budget)? {
             return Ok(Ok(Status::Proved(ProcessProof::Explored)));
@@ -417,15 +379,15 @@ impl<'a, P: Process> ProcessChecker<'a, P> {
         // By the rules states may be different that are one by triples.
         let limit = max_states.saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
         match self.process.decide_by_rules(goal, schedule, limit, budget) {
-            Ok(Outcome::Holds) => Ok(Ok(Status::Proved(ProcessProof::Explored))),
-            Ok(Outcome::Violated(violation)) => Ok(Ok(Status::Violated(violation))),
-            Ok(Outcome::Unknown(incomplete)) => {
-                // What the user knows of is the limit that he gave.
+            Ok(Status::Proved(())) => Ok(Ok(Status::Proved(ProcessProof::Explored))),
+            Ok(Status::Violated(violation)) => Ok(Ok(Status::Violated(violation))),
+            Ok(Status::Unknown(incomplete)) => {
+                // Report the limit that the user set.
                 let incomplete = match incomplete {
                     Incomplete::States(_) => Incomplete::States(max_states),
                     other => other,
                 };
-                Ok(Ok(Status::Unknown(NoAnswer::Incomplete(incomplete))))
+                Ok(Ok(Status::Unknown(unknown(incomplete))))
             }
             Err(Mismatch::Stopped(stop)) => Err(stop),
             Err(mismatch) => Ok(Err(InternalBug::Run(mismatch))),
@@ -475,18 +437,4 @@ impl<'a> Known<'a> {
 /// Whether there are more states than were to be found.
 fn is_beyond(lts: &Lts) -> bool {
     matches!(lts.incomplete, Some(Incomplete::States(_)))
-}
-
-/// An answer of this program's own, for which work began at `begin`.
-fn native<V>(
-    status: Status<ProcessProof, V, NoAnswer>,
-    count: Option<fn(&V) -> usize>,
-    begin: Instant,
-) -> Answer<V> {
-    let steps = match &status {
-        Status::Violated(violation) => count.map(|count| count(violation)),
-        Status::Proved(_) | Status::Unknown(_) => None,
-    };
-    let (elapsed, transcript) = (begin.elapsed(), String::new());
-    Answer { verifier: NATIVE.to_owned(), status, steps, elapsed, memory: None, transcript }
 }

@@ -1,112 +1,86 @@
-//! Processes and choreographies, as subjects of verdicts.
+//! The checks of a process on its reference semantics, and their translation for other verifiers.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::process::{NotEncoded, encode};
+use paramcheck_emulation::process::encode;
+use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
-use paramcheck_emulation::replay::Replayed;
-use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::check::{self, Execution, Mismatch, RunStep, Schedule, retrace};
-use paramcheck_process::semantics::explore::{explore, explore_turns_with, explore_with, with_interpreter};
+use paramcheck_process::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::checker::{Outcome, Process, ProcessChecker, StateSource};
 use super::faithful::is_faithful;
-use super::{NativeAnswers, NoAnswer, Options, Subject};
+use super::not_encoded;
+use crate::Status;
+use crate::verifiers::{Reply, Unconfirmed, Verifier};
 
-/// Why a check in temporal logic is no question to other verifiers.
-const TEMPORAL: &str = "formulas of temporal logic are not written for other verifiers";
-
-/// The checks of a process or choreography.
+/// Some checks of a process or choreography.
 #[derive(Clone, Copy, Debug)]
 pub struct ProcessChecks<'a> {
-    /// The model's name.
+    /// The model's name, for comments in programs.
     pub name: &'a str,
     /// The model.
     pub system: &'a System,
-    /// The checks in question.
+    /// The checks.
     pub checks: &'a [Check],
 }
 
-impl Subject for ProcessChecks<'_> {
-    type Violation = Execution;
-
-    fn name(&self) -> &str {
-        self.name
+impl ProcessChecks<'_> {
+    /// Decides the checks with another verifier, one per call of the iterator.
+    pub fn ask(
+        self,
+        verifier: &Verifier<'_>,
+        schedule: Schedule,
+        budget: &Budget,
+    ) -> impl Iterator<Item = Reply<Execution>> {
+        let structure = encode(self.system, budget);
+        self.checks.iter().map(move |check| {
+            let structure = match &structure {
+                Ok(structure) => structure,
+                Err(why) => return Reply::unknown(not_encoded(*why)),
+            };
+            let Some(question) = &Question::of_check(check) else {
+                return Reply::unsupported("LTL properties are not written for other verifiers");
+            };
+            verifier.decide(&Program { model: self.name, structure, question, schedule }, budget, |run| {
+                let triples = run.steps.iter().filter_map(|id| structure.triples.get(*id));
+                let steps: Vec<RunStep> = triples
+                    .filter_map(|triple| {
+                        Some(RunStep { label: triple.label()?, agents: triple.agents.clone() })
+                    })
+                    .collect();
+                let found =
+                    self.retrace(&check.goal, schedule, &steps, run.loop_start, &budget.for_evidence());
+                found.map_err(|mismatch| match mismatch {
+                    Mismatch::Stopped(stop) => Unconfirmed::Stopped(stop),
+                    Mismatch::Wrong(why) => Unconfirmed::Wrong(why.to_owned()),
+                })
+            })
+        })
     }
 
-    fn checks(&self) -> Vec<String> {
-        self.checks.iter().map(|check| check.name.clone()).collect()
-    }
-
-    fn agents(&self, budget: &Budget) -> Result<Vec<String>, Incomplete> {
-        with_interpreter(self.system, budget, |interpreter| interpreter.agent_names())
-    }
-
-    fn structure(&self, budget: &Budget) -> Result<Structure, NotEncoded> {
-        encode(self.system, budget)
-    }
-
-    fn questions(&self) -> Vec<Result<Question, String>> {
-        let question = |check| Question::of_check(check).ok_or_else(|| TEMPORAL.to_owned());
-        self.checks.iter().map(question).collect()
-    }
-
-    fn confirm(
-        &self,
-        structure: &Structure,
-        check: usize,
-        run: &Replayed,
-        options: &Options,
-    ) -> Result<Execution, NoAnswer> {
-        let steps: Vec<RunStep> = run
-            .steps
-            .iter()
-            .filter_map(|id| structure.triples.get(*id))
-            .filter_map(|triple| Some(RunStep { label: triple.label()?, agents: triple.agents.clone() }))
-            .collect();
-        let goal = &self.checks[check].goal;
-        let budget = options.budget.for_evidence();
-        match self.retrace(goal, options.schedule, &steps, run.loop_start, &budget) {
-            Ok(execution) => Ok(execution),
-            Err(Mismatch::Stopped(stop)) => Err(stop.into()),
-            Err(mismatch) => Err(NoAnswer::NotReplayed(mismatch.to_string())),
-        }
-    }
-
-    fn steps(violation: &Execution) -> usize {
-        violation.steps.len()
-    }
-
-    fn decide_natively(
-        &self,
-        job: Option<Job<'_>>,
-        options: &Options,
-        source: StateSource,
-    ) -> NativeAnswers<Execution> {
-        ProcessChecker::new(self, options, source).on(job).decide()
-    }
-}
-
-impl Process for ProcessChecks<'_> {
-    fn goals(&self) -> Vec<Goal> {
-        self.checks.iter().map(|check| check.goal.clone()).collect()
-    }
-
-    fn states(&self, max_states: usize, budget: &Budget) -> Lts {
-        explore(self.system, max_states, budget).lts
-    }
-
-    fn states_in_turn(&self, max_states: usize, budget: &Budget) -> Option<Lts> {
+    /// Up to `max_states` of the states that are reachable under round-robin, each with whose turn it is. Every run
+    /// of the result respects the turns. Absent if there is no interpreter.
+    pub(super) fn states_in_turn(&self, max_states: usize, budget: &Budget) -> Option<Lts> {
         with_interpreter(self.system, budget, |interpreter| {
             explore_turns_with(interpreter, self.system, max_states, budget).lts
         })
         .ok()
     }
 
-    fn is_faithful(&self, structure: &Structure, max_states: usize, budget: &Budget) -> Result<bool, Stop> {
+    /// Whether the triples are strongly bisimilar to the process, including termination and the participants of each
+    /// step. Also false if that needs more than `max_states` states of one agent.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn is_faithful(
+        &self,
+        structure: &Structure,
+        max_states: usize,
+        budget: &Budget,
+    ) -> Result<bool, Stop> {
         let found = with_interpreter(self.system, budget, |interpreter| {
             is_faithful(structure, interpreter, max_states, budget)
         });
@@ -117,7 +91,8 @@ impl Process for ProcessChecks<'_> {
         }
     }
 
-    fn retrace(
+    /// Finds and replays a run of the reference semantics that takes these steps and violates `goal`.
+    pub(super) fn retrace(
         &self,
         goal: &Goal,
         schedule: Schedule,
@@ -132,21 +107,22 @@ impl Process for ProcessChecks<'_> {
         found.unwrap_or_else(|incomplete| Err(mismatch(incomplete)))
     }
 
-    fn decide_by_rules(
+    /// Decides `goal` on the reference semantics alone.
+    pub(super) fn decide_by_rules(
         &self,
         goal: &Goal,
         schedule: Schedule,
         max_states: usize,
         budget: &Budget,
-    ) -> Result<Outcome<Execution>, Mismatch> {
+    ) -> Result<Status<(), Execution, Incomplete>, Mismatch> {
         let found = with_interpreter(self.system, budget, |interpreter| {
             let space = explore_with(interpreter, self.system, max_states, budget);
             Ok(match check::decide(&space, goal, schedule, budget)? {
-                check::Outcome::Holds => Outcome::Holds,
-                check::Outcome::Unknown(incomplete) => Outcome::Unknown(incomplete),
+                check::Outcome::Holds => Status::Proved(()),
+                check::Outcome::Unknown(incomplete) => Status::Unknown(incomplete),
                 check::Outcome::Violated(run) => {
                     let evidence = check::replay(interpreter, goal, schedule, &run)?;
-                    Outcome::Violated(Execution::new(interpreter, &run, &evidence))
+                    Status::Violated(Execution::new(interpreter, &run, &evidence))
                 }
             })
         });
@@ -154,8 +130,7 @@ impl Process for ProcessChecks<'_> {
     }
 }
 
-/// Why a run can't be replayed where there is no interpreter. (There are agents that can be named, so they
-/// are not too many.)
+/// The reason why a run cannot be replayed if there is no interpreter.
 fn mismatch(incomplete: Incomplete) -> Mismatch {
     match incomplete {
         Incomplete::Stopped(stop) => Mismatch::Stopped(stop),

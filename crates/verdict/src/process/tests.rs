@@ -1,21 +1,22 @@
 //! The road to verdicts about processes: faults in triples and in sets of states are found, and large models
 //! answered.
 
-use super::inductive::{Fault, check_lts, check_set};
-use super::*;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::packed::{Packed, PackedSystem};
-use paramcheck_emulation::question::{Condition, Demand};
-use paramcheck_emulation::states;
+use paramcheck_emulation::process::encode;
+use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{Action, TripleId};
-use paramcheck_nets::explore::cluster::simulate;
+use paramcheck_emulation::{Structure, states};
+use paramcheck_interface::Options;
+use paramcheck_nets::explore::cluster::{Cluster, Job, simulate};
 use paramcheck_nets::explore::system::TransitionSystem;
 use paramcheck_process::Language::Ccs;
-use paramcheck_process::model::{Goal, System};
-use paramcheck_process::semantics::check::{Execution, Mismatch, RunStep};
-use paramcheck_process::semantics::lts::Lts;
+use paramcheck_process::model::System;
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::inductive::{Fault, check_lts, check_set};
+use super::*;
 
 mod together;
 
@@ -38,107 +39,51 @@ fn scheduler(cells: usize) -> String {
     text + &format!("system (S1 | {}) \\ {{{}}};\n", others.join(" | "), tokens.join(", "))
 }
 
-/// A process whose triples are changed.
-struct Faulty<'a> {
-    process: ProcessChecks<'a>,
-    change: fn(&mut Structure),
+/// The configuration of a [`ProcessChecker`].
+#[derive(Clone)]
+pub(super) struct Setup {
+    pub(super) schedule: Schedule,
+    pub(super) max_states: usize,
+    pub(super) max_lts_states: usize,
+    pub(super) threads: usize,
+    pub(super) memory: Option<u64>,
+    pub(super) budget: Budget,
+    /// A fault that is injected into the triples.
+    pub(super) change: Option<fn(&mut Structure)>,
 }
 
-impl Subject for Faulty<'_> {
-    type Violation = Execution;
-
-    fn name(&self) -> &str {
-        self.process.name()
-    }
-
-    fn checks(&self) -> Vec<String> {
-        self.process.checks()
-    }
-
-    fn agents(&self, budget: &Budget) -> Result<Vec<String>, Incomplete> {
-        self.process.agents(budget)
-    }
-
-    fn structure(&self, budget: &Budget) -> Result<Structure, NotEncoded> {
-        let mut structure = self.process.structure(budget)?;
-        (self.change)(&mut structure);
-        Ok(structure)
-    }
-
-    fn questions(&self) -> Vec<Result<Question, String>> {
-        self.process.questions()
-    }
-
-    fn confirm(
-        &self,
-        structure: &Structure,
-        check: usize,
-        run: &Replayed,
-        options: &Options,
-    ) -> Result<Execution, NoAnswer> {
-        self.process.confirm(structure, check, run, options)
-    }
-
-    fn steps(violation: &Execution) -> usize {
-        ProcessChecks::steps(violation)
-    }
-
-    fn decide_natively(
-        &self,
-        job: Option<Job<'_>>,
-        options: &Options,
-        source: StateSource,
-    ) -> NativeAnswers<Execution> {
-        ProcessChecker::new(self, options, source).on(job).decide()
+impl Default for Setup {
+    fn default() -> Self {
+        Setup {
+            schedule: Schedule::Any,
+            max_states: 1_000_000,
+            max_lts_states: MAX_LTS_STATES,
+            threads: 1,
+            memory: None,
+            budget: Budget::unlimited(),
+            change: None,
+        }
     }
 }
 
-impl Process for Faulty<'_> {
-    fn goals(&self) -> Vec<Goal> {
-        self.process.goals()
-    }
-
-    fn states(&self, max_states: usize, budget: &Budget) -> Lts {
-        self.process.states(max_states, budget)
-    }
-
-    fn states_in_turn(&self, max_states: usize, budget: &Budget) -> Option<Lts> {
-        self.process.states_in_turn(max_states, budget)
-    }
-
-    fn is_faithful(&self, structure: &Structure, max_states: usize, budget: &Budget) -> Result<bool, Stop> {
-        self.process.is_faithful(structure, max_states, budget)
-    }
-
-    fn retrace(
-        &self,
-        goal: &Goal,
-        schedule: Schedule,
-        steps: &[RunStep],
-        loop_start: Option<usize>,
-        budget: &Budget,
-    ) -> Result<Execution, Mismatch> {
-        self.process.retrace(goal, schedule, steps, loop_start, budget)
-    }
-
-    fn decide_by_rules(
-        &self,
-        goal: &Goal,
-        schedule: Schedule,
-        max_states: usize,
-        budget: &Budget,
-    ) -> Result<Outcome<Execution>, Mismatch> {
-        self.process.decide_by_rules(goal, schedule, max_states, budget)
-    }
-}
-
-/// What is decided about the only check of a text whose triples are changed, by each way to find the states.
-fn with_fault(text: &str, change: fn(&mut Structure)) -> [CheckVerdict<Execution>; 2] {
+pub(super) fn decide(cluster: Option<&dyn Cluster>, text: &str, setup: &Setup) -> Findings {
     let system = load(text);
-    let process = ProcessChecks { name: "faulty", system: &system, checks: &system.checks };
+    let Setup { schedule, max_states, max_lts_states, threads, memory, ref budget, change } = *setup;
+    let process = ProcessChecks { name: "text", system: &system, checks: &system.checks };
+    let options = Options { max_states: Some(max_states), threads, memory, cluster, ..Options::default() };
+    let checker = ProcessChecker { process, schedule, options, max_lts_states, budget };
+    let Some(change) = change else { return checker.decide() };
+    let mut structure = encode(&system, budget).unwrap();
+    change(&mut structure);
+    checker.decide_from(Some(&structure))
+}
+
+/// The result for the only check of a text whose triples are changed, by each way to find the states.
+fn with_fault(text: &str, change: fn(&mut Structure)) -> [Checked; 2] {
     [MAX_LTS_STATES, 1].map(|max_lts_states| {
-        let options = Options { max_lts_states, ..Options::default() };
-        decide(&Faulty { process, change }, true, &[], &options).verdicts.remove(0)
+        decide(None, text, &Setup { max_lts_states, change: Some(change), ..Setup::default() })
+            .checks
+            .remove(0)
     })
 }
 
@@ -160,8 +105,7 @@ fn a_wrong_triple_is_found() {
             structure.triples[id].parts = vec![a];
         }
     }) {
-        assert!(matches!(verdict.bug, Some(InternalBug::Proof(_))), "{:?}", verdict.bug);
-        assert!(verdict.answer().is_none());
+        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
     }
     // It goes back to where it was, so the agent never comes to `b`.
     for verdict in with_fault(NEVER_B, |structure| {
@@ -170,7 +114,7 @@ fn a_wrong_triple_is_found() {
         let exit = start.unwrap().exit.clone();
         structure.triples[first].exit = exit;
     }) {
-        assert!(matches!(verdict.bug, Some(InternalBug::Proof(_))), "{:?}", verdict.bug);
+        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
     }
 }
 
@@ -183,12 +127,11 @@ fn a_dropped_triple_is_found() {
         structure.triples = kept.map(|(_, triple)| triple.clone()).collect::<IndexVec<_, _>>();
     };
     for verdict in with_fault(NEVER_B, drop_b) {
-        assert!(matches!(verdict.bug, Some(InternalBug::Proof(_))), "{:?}", verdict.bug);
+        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
     }
     // Where the verdict is right all the same, the rules have given it.
     for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can c);", drop_b) {
-        assert_eq!(verdict.bug, None);
-        assert!(matches!(verdict.answer().unwrap().status, Status::Proved(ProcessProof::Explored)));
+        assert!(matches!(verdict.status.unwrap(), Status::Proved(ProcessProof::Explored)));
     }
 }
 
@@ -196,8 +139,7 @@ fn a_dropped_triple_is_found() {
 fn a_dropped_state_is_found() {
     let budget = Budget::unlimited();
     let system = load(&(scheduler(4) + "check one = always !(did a1 & can a1);"));
-    let process = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
-    let structure = process.structure(&budget).unwrap();
+    let structure = encode(&system, &budget).unwrap();
     let Some(Demand::Never(condition)) = Question::demand_of(&system.checks[0].goal) else {
         panic!("it is one")
     };
@@ -248,73 +190,60 @@ const OF_ALL_KINDS: &str =
 
 #[test]
 fn several_processes_decide_as_one_does() {
-    let system = load(&(scheduler(5) + OF_ALL_KINDS));
-    let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+    let text = scheduler(5) + OF_ALL_KINDS;
     for max_lts_states in [10, MAX_LTS_STATES] {
-        let answers = |job: Option<Job<'_>>| {
-            let found =
-                decide_on(job, &subject, true, &[], &Options { max_lts_states, ..Options::default() });
-            assert!(job.is_none() || found.alone == [3]);
-            assert_eq!(found.verdicts[4].never_offered.len(), 1);
-            let verdicts =
-                found.verdicts.iter().map(|one| (&one.answer().unwrap().status, &one.never_offered));
-            let Explored { states, transitions, .. } = found.explored.unwrap();
-            format!("{states} {transitions:?} {:?}", verdicts.collect::<Vec<_>>())
+        let answers = |cluster: Option<&dyn Cluster>| {
+            let found = decide(cluster, &text, &Setup { max_lts_states, ..Setup::default() });
+            let alone: Vec<bool> = found.checks.iter().map(|checked| checked.is_alone).collect();
+            assert!(cluster.is_none() || alone == [false, false, false, true, false]);
+            assert_eq!(found.checks[4].never_offered.len(), 1);
+            let verdicts = found.checks.iter().map(|it| (it.status.as_ref().unwrap(), &it.never_offered));
+            let Explored { states, transitions, .. } = found.explored;
+            format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
         };
-        assert_eq!(simulate(3, 2, |cluster| answers(Some(Job::of(cluster)))), vec![answers(None); 3]);
+        assert_eq!(simulate(3, 2, |cluster| answers(Some(cluster))), vec![answers(None); 3]);
     }
 }
 
 #[test]
 fn nothing_is_decided_once_a_process_has_ended() {
-    let system = load(&(scheduler(3) + OF_ALL_KINDS));
-    let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+    let text = scheduler(3) + OF_ALL_KINDS;
     for stop in [Stop::Lost, Stop::Memory] {
         simulate(2, 1, |cluster| {
-            let options = Options::default();
+            let setup = Setup::default();
             match (cluster.shape().process, stop) {
                 (0, _) => {}
                 (_, Stop::Lost) => return,
-                _ => options.budget.switch.stop(stop),
+                _ => setup.budget.switch.stop(stop),
             }
-            for verdict in decide_on(Some(Job::of(cluster)), &subject, true, &[], &options).verdicts {
-                let status = &verdict.answer().unwrap().status;
-                assert!(matches!(status, Status::Unknown(why) if *why == stop.into()), "{status:?}");
+            for Checked { status, .. } in decide(Some(cluster), &text, &setup).checks {
+                assert!(matches!(&status, Ok(Status::Unknown(why)) if *why == stop.into()), "{status:?}");
             }
         });
     }
 }
 
-/// The engine answers where the labelled transition system may not be made.
 #[test]
 fn large_models_are_answered_without_transitions() {
-    let checks = "check order = always !(did a1 & can a1);\ncheck deadlock;\ncheck none = always !did b3;\n";
-    let system = load(&(scheduler(8) + checks));
-    let subject = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
+    let text = scheduler(8)
+        + "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;";
     let with = |max_lts_states, threads| {
-        let options = Options { max_lts_states, threads, ..Options::default() };
-        decide(&subject, true, &[], &options)
+        let found = decide(None, &text, &Setup { max_lts_states, threads, ..Setup::default() });
+        let lengths = found.checks.into_iter().map(|checked| length(checked.status.unwrap()));
+        (Explored { deadlocks: None, ..found.explored }, lengths.collect::<Vec<_>>())
     };
     let small = with(MAX_LTS_STATES, 1);
-    let explored = small.explored.unwrap();
-    assert!(explored.is_complete && explored.states > 1_000, "{explored:?}");
-    for threads in [1, 2] {
-        let large = with(100, threads);
-        let found = large.explored.unwrap();
-        assert_eq!(
-            (found.states, found.transitions, found.is_complete),
-            (explored.states, explored.transitions, true)
-        );
-        for (one, other) in small.verdicts.iter().zip(&large.verdicts) {
-            assert_eq!((&one.bug, &other.bug), (&None, &None));
-            match (&one.answer().unwrap().status, &other.answer().unwrap().status) {
-                (Status::Proved(_), Status::Proved(_)) => assert_ne!(one.check, "none"),
-                (Status::Violated(run), Status::Violated(other)) => {
-                    assert_eq!((one.check.as_str(), run.steps.len()), ("none", other.steps.len()));
-                }
-                (one, other) => panic!("{one:?} {other:?}"),
-            }
-        }
+    assert!(small.0.incomplete.is_none() && small.0.states > 1_000, "{small:?}");
+    assert!(matches!(small.1[..], [None, None, Some(_)]), "{small:?}");
+    assert_eq!([with(100, 1), with(100, 2)], [small.clone(), small]);
+}
+
+/// The length of a counterexample; absent for a proof.
+fn length(status: Status<ProcessProof, Execution, Unknown>) -> Option<usize> {
+    match status {
+        Status::Violated(run) => Some(run.steps.len()),
+        Status::Proved(_) => None,
+        Status::Unknown(reason) => panic!("{reason:?}"),
     }
 }
 
@@ -324,16 +253,16 @@ fn turns_are_taken_while_exploring() {
     let text = include_str!("../../../../tests/cases/found/round-robin-once.ccs");
     let with = |text: &str, max_states, max_lts_states| {
         let schedule = Schedule::RoundRobin;
-        decided(text, Options { max_states, max_lts_states, schedule, ..Options::default() })
+        decided(text, Setup { max_states, max_lts_states, schedule, ..Setup::default() })
     };
     let (verdict, transitions) = with(text, 1_000, 500);
-    let Status::Violated(run) = &verdict.answers[0].status else { panic!("{verdict:?}") };
+    let Status::Violated(run) = &verdict else { panic!("{verdict:?}") };
     assert_eq!((run.steps.len(), transitions), (20, 20));
     let stays = text.replace("always !did a19", "always (!terminated | did a19)");
     let (verdict, _) = with(&stays, 1_000, 1_000);
-    assert!(matches!(verdict.answers[0].status, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
     let (verdict, _) = with(&stays, 20, 20);
-    assert!(matches!(verdict.answers[0].status, Status::Unknown(_)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Unknown(_)), "{verdict:?}");
 }
 
 /// However the states are found, round-robin has the same answers.
@@ -347,12 +276,8 @@ fn round_robin_has_one_answer_however_states_are_found() {
         let ways = [(MAX_LTS_STATES, 1_000_000), (1, 1_000_000), (1, 330), (330, 330)];
         let found = ways.map(|(max_lts_states, max_states)| {
             let schedule = Schedule::RoundRobin;
-            let options = Options { max_states, max_lts_states, schedule, ..Options::default() };
-            match decided(&text, options).0.answers.remove(0).status {
-                Status::Violated(run) => Some(run.steps.len()),
-                Status::Proved(_) => None,
-                Status::Unknown(reason) => panic!("{goal}: {reason:?}"),
-            }
+            let options = Setup { max_states, max_lts_states, schedule, ..Setup::default() };
+            length(decided(&text, options).0)
         });
         assert!(found.iter().all(|one| *one == found[0]), "{goal}: {found:?}");
         kinds[usize::from(found[0].is_some())] += 1;
@@ -366,7 +291,7 @@ fn triples_are_compared_agent_by_agent() {
     let budget = Budget::unlimited();
     let system = load(&scheduler(60));
     let process = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
-    let mut structure = process.structure(&budget).unwrap();
+    let mut structure = encode(&system, &budget).unwrap();
     assert_eq!(process.is_faithful(&structure, 10, &budget), Ok(true));
     assert_eq!(process.is_faithful(&structure, 2, &budget), Ok(false), "too few to compare");
     let last = TripleId::new(structure.triples.len() - 1);
@@ -375,28 +300,26 @@ fn triples_are_compared_agent_by_agent() {
 }
 
 /// What is decided about the only check of a text with these options, and how many transitions were seen.
-fn decided(text: &str, options: Options) -> (CheckVerdict<Execution>, usize) {
-    let system = load(text);
-    let process = ProcessChecks { name: "text", system: &system, checks: &system.checks };
-    let mut decision = decide(&process, true, &[], &options);
-    (decision.verdicts.remove(0), decision.explored.unwrap().transitions.unwrap())
+fn decided(text: &str, setup: Setup) -> (Status<ProcessProof, Execution, Unknown>, usize) {
+    let mut found = decide(None, text, &setup);
+    (found.checks.remove(0).status.unwrap(), found.explored.transitions)
 }
 
 #[test]
 fn an_agent_alone_may_be_larger_than_the_whole() {
     // The first agent alone has 2^24 states, the whole has 301.
     let text = "P = c.P; system ((a.0) ^ 24; P) |[a]| (a.a.0); check far = always !(can c & can a);";
-    let (verdict, _) = decided(text, Options::default());
-    assert!(matches!(verdict.answers[0].status, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
+    let (verdict, _) = decided(text, Setup::default());
+    assert!(matches!(verdict, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
 }
 
 #[test]
 fn a_limit_on_states_limits_work() {
     // The first state has thousands of successors, and so have these.
     let text = "P = a.b.P; Q = 'a.c.Q; system P ^ 128 | Q; check deadlock;";
-    let options = Options { max_states: 20_001, ..Options::default() };
+    let options = Setup { max_states: 20_001, ..Setup::default() };
     let (verdict, transitions) = decided(text, options);
-    assert!(matches!(verdict.answers[0].status, Status::Unknown(_)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Unknown(_)), "{verdict:?}");
     assert!(transitions < 2_000_000, "{transitions}");
 }
 
@@ -404,7 +327,7 @@ fn a_limit_on_states_limits_work() {
 fn a_recheck_by_the_rules_may_need_more_states() {
     // By the rules `0` and `0 \\ {c}` are two.
     let text = "system b.0 + (a.0) \\ {c}; check deadlock;";
-    let options = Options { max_states: 2, ..Options::default() };
+    let options = Setup { max_states: 2, ..Setup::default() };
     let (verdict, _) = decided(text, options);
-    assert!(matches!(verdict.answers[0].status, Status::Proved(_)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Proved(_)), "{verdict:?}");
 }

@@ -9,41 +9,47 @@ use paramcheck_rcheck::dialect::{Translation, fault_warning, translate};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_temporal::check::{Answer as Found, Options as Search};
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
 
-use super::{Answer, Decider, Options, Status};
+use super::{Decider, Goal, Outcome, Status};
 
 /// The maximum number of states in the second check of a property.
 const MAX_STATES: usize = 20_000;
 
 impl Decider<'_> {
-    /// The warnings for these answers to the properties and to the search for a fault.
-    pub(super) fn dialect_warnings(self, answers: &[Answer], fault: Option<&Answer>) -> Vec<Diagnostic> {
-        let mut warnings = Vec::new();
-        if let Some(Status::Violated(violation)) = fault.map(|fault| &fault.status) {
-            warnings.extend(violation.fault.as_ref().and_then(fault_warning));
+    /// Adds the warning, if there is one, to the outcome of each goal.
+    pub(super) fn add_dialect_warnings(self, goals: &[Goal], outcomes: &mut [Outcome]) {
+        let mut decided = Vec::new();
+        for (goal, Outcome { status, warning, .. }) in goals.iter().zip(outcomes) {
+            match (*goal, &*status) {
+                (Goal::Fault, Ok(Status::Violated(found))) => {
+                    *warning = found.fault.as_ref().and_then(fault_warning);
+                }
+                (Goal::Spec(position, fairness), Ok(ours @ (Status::Proved(_) | Status::Violated(_)))) => {
+                    let found = affected(self.system, &self.system.specs[position]);
+                    let ours = matches!(ours, Status::Proved(_));
+                    decided.extend(found.map(|translation| (translation, fairness, ours, warning)));
+                }
+                _ => {}
+            }
         }
-        let decided =
-            self.system.specs.iter().zip(answers).filter_map(|(spec, answer)| match answer.status {
-                Status::Unknown(_) => None,
-                _ => Some((affected(self.system, spec)?, matches!(answer.status, Status::Proved(_)))),
-            });
-        let decided: Vec<(Translation, bool)> = decided.collect();
         if decided.is_empty() {
-            return warnings;
+            return;
         }
         let mut engine = self.engine;
         let mut reducer = Reducer::new(&engine);
-        for (translation, ours) in &decided {
-            let theirs = holds(&mut engine, &mut reducer, &translation.spec, self.options);
-            warnings.extend((theirs != Some(*ours)).then(|| translation.warning(theirs.is_some())));
+        let max_states = self.limits.max_states.min(MAX_STATES);
+        for (translation, fairness, ours, warning) in &mut decided {
+            let search = Search { fairness: *fairness, max_states, ..self.limits };
+            let theirs = holds(&mut engine, &mut reducer, &translation.spec, &search, self.budget);
+            **warning = (theirs != Some(*ours)).then(|| translation.warning(theirs.is_some()));
         }
-        warnings
     }
 }
 
-/// The warnings for a system that only other verifiers check.
-pub(super) fn unchecked(system: &System) -> Vec<Diagnostic> {
-    system.specs.iter().filter_map(|spec| Some(affected(system, spec)?.warning(false))).collect()
+/// The warning for a property that only another verifier checks.
+pub fn unchecked_warning(system: &System, spec: &Spec) -> Option<Diagnostic> {
+    Some(affected(system, spec)?.warning(false))
 }
 
 /// The translation of a property, if it may mean something else in the published engine.
@@ -56,13 +62,12 @@ fn holds<'a>(
     engine: &mut Engine<'a>,
     reducer: &mut Reducer<'a>,
     spec: &'a Spec,
-    options: &Options,
+    search: &Search,
+    budget: &Budget,
 ) -> Option<bool> {
     let question = Question::new(engine, &spec.formula, &spec.observations);
-    let max_states = options.max_states.min(MAX_STATES);
-    let search = Search { fairness: options.fairness, max_states, memory: options.memory };
     let mut checked = Checked { engine, question: &question };
-    match reducer.check(&mut checked, &spec.formula, &search, &options.budget) {
+    match reducer.check(&mut checked, &spec.formula, search, budget) {
         _ if question.is_undefined() => None,
         Found::Holds => Some(true),
         Found::Violated(_) => Some(false),

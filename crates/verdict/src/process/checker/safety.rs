@@ -10,10 +10,10 @@ use paramcheck_process::semantics::check::{Finding, Schedule, find};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::Stop;
 
-use super::{Fault, Known, Options, Process, ProcessChecker, Space, Unseen};
+use super::{Fault, Known, ProcessChecker, Space, Unseen};
 use crate::process::state_space::{Search, StateSpace, Work};
 
-impl<P: Process> ProcessChecker<'_, P> {
+impl ProcessChecker<'_> {
     /// What the engine finds, and for which checks; `None` where it can search for none.
     pub(super) fn search(
         &self,
@@ -21,7 +21,10 @@ impl<P: Process> ProcessChecker<'_, P> {
         structure: &Structure,
         goals: &[Goal],
     ) -> Result<Option<(Search, Vec<usize>)>, Stop> {
-        let Options { schedule, max_states, threads, memory, ref budget, .. } = *self.options;
+        let ProcessChecker { schedule, options, budget, .. } = *self;
+        let (max_states, threads) = (options.state_limit(), options.threads);
+        // On one machine, the caller watches the memory of the whole process.
+        let memory = options.cluster.and(options.memory).and_then(|bytes| usize::try_from(bytes).ok());
         let never = |(check, goal)| match Question::demand_of(goal) {
             Some(Demand::Never(condition)) => Some((check, condition)),
             _ => None,
@@ -52,10 +55,11 @@ impl<P: Process> ProcessChecker<'_, P> {
 
     /// Explores with the other processes; `None` where there are none, or no check that they can share.
     pub(super) fn explore_together<'b>(&self, structure: &'b Structure, goals: &[Goal]) -> Option<Known<'b>> {
-        let Options { schedule, max_states, max_lts_states, ref budget, .. } = *self.options;
+        let ProcessChecker { schedule, max_lts_states, budget, .. } = *self;
+        let max_states = self.options.state_limit();
         let triples = |limit| Space::Triples(StateSpace::new(structure, limit, budget));
         let empty = |incomplete| Space::Triples(StateSpace::empty(structure, Some(incomplete)));
-        let (mut found, searched) = match self.search(Some(self.job?), structure, goals) {
+        let (mut found, searched) = match self.search(Some(self.job()?), structure, goals) {
             Ok(found) => found?,
             Err(stop) => return Some(Known::new(Some(structure), empty(stop.into()), None)),
         };

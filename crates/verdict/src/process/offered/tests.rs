@@ -1,7 +1,9 @@
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, show};
+use paramcheck_text::limits::Budget;
 
-use crate::process::{MAX_LTS_STATES, Options, ProcessChecks, StateSource, Subject, decide};
+use crate::process::tests::{Setup, decide};
+use crate::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
 
 /// Per check the actions that no state offers, found in each way.
 fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
@@ -14,14 +16,14 @@ fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
     // With one state kept the engine explores.
     for max_lts_states in [MAX_LTS_STATES, 1] {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {
-            let options = Options { max_lts_states, schedule, ..Options::default() };
-            let verdicts = decide(&process, true, &[], &options).verdicts;
+            let options = Setup { max_lts_states, schedule, ..Setup::default() };
+            let verdicts = decide(None, text, &options).checks;
             found.push(verdicts.into_iter().map(|verdict| names(verdict.never_offered)).collect());
         }
     }
-    let options = Options::default();
-    let by_rules = process.decide_natively(None, &options, StateSource::Rules);
-    found.push(by_rules.never_offered.into_iter().map(names).collect());
+    let budget = Budget::unlimited();
+    let by_rules = ProcessChecker::new(process, Schedule::Any, &<_>::default(), &budget).decide_from(None);
+    found.push(by_rules.checks.into_iter().map(|checked| names(checked.never_offered)).collect());
     found
 }
 
@@ -52,9 +54,7 @@ fn actions_that_no_state_offers_are_found_in_every_way() {
 #[test]
 fn where_not_all_states_are_known_nothing_is_said() {
     let text = "A = a.A; B = b.c.d.0; system A | B; check never = always !did d;";
-    let system = paramcheck_process::load(text, Language::Ccs).system.unwrap();
-    let process = ProcessChecks { name: "cut", system: &system, checks: &system.checks };
-    let options = Options { max_states: 2, ..Options::default() };
-    let verdicts = decide(&process, true, &[], &options).verdicts;
+    let options = Setup { max_states: 2, ..Setup::default() };
+    let verdicts = decide(None, text, &options).checks;
     assert!(verdicts.iter().all(|verdict| verdict.never_offered.is_empty()), "{verdicts:?}");
 }

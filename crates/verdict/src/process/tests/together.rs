@@ -1,7 +1,7 @@
 //! Several processes under round-robin, and at their limits.
 
 use paramcheck_emulation::packed::Interpreted;
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_nets::explore::cluster::{Checkpoints, Parcel, Shape, Stamp};
 use paramcheck_nets::explore::engine::{SearchOptions, explore};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -10,28 +10,17 @@ use super::*;
 /// Four states, and eight with whose turn it is.
 const TWO_TURNS_EACH: &str = "P = a.P + b.Q; Q = c.Q + d.P; system P | P; check deadlock;";
 
-fn in_turn(max_states: usize) -> Options {
-    Options { schedule: Schedule::RoundRobin, max_states, max_lts_states: 1, ..Options::default() }
-}
-
-fn decision(job: Option<Job<'_>>, text: &str, options: &Options) -> Decision<Execution> {
-    let system = load(text);
-    decide_on(
-        job,
-        &ProcessChecks { name: "text", system: &system, checks: &system.checks },
-        true,
-        &[],
-        options,
-    )
+fn in_turn(max_states: usize) -> Setup {
+    Setup { schedule: Schedule::RoundRobin, max_states, max_lts_states: 1, ..Setup::default() }
 }
 
 /// How many states the only check is proved from, or why it is not.
-fn proved(job: Option<Job<'_>>, text: &str, options: &Options) -> Result<usize, NoAnswer> {
-    let mut found = decision(job, text, options);
-    match found.verdicts.remove(0).answers.remove(0).status {
+fn proved(cluster: Option<&dyn Cluster>, text: &str, options: &Setup) -> Result<usize, Unknown> {
+    let found = decide(cluster, text, options);
+    match found.checks[0].status.clone().unwrap() {
         Status::Proved(_) => {
-            assert!(job.is_none() || found.alone.is_empty());
-            Ok(found.explored.unwrap().states)
+            assert!(cluster.is_none() || !found.checks[0].is_alone);
+            Ok(found.explored.states)
         }
         Status::Unknown(why) => Err(why),
         Status::Violated(run) => panic!("{run:?}"),
@@ -40,11 +29,9 @@ fn proved(job: Option<Job<'_>>, text: &str, options: &Options) -> Result<usize, 
 
 #[test]
 fn turns_do_not_count_where_only_they_are_too_many() {
-    for (limit, right) in
-        [(8, Ok(8)), (7, Ok(4)), (4, Ok(4)), (3, Err(NoAnswer::Incomplete(Incomplete::States(3))))]
-    {
+    for (limit, right) in [(8, Ok(8)), (7, Ok(4)), (4, Ok(4)), (3, Err(Unknown::state_limit(3)))] {
         assert_eq!(proved(None, TWO_TURNS_EACH, &in_turn(limit)), right);
-        let found = simulate(2, 2, |cluster| proved(Some(Job::of(cluster)), TWO_TURNS_EACH, &in_turn(limit)));
+        let found = simulate(2, 2, |cluster| proved(Some(cluster), TWO_TURNS_EACH, &in_turn(limit)));
         assert_eq!(found, vec![right; 2]);
     }
 }
@@ -72,17 +59,18 @@ fn a_dropped_turn_is_found() {
 
 #[test]
 fn wrong_triples_prove_nothing_in_turn() {
-    let system = load(NEVER_B);
-    let process = ProcessChecks { name: "faulty", system: &system, checks: &system.checks };
     let change = |structure: &mut Structure| {
         let a = structure.labels.enumerate().find(|(_, label)| *label == "a").unwrap().0;
         of_b(structure).into_iter().for_each(|id| structure.triples[id].action = Action::Step(a));
     };
     for max_lts_states in [1, MAX_LTS_STATES] {
         simulate(2, 1, |cluster| {
-            let options = Options { max_lts_states, ..in_turn(100) };
-            let found = decide_on(Some(Job::of(cluster)), &Faulty { process, change }, true, &[], &options);
-            assert!(matches!(found.verdicts[0].bug, Some(InternalBug::Proof(_))));
+            let found = decide(
+                Some(cluster),
+                NEVER_B,
+                &Setup { max_lts_states, change: Some(change), ..in_turn(100) },
+            );
+            assert!(matches!(found.checks[0].status, Err(InternalBug::Proof(_))));
         });
     }
 }
@@ -90,8 +78,8 @@ fn wrong_triples_prove_nothing_in_turn() {
 #[test]
 fn where_an_agent_is_too_large_to_compare_the_rules_take_turns() {
     let text = "P = c.P; system (((a.0) ^ 12; P) |[a]| a.0) | (b.0) ^ 12; check far = always !can c;";
-    let found = simulate(1, 2, |cluster| decision(Some(Job::of(cluster)), text, &in_turn(500)));
-    let status = &found[0].verdicts[0].answers[0].status;
+    let found = simulate(1, 2, |cluster| decide(Some(cluster), text, &in_turn(500)));
+    let status = found[0].checks[0].status.as_ref().unwrap();
     assert!(matches!(status, Status::Proved(ProcessProof::Explored)), "{status:?}");
 }
 
@@ -100,11 +88,7 @@ fn too_little_memory_in_one_process_ends_all() {
     for schedule in [Schedule::Any, Schedule::RoundRobin] {
         let found = simulate(2, 2, |cluster| {
             let memory = (cluster.shape().process == 1).then_some(16);
-            proved(
-                Some(Job::of(cluster)),
-                TWO_TURNS_EACH,
-                &Options { schedule, memory, ..Options::default() },
-            )
+            proved(Some(cluster), TWO_TURNS_EACH, &Setup { schedule, memory, ..Setup::default() })
         });
         assert_eq!(found, vec![Err(Stop::Memory.into()); 2]);
     }
@@ -141,7 +125,7 @@ impl Cluster for Ending<'_> {
 fn a_limit_after_any_round_is_named_by_the_others() {
     let is_proved = |rounds: &usize| {
         let found = simulate(2, 1, |cluster| {
-            proved(Some(Job::of(&Ending(cluster, AtomicUsize::new(*rounds)))), TWO_TURNS_EACH, &in_turn(4))
+            proved(Some(&Ending(cluster, AtomicUsize::new(*rounds))), TWO_TURNS_EACH, &in_turn(4))
         });
         assert!(found.iter().all(|one| [Ok(4), Err(Stop::Time.into())].contains(one)), "{rounds}: {found:?}");
         found[1].is_ok()

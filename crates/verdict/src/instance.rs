@@ -1,7 +1,12 @@
-//! Properties of the runs of an instance: decided by the crate `temporal`, violations replayed.
+//! One instance of a rewriting system: its LTL properties, and its errors decided by another verifier.
 
 use std::borrow::Cow;
 
+use paramcheck_emulation::instance::{decode, encode};
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::question::Question;
+use paramcheck_interface::{Bug, Fairness, Options, Reason, Unknown};
+use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::runs::{MAX_STEPS, Runs, TooManySteps};
@@ -9,13 +14,14 @@ use paramcheck_nets::explore::trace::{ReplayError, Trace, replay};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::network::Incomplete;
-use paramcheck_temporal::check::{self, Answer, Reason};
+use paramcheck_temporal::check::{self, Answer};
 use paramcheck_temporal::replay::Refusal;
 use paramcheck_temporal::system::{End, RunOf};
 use paramcheck_text::limits::Budget;
 
-use super::super::{Explored, NoAnswer, Options, ProcessProof};
-use crate::{InternalBug, Status};
+use crate::process::{not_encoded, unknown};
+use crate::verifiers::{Reply, Unconfirmed, Verifier};
+use crate::{Status, recheck, temporal_fairness};
 
 /// A run of an instance, from its initial marking.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,11 +60,6 @@ pub enum RunRefusal {
 }
 
 impl InstanceRun {
-    /// A run that ends, or goes on as it likes.
-    pub fn to(trace: Trace) -> InstanceRun {
-        InstanceRun { trace, loop_start: None }
-    }
-
     fn of(net: &Net, run: &RunOf<Runs<'_>>) -> InstanceRun {
         let steps: Vec<_> = run.positions.iter().filter_map(|(_, step)| step.as_deref().cloned()).collect();
         let mut markings: Vec<_> = run.positions.iter().map(|(marking, _)| marking.clone()).collect();
@@ -100,7 +101,7 @@ pub fn violates(
     net: &Net,
     property: &Property,
     run: &InstanceRun,
-    schedule: Schedule,
+    fairness: Fairness,
 ) -> Result<(), RunRefusal> {
     let last = replay(net, &run.trace)?;
     if let Some(begin) = run.loop_start
@@ -115,7 +116,7 @@ pub fn violates(
         &mut runs,
         &formula,
         &run,
-        schedule.fairness(),
+        temporal_fairness(fairness),
         &Budget::unlimited(),
     );
     if runs.is_undecided() {
@@ -128,51 +129,64 @@ pub fn violates(
     })
 }
 
-type Found = Result<Status<ProcessProof, InstanceRun, NoAnswer>, InternalBug>;
-
-/// Decides a property, the components of which the instance has.
-pub(super) fn decide(
+/// Decides an LTL property. A proof carries the number of states; it is not rechecked.
+///
+/// # Errors
+/// The counterexample fails its recheck.
+pub fn check_ltl(
     system: &System,
     net: &Net,
     property: &Property,
-    options: &Options,
-) -> (Explored, Found) {
-    let mut explored = Explored::default();
-    let mut runs = match Runs::new(system, net, property) {
-        Ok(runs) => runs,
-        Err(_) => {
-            let why = "the instance lacks a component that the property names".to_owned();
-            return (explored, Ok(Status::Unknown(NoAnswer::Refused(why))));
-        }
+    fairness: Fairness,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Status<usize, InstanceRun, Unknown>, Bug> {
+    let Ok(mut runs) = Runs::new(system, net, property) else {
+        let text = "the instance lacks a component that the property names";
+        return Ok(Status::Unknown(Unknown::new(Reason::Unsupported, text)));
     };
-    let formula = runs.formula().clone();
-    let search = check::Options {
-        fairness: options.schedule.fairness(),
-        max_states: options.max_states,
-        ..check::Options::default()
-    };
-    let report = check::check(&mut runs, &formula, &search, &options.budget);
-    explored.states = report.states;
-    let status = match report.answer {
-        _ if runs.is_undecided() => Ok(Status::Unknown(NoAnswer::Undecided)),
-        Answer::Holds => Ok(Status::Proved(ProcessProof::Explored)),
-        Answer::Unknown(Reason::States) => {
-            Ok(Status::Unknown(NoAnswer::Incomplete(Incomplete::States(options.max_states))))
+    let (formula, max_states) = (runs.formula().clone(), options.state_limit());
+    let search = check::Options { fairness: temporal_fairness(fairness), max_states, memory: None };
+    let report = check::check(&mut runs, &formula, &search, budget);
+    Ok(Status::Unknown(match report.answer {
+        _ if runs.is_undecided() => {
+            Unknown::new(Reason::Inconclusive, "an error condition is too hard to evaluate in some states")
         }
-        Answer::Unknown(Reason::Formula) => Ok(Status::Unknown(NoAnswer::Incomplete(Incomplete::Formula))),
-        Answer::Unknown(Reason::Stopped(stop)) => Ok(Status::Unknown(stop.into())),
+        Answer::Holds => return Ok(Status::Proved(report.states)),
         Answer::Violated(run) => {
             let run = InstanceRun::of(net, &run);
-            match violates(system, net, property, &run, options.schedule) {
-                Ok(()) => Ok(Status::Violated(run)),
-                Err(reason) => Err(InternalBug::Property { property: property.name.clone(), reason }),
-            }
+            violates(system, net, property, &run, fairness)
+                .map_err(|why| Bug::new(format!("the run that was found for `{}` {why}", property.name)))?;
+            return Ok(Status::Violated(run));
         }
+        Answer::Unknown(check::Reason::States) => Unknown::state_limit(max_states),
+        Answer::Unknown(check::Reason::Formula) => unknown(Incomplete::Formula),
+        Answer::Unknown(check::Reason::Stopped(stop)) => stop.into(),
         Answer::Fault(TooManySteps, _) => {
-            let why = format!("in some marking the collectives have more than {MAX_STEPS} choices");
-            Ok(Status::Unknown(NoAnswer::Refused(why)))
+            let text = format!("in some state, quantified interactions have more than {MAX_STEPS} choices");
+            Unknown::new(Reason::Unsupported, text)
         }
+    }))
+}
+
+/// Decides an error of the instance `net` of the model `name` with another verifier.
+pub fn ask(
+    verifier: &Verifier<'_>,
+    name: &str,
+    system: &System,
+    net: &Net,
+    error: &NamedError,
+    budget: &Budget,
+) -> Reply<Trace> {
+    let (structure, question) = &match (encode(system, net), Question::of_error(system, net, error)) {
+        (Ok(structure), Ok(question)) => (structure, question),
+        (Err(why), _) => return Reply::unknown(not_encoded(why)),
+        (_, Err(why)) => return Reply::unsupported(why),
     };
-    explored.is_complete = matches!(status, Ok(Status::Proved(_)));
-    (explored, status)
+    verifier.decide(&Program { model: name, structure, question, schedule: Schedule::Any }, budget, |run| {
+        let trace =
+            decode(net, run).ok_or_else(|| Unconfirmed::Wrong("the instance has no such step".into()))?;
+        recheck(system, net, error, &trace).map_err(|why| Unconfirmed::Wrong(format!("it {why}")))?;
+        Ok(trace)
+    })
 }

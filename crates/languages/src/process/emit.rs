@@ -1,0 +1,93 @@
+//! The output formats of processes and choreographies.
+
+use paramcheck_emulation::process::{encode, paper};
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::question::Question;
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_process::model::System;
+use paramcheck_process::semantics::explore::explore;
+use paramcheck_process::{Language, show};
+use paramcheck_text::columns;
+use paramcheck_text::diagnostic::codes::process::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::export;
+
+use super::model::ProcessModel;
+
+/// The formats of choreographies. CCS has all but the last.
+pub(super) const FORMATS: &[Output] = &[
+    export::PROMELA,
+    export::SMV,
+    export::C,
+    export::C_LASSO,
+    export::C_STANDALONE,
+    export::CHC,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+    Output {
+        name: "triples-paper",
+        help: "The triples as the paper's tables define them",
+        ..export::TRIPLES
+    },
+    Output { name: "peers", help: "The projection of each peer", extensions: &[], needs: Needs::Nothing },
+];
+
+/// The maximum size of all projections in bytes. Constants are unfolded, so they can be longer than the model.
+const MAX_PEERS_BYTES: usize = 1 << 26;
+
+pub(super) fn emit(
+    model: &ProcessModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    let (system, name) = (&model.system, &model.source.name);
+    let structure = || encode(system, budget).map_err(export::not_encoded);
+    match format {
+        "triples" | "triples-dot" => export::triples(format, &structure()?, name, budget),
+        "triples-paper" => paper::printed(system, budget).map_err(|reason| match reason {
+            paper::NotPrinted::NotEncoded(reason) => export::not_encoded(reason),
+            reason => {
+                let message = format!("the paper's tables define no triples for `{name}`: {reason}");
+                Failure::input(&NOT_IN_THE_PAPER, message, "all verdicts rest on `--as triples`")
+            }
+        }),
+        "peers" if system.language == Language::Chor => peers(system, budget),
+        _ if export::is_lts(format) => {
+            export::lts(format, &explore(system, about.options.state_limit(), budget).lts, budget)
+        }
+        _ if export::is_program(format) => {
+            let question = &match export::property(format, about, &model.properties)? {
+                None => export::no_question(),
+                Some(id) => Question::of_check(&system.checks[id.index()]).ok_or_else(|| {
+                    export::not_writable("LTL properties are not written for other verifiers")
+                })?,
+            };
+            let program =
+                Program { model: name, structure: &structure()?, question, schedule: model.schedule };
+            export::program(format, &program, Shape::Loop, about.engine, budget)
+        }
+        _ => Err(model.info.no_such_output(format)),
+    }
+}
+
+/// The projections, one definition per peer.
+fn peers(system: &System, budget: &Budget) -> Result<String, Failure> {
+    let width = columns::width(system.peers.iter().map(|peer| peer.name.as_str()), columns::NAMES);
+    let mut text = String::new();
+    for peer in &system.peers {
+        let left = MAX_PEERS_BYTES.saturating_sub(text.len());
+        let projection = show::whole_term(system, peer.projection, left, budget)?.ok_or_else(|| {
+            let message = format!("the projections would be longer than {} MiB", MAX_PEERS_BYTES >> 20);
+            Failure::input(&TOO_LARGE, message, "`--as triples` does not unfold constants")
+        })?;
+        text.push_str(&format!("{:<width$} = {projection};\n", peer.name));
+    }
+    Ok(text)
+}

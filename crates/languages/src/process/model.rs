@@ -1,0 +1,200 @@
+//! A loaded process or choreography, and its properties.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use paramcheck_driver::text::plural;
+use paramcheck_driver::{Declaration, Walk};
+use paramcheck_interface::{
+    About, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model, Options,
+    Property, PropertyId, Scope, Settings, Simulator, StateSpace, Summary,
+};
+use paramcheck_process::lower::Lowered;
+use paramcheck_process::model::{Check, Goal, System};
+use paramcheck_process::semantics::check::Schedule;
+use paramcheck_process::semantics::explore::with_interpreter;
+use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_process::show;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use paramcheck_verdict::process::{ProcessChecker, ProcessChecks, schedule, unknown};
+use paramcheck_verdict::{export, verifiers};
+
+use super::semantics::Rules;
+use super::{Processes, check, emit};
+
+/// A process or choreography under fixed settings.
+pub(super) struct ProcessModel {
+    pub(super) info: &'static Info,
+    pub(super) source: Arc<SourceFile>,
+    /// The system. Its checks correspond to `properties`.
+    pub(super) system: System,
+    pub(super) settings: Settings,
+    pub(super) schedule: Schedule,
+    /// The names of the agents; empty if there are too many to explore.
+    pub(super) agents: Vec<String>,
+    pub(super) properties: Vec<Property>,
+}
+
+pub(super) fn load(
+    language: &Processes,
+    source: Arc<SourceFile>,
+    settings: &Settings,
+    budget: &Budget,
+) -> Loaded {
+    let schedule = schedule(settings);
+    if schedule == Schedule::RoundRobin && settings.fairness.is_some_and(|level| level != Fairness::None) {
+        let message = "--fairness cannot be combined with --schedule round-robin".to_owned();
+        let help = Some("round-robin is already fair; leave out one of them".to_owned());
+        let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
+        return Loaded { diagnostics: vec![error], ..Loaded::default() };
+    }
+    let Lowered { system, diagnostics } = paramcheck_process::load(&source.text, language.syntax);
+    let model = system.and_then(|mut system| {
+        let agents = match with_interpreter(&system, budget, |interpreter| interpreter.agent_names()) {
+            Ok(agents) => agents,
+            Err(Incomplete::Stopped(_)) => return None,
+            Err(_) => Vec::new(),
+        };
+        let (checks, settings) = (std::mem::take(&mut system.checks), settings.clone());
+        let mut model = ProcessModel {
+            info: language.info,
+            source,
+            system,
+            settings,
+            schedule,
+            agents,
+            properties: Vec::new(),
+        };
+        for check in checks {
+            model.add(Some(check.span), Inclusion::Default, check);
+        }
+        if model.system.check_named("deadlock").is_none() {
+            let check = Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span: Span::new(0, 0) };
+            model.add(None, Inclusion::OnRequest, check);
+        }
+        Some(Box::new(model) as Box<dyn Model>)
+    });
+    Loaded { model, diagnostics, parameters: Vec::new() }
+}
+
+impl ProcessModel {
+    fn add(&mut self, span: Option<Span>, inclusion: Inclusion, check: Check) -> PropertyId {
+        let kind = match check.goal {
+            Goal::NoDeadlock => Kind::Error,
+            Goal::Always(_) => Kind::Invariant,
+            Goal::Eventually(_) => Kind::Liveness,
+            Goal::Ltl(_) => Kind::Ltl,
+        };
+        let formula = show::goal(&self.system, &check.goal);
+        self.properties.push(Property { name: check.name.clone(), kind, formula, span, group: 0, inclusion });
+        self.system.checks.push(check);
+        PropertyId::new(self.properties.len() - 1)
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        Scope::new(Extent::System, &self.settings)
+    }
+
+    pub(super) fn with_checks<'a>(&'a self, checks: &'a [Check]) -> ProcessChecks<'a> {
+        ProcessChecks { name: &self.source.name, system: &self.system, checks }
+    }
+}
+
+impl Model for ProcessModel {
+    fn summary(&self) -> Summary {
+        let title = match self.agents.len() {
+            0 => show::term(&self.system, self.system.root, 80),
+            count => plural(count, "agent"),
+        };
+        Summary { title, scope: self.scope(), details: Vec::new() }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let declaration = Declaration::new(&text.text, "check");
+        if let Some(rejected) = declaration.duplicate(&self.properties) {
+            return rejected;
+        }
+        let first_word = declaration.formula.split(|letter: char| !letter.is_alphanumeric()).next();
+        let (before, after) = match (first_word, kind) {
+            (Some("always" | "eventually" | "ltl" | "deadlock"), _) => ("", ""),
+            (_, Some(Kind::Error)) => ("always !(", ")"),
+            (_, Some(Kind::Liveness)) => ("eventually ", ""),
+            (_, Some(Kind::Ltl)) => ("ltl ", ""),
+            (_, Some(Kind::Invariant) | None) => ("always ", ""),
+        };
+        let mut unused = format!("property{}", self.properties.len() + 1);
+        while self.system.check_named(&unused).is_some() {
+            unused.push('_');
+        }
+        let head = format!("{}\ncheck {unused} = {before}", self.source.text);
+        let longer = paramcheck_process::load(
+            &format!("{head}{}\n{after};", declaration.formula),
+            self.system.language,
+        );
+        // The formula refers to labels by their ids, so the text must not have added any.
+        let system = longer.system.filter(|longer| longer.labels == self.system.labels);
+        let check = system.and_then(|system| system.check_named(&unused).cloned());
+        let name = declaration.name.map_or(unused, str::to_owned);
+        Defined {
+            property: check.map(|check| self.add(None, Inclusion::OnRequest, Check { name, ..check })),
+            diagnostics: declaration.diagnostics(longer.diagnostics, head.len()),
+        }
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        verifiers::engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        check::checker(self, engine, options)
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        let begin = Instant::now();
+        let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
+        each(StateSpace {
+            scope: self.scope(),
+            states: found.states.to_string(),
+            transitions: Some(found.transitions.to_string()),
+            deadlocks: found.deadlocks.map(|count| count.to_string()),
+            depth: None,
+            incomplete: found.incomplete.map(unknown),
+            details: Vec::new(),
+            elapsed: begin.elapsed(),
+        });
+        Ok(())
+    }
+
+    fn simulate(
+        &self,
+        budget: &Budget,
+        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
+    ) -> Result<(), Failure> {
+        with_interpreter(&self.system, budget, |interpreter| {
+            with(&mut Walk::new(Rules::new(self, interpreter), budget)?);
+            Ok(())
+        })
+        .map_err(export::incomplete)?
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
+        Err(self.info.no_such_output(picture))
+    }
+}

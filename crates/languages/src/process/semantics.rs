@@ -1,0 +1,217 @@
+//! The reference semantics of processes. A trace has one variable per agent, whose value is the process that the
+//! agent still has to execute, and under round-robin one for the turn.
+
+use std::hash::{Hash, Hasher};
+use std::ops::Range;
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    Change, Enabled, End, Event, Form, Halt, Participant, Property, PropertyId, Run, Semantics, Start, Step,
+    Trace, Truth, Value, Variable,
+};
+use paramcheck_process::model::{Goal, LabelId};
+use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::check::{Execution, RunEnd, Schedule};
+use paramcheck_process::semantics::explore::{after, take_turn};
+use paramcheck_process::semantics::network::{self, Interpreter};
+use paramcheck_process::show;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::judge;
+use super::model::ProcessModel;
+
+/// The approximate length in bytes at which the text of a process is cut. [`Execution`] uses the same.
+const MAX_SHOWN: usize = 100;
+
+/// The semantics of one model.
+pub(super) struct Rules<'a, 'b> {
+    pub(super) model: &'a ProcessModel,
+    interpreter: &'a mut Interpreter<'b>,
+}
+
+/// A state.
+#[derive(Clone)]
+pub(super) struct State {
+    behaviours: Vec<BehaviourId>,
+    /// Under round-robin, the first agent that is offered the turn.
+    turn: Option<u32>,
+    /// The label of the previous step, for `did`. It does not affect which steps are enabled, so comparisons ignore it.
+    last: Option<LabelId>,
+}
+
+impl PartialEq for State {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.behaviours, self.turn) == (&other.behaviours, other.turn)
+    }
+}
+
+impl Eq for State {}
+
+impl Hash for State {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.behaviours, self.turn).hash(hasher);
+    }
+}
+
+/// A step, with the turn after it.
+#[derive(Clone, PartialEq)]
+pub(super) struct Move {
+    pub(super) step: network::Step,
+    turn: Option<u32>,
+}
+
+impl Move {
+    pub(super) fn agents(&self) -> impl Iterator<Item = u32> {
+        self.step.changes.iter().map(|(agent, _)| *agent)
+    }
+}
+
+impl<'a, 'b> Rules<'a, 'b> {
+    pub(super) fn new(model: &'a ProcessModel, interpreter: &'a mut Interpreter<'b>) -> Self {
+        Rules { model, interpreter }
+    }
+
+    /// The steps that the schedule allows, in no particular order.
+    pub(super) fn moves(&mut self, state: &State) -> Result<Vec<Move>, Halt> {
+        let mut steps = self.interpreter.steps(&state.behaviours)?;
+        let turn = state.turn.and_then(|turn| take_turn(&mut steps, turn, state.behaviours.len()));
+        Ok(steps.into_iter().map(|step| Move { step, turn }).collect())
+    }
+
+    fn show(&self, behaviour: BehaviourId) -> String {
+        self.interpreter.show(behaviour, MAX_SHOWN)
+    }
+}
+
+impl Semantics for Rules<'_, '_> {
+    type State = State;
+    type Step = Move;
+
+    fn header(&self) -> Trace {
+        header(self.model)
+    }
+
+    fn values(&self, state: &State) -> Vec<Value> {
+        let processes = state.behaviours.iter().map(|behaviour| self.show(*behaviour));
+        let turn = state.turn.map(|agent| self.model.agents[agent as usize].clone());
+        processes.chain(turn).map(Value::Text).collect()
+    }
+
+    fn event(&self, _: &State, step: &Move) -> Event {
+        event(self.model, step.step.label, step.step.via, step.agents())
+    }
+
+    fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
+        let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
+        Ok(Start::State(State { behaviours: self.interpreter.initial(), turn, last: None }))
+    }
+
+    fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {
+        let mut moves = self.moves(state)?;
+        // The ids of behaviors depend on what was explored before. The numbers of steps must not.
+        let texts = |it: &Move| it.step.changes.iter().map(|change| self.show(change.1)).collect_vec();
+        let labels = |it: &Move| (it.step.label, it.step.via);
+        moves.sort_by(|left, right| {
+            let order = left.agents().cmp(right.agents()).then(labels(left).cmp(&labels(right)));
+            order.then_with(|| texts(left).cmp(&texts(right)))
+        });
+        Ok(Enabled::slice(moves, range))
+    }
+
+    fn apply(&mut self, state: &State, Move { step, turn }: &Move) -> Result<State, Halt> {
+        Ok(State { behaviours: after(&state.behaviours, step), turn: *turn, last: Some(step.label) })
+    }
+
+    fn is_terminated(&self, state: &State) -> bool {
+        self.interpreter.is_terminated(&state.behaviours)
+    }
+
+    fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {
+        Ok(match &self.model.system.checks[property.index()].goal {
+            Goal::NoDeadlock => self.moves(state)?.is_empty() && !self.is_terminated(state),
+            Goal::Always(formula) => {
+                let moves = self.moves(state)?;
+                let can = |labels: &[LabelId]| moves.iter().any(|it| labels.contains(&it.step.label));
+                !formula.holds(state.last, self.is_terminated(state), &can)
+            }
+            Goal::Eventually(_) | Goal::Ltl(_) => false,
+        })
+    }
+
+    fn judge(
+        &mut self,
+        property: PropertyId,
+        run: &Run<State, Move>,
+        budget: &Budget,
+    ) -> Result<Truth, Halt> {
+        judge::judge(self, &self.model.system.checks[property.index()].goal, run, budget)
+    }
+}
+
+fn header(model: &ProcessModel) -> Trace {
+    let agents = model.agents.iter().map(|agent| Variable { agent: agent.clone(), ..Variable::default() });
+    let turn = Variable { name: Some("turn".to_owned()), internal: true, ..Variable::default() };
+    Trace {
+        language: model.info.name.to_owned(),
+        settings: model.settings.clone(),
+        instance: None,
+        property: None,
+        max_steps: None,
+        variables: agents.chain((model.schedule == Schedule::RoundRobin).then_some(turn)).collect(),
+        initial: Vec::new(),
+        steps: Vec::new(),
+        end: End::Open,
+        witnesses: Vec::new(),
+    }
+}
+
+/// The event of a step. `via` is the action whose synchronization with its co-action gives a `tau`.
+fn event(
+    model: &ProcessModel,
+    label: LabelId,
+    via: Option<LabelId>,
+    agents: impl Iterator<Item = u32>,
+) -> Event {
+    let name = |label| show::label(&model.system, label);
+    let action = via.map_or_else(|| name(label), |via| format!("{} ({})", name(label), name(via)));
+    let participant = |agent: u32| Participant {
+        agent: model.agents[agent as usize].clone(),
+        action: name(via.unwrap_or(label)),
+    };
+    let participants = agents.map(participant).collect_vec();
+    Event {
+        label: format!("{}: {action}", participants.iter().map(|participant| &participant.agent).join(", ")),
+        form: if participants.len() == 1 { Form::Local } else { Form::Rendezvous },
+        participants,
+        ..Event::default()
+    }
+}
+
+/// The trace of a counterexample, which the verdict crate has replayed.
+pub(super) fn trace(model: &ProcessModel, property: &Property, run: &Execution) -> Trace {
+    let agents = &model.agents;
+    let first_turn = agents.first().filter(|_| model.schedule == Schedule::RoundRobin);
+    let initial = run.initial.iter().chain(first_turn).cloned().map(Value::Text).collect_vec();
+    let mut values = initial.clone();
+    let steps = run.steps.iter().map(|step| {
+        let processes = step.participants.iter().map(|(agent, process)| (*agent as usize, process));
+        let turn = step.turn.map(|actor| (agents.len(), &agents[(actor as usize + 1) % agents.len()]));
+        let changes = processes
+            .chain(turn)
+            .map(|(variable, text)| Change { variable, value: Value::Text(text.clone()) });
+        let recorded = Step {
+            event: event(model, step.label, step.via, step.participants.iter().map(|(agent, _)| *agent)),
+            changes: changes.filter(|change| values[change.variable] != change.value).collect(),
+        };
+        recorded.apply(&mut values);
+        recorded
+    });
+    let end = match (run.loop_start, run.end) {
+        (Some(from), _) => End::Loop { from },
+        (None, Some(RunEnd::Terminated)) => End::Terminated,
+        (None, Some(RunEnd::Stuck)) => End::Deadlock,
+        (None, Some(RunEnd::Open) | None) => End::Open,
+    };
+    Trace { property: Some(property.clone()), steps: steps.collect(), initial, end, ..header(model) }
+}

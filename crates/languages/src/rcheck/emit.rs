@@ -1,0 +1,70 @@
+//! The output formats of R-CHECK.
+
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::rcheck::sequential::{NotProgrammed, Sequential};
+use paramcheck_emulation::rcheck::{smv::smv, triples};
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Failure, Output};
+use paramcheck_process::semantics::check::Schedule;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::export;
+use paramcheck_verdict::rcheck::{Goal, started};
+
+use super::INFO;
+use super::model::RcheckModel;
+
+pub(super) const FORMATS: &[Output] = &[
+    Output { help: "A model for NuSMV with every SPEC, or the selected ones", ..export::SMV },
+    Output { name: "smv-sequential", extensions: &[], ..export::SMV },
+    export::PROMELA,
+    export::C,
+    export::C_STANDALONE,
+    export::CHC,
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+];
+
+pub(super) fn emit(
+    model: &RcheckModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    let (system, source) = (&model.system, &model.source);
+    match format {
+        "triples" => Ok(triples::table(system, &source.text, budget)?),
+        "triples-dot" => Ok(triples::dot(system, &source.text, &source.name, budget)?),
+        "smv" if about.properties.is_empty() => {
+            smv(system, &Vec::from_iter(0..system.specs.len())).map_err(export::not_writable)
+        }
+        "smv" => {
+            let specs = about.properties.iter().map(|id| match model.goals[*id] {
+                Goal::Spec(position, _) => Ok(position),
+                _ => Err(Failure::invalid(
+                    "`--as smv` selects only among the SPECs",
+                    "use `--as smv-sequential`",
+                )),
+            });
+            smv(system, &specs.collect::<Result<Vec<_>, _>>()?).map_err(export::not_writable)
+        }
+        "smv-sequential" | "promela" | "c" | "c-standalone" | "chc" => {
+            let goal =
+                export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
+            let engine = started(system, &about.options, budget)?;
+            let Sequential { structure, question, .. } =
+                &Sequential::new(&engine, goal, budget).map_err(|why| match why {
+                    NotProgrammed::Stopped(stop) => stop.into(),
+                    why => export::not_writable(why),
+                })?;
+            let program = Program { model: &source.name, structure, question, schedule: Schedule::Any };
+            export::program(
+                format.trim_end_matches("-sequential"),
+                &program,
+                Shape::Loop,
+                about.engine,
+                budget,
+            )
+        }
+        _ => Err(INFO.no_such_output(format)),
+    }
+}

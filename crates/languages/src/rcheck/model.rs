@@ -1,0 +1,176 @@
+//! A loaded R-CHECK system and its properties: each `SPEC`, `deadlock` and `fault`.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use paramcheck_driver::text::plural;
+use paramcheck_driver::{Declaration, Walk};
+use paramcheck_interface::{
+    About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Loaded, Model, Options, Property,
+    PropertyId, Scope, Settings, Simulator, StateSpace, Summary,
+};
+use paramcheck_rcheck::lower::Lowered;
+use paramcheck_rcheck::model::{Spec, System};
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use paramcheck_verdict::rcheck::{Counted, Goal, count};
+use paramcheck_verdict::{temporal_fairness, verifiers};
+
+use super::semantics::Rules;
+use super::{INFO, check, emit, parser_options};
+
+/// A system under fixed settings.
+pub(super) struct RcheckModel {
+    pub(super) source: Arc<SourceFile>,
+    pub(super) system: System,
+    pub(super) settings: Settings,
+    pub(super) properties: Vec<Property>,
+    /// The meaning of each property.
+    pub(super) goals: IndexVec<PropertyId, Goal>,
+}
+
+pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
+    let Lowered { system, diagnostics } = paramcheck_rcheck::load(&source.text, parser_options(settings));
+    let model = system.map(|mut system| {
+        let (specs, settings) = (std::mem::take(&mut system.specs), settings.clone());
+        let mut model =
+            RcheckModel { source, system, settings, properties: Vec::new(), goals: IndexVec::new() };
+        // A model without any SPEC is at least checked for runtime errors.
+        let faults = if specs.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
+        for spec in specs {
+            model.add_spec(spec.name(), Some(spec.span), spec);
+        }
+        model.add_error(Goal::Deadlock, "no step is enabled", Inclusion::OnRequest);
+        model.add_error(Goal::Fault, "a runtime error, such as an assignment out of range", faults);
+        Box::new(model) as Box<dyn Model>
+    });
+    Loaded { model, diagnostics, parameters: Vec::new() }
+}
+
+impl RcheckModel {
+    fn add_spec(&mut self, name: String, span: Option<Span>, spec: Spec) -> PropertyId {
+        let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
+        self.properties.push(Property {
+            name,
+            kind: Kind::Ltl,
+            formula: spec.text.clone(),
+            span,
+            group: 0,
+            inclusion,
+        });
+        self.system.specs.push(spec);
+        let fairness = temporal_fairness(self.settings.fairness.unwrap_or_default());
+        self.goals.push(Goal::Spec(self.system.specs.len() - 1, fairness))
+    }
+
+    fn add_error(&mut self, goal: Goal, formula: &str, inclusion: Inclusion) {
+        let (name, formula) = (goal.name(), formula.to_owned());
+        self.properties.push(Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion });
+        self.goals.push(goal);
+    }
+
+    pub(super) fn property(&self, id: PropertyId) -> &Property {
+        &self.properties[id.index()]
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        Scope::new(Extent::System, &self.settings)
+    }
+}
+
+impl Model for RcheckModel {
+    fn summary(&self) -> Summary {
+        Summary {
+            title: plural(self.system.instances.len(), "agent"),
+            scope: self.scope(),
+            details: Vec::new(),
+        }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let declaration = Declaration::new(&text.text, "SPEC");
+        if let Some(rejected) = declaration.duplicate(&self.properties) {
+            return rejected;
+        }
+        let (before, after) = match kind {
+            Some(Kind::Error) => ("G !(", ")"),
+            Some(Kind::Invariant) => ("G (", ")"),
+            Some(Kind::Liveness | Kind::Ltl) | None => ("", ""),
+        };
+        let head = format!("{}\nSPEC {before}", self.source.text);
+        let longer = paramcheck_rcheck::load(
+            &format!("{head}{}\n{after}", declaration.formula),
+            parser_options(&self.settings),
+        );
+        // The formula refers to the system by indices, so the text must have added nothing else.
+        let spec = longer.system.and_then(|mut longer| {
+            let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());
+            specs.pop().filter(|_| longer == self.system)
+        });
+        let property = spec.map(|spec| {
+            let mut spec = Spec { number: self.system.specs.len() + 1, ..spec };
+            while self.properties.iter().any(|property| property.name == spec.name()) {
+                spec.number += 1;
+            }
+            self.add_spec(declaration.name.map_or_else(|| spec.name(), str::to_owned), None, spec)
+        });
+        Defined { property, diagnostics: declaration.diagnostics(longer.diagnostics, head.len()) }
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        verifiers::engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        check::checker(self, engine, options)
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        let begin = Instant::now();
+        let Counted { counts, incomplete } = count(&self.system, options, budget)?;
+        let initial = Detail::new("initial", plural(counts.initial, "state")).with_value(counts.initial);
+        let faults =
+            Detail::new("faults", format!("a runtime error occurs in {}", plural(counts.faults, "state")));
+        each(StateSpace {
+            scope: self.scope(),
+            states: counts.states.to_string(),
+            transitions: Some(counts.transitions.to_string()),
+            deadlocks: Some(counts.deadlocks.to_string()),
+            depth: None,
+            incomplete,
+            details: vec![
+                Detail { is_verbose: counts.initial == 1, ..initial },
+                Detail { is_verbose: counts.faults == 0, ..faults.with_value(counts.faults) },
+            ],
+            elapsed: begin.elapsed(),
+        });
+        Ok(())
+    }
+
+    fn simulate(
+        &self,
+        budget: &Budget,
+        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
+    ) -> Result<(), Failure> {
+        with(&mut Walk::new(Rules::with_initial_values(self, budget)?, budget)?);
+        Ok(())
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
+        Err(INFO.no_such_output(picture))
+    }
+}
