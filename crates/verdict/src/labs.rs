@@ -1,356 +1,271 @@
-//! Agents of LAbS: from properties to answers with rechecked evidence.
+//! Verdicts on LAbS systems, with rechecked evidence.
 //!
-//! [`engine`] searches and claims; nothing that it claims to be violated is believed before `recheck` has
-//! gone through the run by the rules of the language ([`replay_all`]) and found what the property forbids. A
-//! proof is that all states are known, and none shows a violation; the rules explore them again, if they are few. Or
-//! it is that the values which variables may have imply the property, and `recheck` has found them inductive. A
-//! reachable fault is an answer of its own: then nothing is called proved.
+//! The search on packed states only makes claims. A counterexample counts after it has been replayed on the reference
+//! semantics ([`replay_all`]) and judged there. A proof by exhaustive search is repeated on the reference semantics if
+//! the state space is small. A proof by value analysis is checked to be inductive. If a runtime error is reachable,
+//! no property is reported as proved.
 
 use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
+use paramcheck_emulation::labs::reduce::symmetry::is_symmetric;
+use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs::semantics::store::Store;
-use paramcheck_nets::explore::cluster::Job;
 use paramcheck_temporal::check::is_safety;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
-use super::Status;
-use paramcheck_emulation::labs::reduce::symmetry::is_symmetric;
-pub(crate) use recheck::for_replay;
+use crate::Status;
+use engine::Claim;
 use recheck::proof::{Recheck, Rechecks};
 use recheck::{Refusal, recheck};
 
+mod deadlock;
 mod engine;
 mod recheck;
 pub mod simulate;
 pub mod verifiers;
 
-pub use engine::{Counts, Explored};
+pub use engine::{Explored, REDUCTIONS, count};
 pub(crate) use engine::{roll_call, share};
-pub use paramcheck_emulation::labs::reduce::Reductions;
-pub use recheck::proof::MAX_RECHECKED_STATES;
+pub(crate) use recheck::for_replay;
+pub use recheck::proof::{MAX_RECHECKED_STATES, formulas};
 
-/// How properties are decided.
-#[derive(Clone, Debug)]
-pub struct Options {
-    /// The most states.
-    pub max_states: usize,
-    /// How many bytes the states and tables of a search may use.
-    pub memory: Option<usize>,
-    /// Only runs of so many steps at most.
-    pub max_steps: Option<usize>,
-    /// The most threads; the answers do not depend on it.
-    pub threads: usize,
-    /// Which states are left out where others say the same; the answers do not depend on it.
-    pub reductions: Reductions,
-    /// Time, memory, interruption.
-    pub budget: Budget,
+/// The name of the built-in property [`Goal::Deadlock`].
+pub const DEADLOCK: &str = "deadlock";
+
+/// A property to decide.
+#[derive(Clone, Copy, Debug)]
+pub enum Goal<'a> {
+    /// A property written in LAbS.
+    Property(&'a Property),
+    /// No state is reachable in which no step is enabled although some agent has not terminated.
+    Deadlock,
 }
 
-impl Default for Options {
-    fn default() -> Self {
-        Options {
-            max_states: 1_000_000,
-            memory: None,
-            max_steps: None,
-            threads: 1,
-            reductions: Reductions::default(),
-            budget: Budget::unlimited(),
+impl<'a> From<&'a Property> for Goal<'a> {
+    fn from(property: &'a Property) -> Self {
+        Goal::Property(property)
+    }
+}
+
+impl Goal<'_> {
+    /// Whether the processes of a cluster divide the search among them. They do if it is about reachability only.
+    pub fn is_shared(self, max_steps: Option<usize>) -> bool {
+        let Goal::Property(property) = self else { return false };
+        match &property.modality {
+            Modality::Always => true,
+            // A bounded run cannot stay in a scope forever.
+            Modality::Scope { is_open: true, within: Within::ThereIs, .. } => max_steps.is_some(),
+            Modality::Scope { .. } => true,
+            Modality::Ltl(temporal) => is_safety(&temporal.formula),
+            Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => false,
         }
     }
 }
 
-/// The answers to properties of a system.
+/// The invariant `always true`. Only a runtime error prevents its proof.
+pub fn always_true() -> Property {
+    let span = Span::default();
+    Property { name: String::new(), modality: Modality::Always, formula: Expr::Number(1), span, demand: span }
+}
+
+/// The results of [`decide`].
 #[derive(Clone, Debug)]
-pub struct Decision {
-    /// What was explored.
-    pub explored: Explored,
-    /// How long all of it took.
-    pub elapsed: Duration,
-    /// A run that leaves the language.
+pub struct Findings {
+    /// A run to a runtime error.
     pub fault: Option<FaultyRun>,
-    /// Per property, in order.
-    pub answers: Vec<Answer>,
+    /// The result for each goal, in order.
+    pub results: Vec<Finding>,
 }
 
-/// The answer to a property.
+/// The result for one goal.
 #[derive(Clone, Debug)]
-pub struct Answer {
-    /// The name of the property.
-    pub property: String,
-    /// The answer with its evidence.
-    pub status: Status<Proof, Violation, NoAnswer>,
-    /// Whether of states that differ by an exchange of agents one stood for all.
+pub struct Finding {
+    /// The verdict, unless its evidence has failed the recheck.
+    pub status: Result<Status<Proof, Violation, Unknown>, Bug>,
+    /// Whether symmetry reduction was applied.
     pub by_symmetry: bool,
-    /// How long it took.
+    /// The time taken.
     pub elapsed: Duration,
-    /// What shows that the search is wrong: its evidence does not stand up. There is no answer then.
-    pub bug: Option<String>,
 }
 
-/// Evidence that a property holds.
+/// The evidence that a property holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Proof {
-    /// All states are known; the rules on process terms have explored them again, and agree.
-    Rechecked,
-    /// All states are known, and are too many to be explored again.
-    Explored,
-    /// The values that variables may have imply it; the rules lead from none of them to others.
+    /// An exhaustive search of this many states, with which the reference semantics agrees.
+    Rechecked(u64),
+    /// An exhaustive search of this many states, which was not repeated.
+    Explored(u64),
+    /// The possible values of the variables are an inductive invariant that implies the property.
     Values,
 }
 
-/// The states behind the end of a run: in none of them a formula is true, and no step leads out of them.
+/// The states that are reachable from the end of a run, none of which satisfies the formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClosedSet {
-    /// How many there are.
+    /// The number of states.
     pub states: usize,
-    /// Whether the rules on process terms have explored them again; else they are those of the search.
+    /// Whether they were explored again on the reference semantics.
     pub is_rechecked: bool,
 }
 
-/// A run that violates a property, replayed by the rules.
+/// A counterexample that has been replayed.
 #[derive(Clone, Debug)]
 pub struct Violation {
     /// The run.
     pub run: ReplayedRun,
-    /// Where the formula can't be reached any more: what lies behind the end of the run.
+    /// For `fairly` and `fairly_inf`, the states after the end of the run.
     pub closed: Option<ClosedSet>,
 }
 
-/// A run as the rules go through it.
+/// A run of the reference semantics.
 #[derive(Clone, Debug)]
 pub struct ReplayedRun {
-    /// What happens in each step.
+    /// The label of each step.
     pub labels: Vec<Label>,
-    /// The stores, the initial one first: one more than steps.
+    /// The initial store, and the store after each step.
     pub stores: Vec<Store>,
-    /// Per step where it is written; messages are nowhere.
+    /// The position of each step in the model's text. Messages have none.
     pub places: Vec<Option<Span>>,
-    /// How it ends.
+    /// The continuation after the last step.
     pub ending: Ending,
 }
 
-/// A run that leaves the language.
+/// A run to a runtime error.
 #[derive(Clone, Debug)]
 pub struct FaultyRun {
-    /// The run up to the fault.
+    /// The run up to the error.
     pub run: ReplayedRun,
-    /// What is wrong.
+    /// The kind of error.
     pub fault: Fault,
-    /// Where the step that fails is written, if it is a step.
+    /// The position of the failing action, if the error is in one.
     pub place: Option<Span>,
-    /// The property whose formula has no value at the end of the run, if it is that.
+    /// The property whose formula fails in the last state, if the error is in one.
     pub property: Option<String>,
 }
 
-/// Why there is no answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoAnswer {
-    /// There are more states than allowed.
-    #[error("there are more than {0} states")]
-    States(usize),
-    /// A limit of the run was reached.
-    #[error("{0}")]
-    Stopped(Stop),
-    /// No run of so many steps violates it; longer ones were not looked at.
-    #[error("no run of at most {0} steps violates it")]
-    Steps(usize),
-    /// The system does not fit into the search: it has too many steps, or a state would take too much room.
-    #[error("the system is too large to be explored")]
-    TooLarge,
-    /// The formula of the property has too many parts: its quantifiers stand for each combination of agents.
-    #[error("its formula is too large: the quantifiers stand for too many combinations of agents")]
-    Formula,
-    /// The automaton of a temporal formula would be too large.
-    #[error("the automaton of its formula is too large: ask about its parts one by one")]
-    Automaton,
-    /// A run violates it, but its steps have too many outcomes to be gone through by the rules.
-    #[error(
-        "a run was found that violates it, but it is too long, or its steps have too many outcomes, to be checked again"
-    )]
-    Unchecked,
-    /// Some run leaves the language.
-    #[error("a run leaves the language, and nothing is proved then")]
-    Fault,
-}
-
-impl NoAnswer {
-    /// The code of the reason in documents, which never changes.
-    pub fn code(&self) -> &'static str {
-        match self {
-            NoAnswer::States(_) => "state-limit",
-            NoAnswer::Stopped(stop) => stop.word(),
-            NoAnswer::Steps(_) => "step-bound",
-            NoAnswer::TooLarge | NoAnswer::Formula | NoAnswer::Automaton => "too-large",
-            NoAnswer::Unchecked => "unchecked",
-            NoAnswer::Fault => "fault",
-        }
-    }
-}
-
-/// Why nothing can be decided.
+/// The reason why a system has no initial state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoStart {
-    /// The assumptions allow no initial state.
-    #[error("no values fulfil all assumptions")]
+    /// The assumptions are unsatisfiable.
+    #[error("no values satisfy all assumptions")]
     NoInitialState,
-    /// An assumption has no value.
+    /// An assumption causes a runtime error.
     #[error("an assumption has no value: {0}")]
     Assumption(Fault),
-    /// This cell has an initial value that leaves the range of numbers.
-    #[error("the initial value {1} leaves the range of numbers")]
+    /// This cell has this initial value, which does not fit the integer width.
+    #[error("the initial value {1} is out of range")]
     OutOfRange(usize, i64),
-    /// So many values at random, and none fulfil the assumptions.
-    #[error("of {0} values at random none fulfil all assumptions")]
+    /// This many random samples all violate an assumption.
+    #[error("none of {0} random samples satisfies all assumptions")]
     NotFound(usize),
 }
 
-/// The system with initial values that are numbers of the run.
+/// The result for a property that is not proved because of a runtime error.
+pub fn runtime_error() -> Unknown {
+    Unknown::new(Reason::RuntimeError, "the model has a runtime error")
+}
+
+/// The result of a bounded search that finds no counterexample.
+fn within_bound(max_steps: usize) -> Unknown {
+    let unit = if max_steps == 1 { "step" } else { "steps" };
+    Unknown::new(Reason::Bounded, format!("no counterexample with up to {max_steps} {unit}"))
+}
+
+/// The result for a counterexample that is too large for the reference semantics.
+fn unchecked() -> Unknown {
+    let text = "a potential counterexample is too long, or its steps have too many outcomes, to be rechecked";
+    Unknown::new(Reason::WorkLimit, text)
+}
+
+/// The system with its initial values wrapped to the integer width.
 fn fitted(system: &System, rules: Rules) -> Result<Cow<'_, System>, NoStart> {
     system.fitted(rules.width).map_err(|(cell, value)| NoStart::OutOfRange(cell, value))
 }
 
-/// Decides properties of a system that calls no function of C ([`System::foreign`]).
+/// Decides properties of a system that calls no C function ([`System::foreign`]).
+///
+/// On a cluster, the goals that are [shared](Goal::is_shared) come first. Each process then decides the rest alone.
 ///
 /// # Errors
 /// There is no initial state.
 pub fn decide(
     system: &System,
-    properties: &[Property],
+    goals: &[Goal<'_>],
     rules: Rules,
-    options: &Options,
-) -> Result<Decision, NoStart> {
-    decide_on(None, system, properties, rules, options)
-}
-
-/// Whether processes divide the search for a property among them: it asks which states are reached, no more.
-pub fn is_shared(property: &Property, max_steps: Option<usize>) -> bool {
-    match &property.modality {
-        Modality::Always => true,
-        // A bounded run can't stay in a scope for ever.
-        Modality::Scope { is_open: true, within: Within::ThereIs, .. } => max_steps.is_some(),
-        Modality::Scope { .. } => true,
-        Modality::Ltl(temporal) => is_safety(&temporal.formula),
-        Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => false,
-    }
-}
-
-/// As [`decide`], together with the other processes of `job` where there is one; its name must determine the
-/// system. Counts and what [`is_shared`] come first; then each process decides the rest alone.
-///
-/// # Errors
-/// There is no initial state.
-pub fn decide_on(
-    job: Option<Job<'_>>,
-    system: &System,
-    properties: &[Property],
-    rules: Rules,
-    options: &Options,
-) -> Result<Decision, NoStart> {
-    let begin = Instant::now();
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Findings, NoStart> {
     let fitted = fitted(system, rules)?;
     let system = fitted.as_ref();
-    let claims = engine::search(job, system, properties, rules, options)?;
-    let elapsed = begin.elapsed();
-    let mut bugs = Vec::new();
-    let has_fault = claims.fault.is_some();
-    let mut fault = match claims.fault {
-        None => None,
-        Some((run, label, found)) => {
-            let ending = Ending::Fault(label.clone(), found);
-            let mut replayed = replay_all(system, rules, &run, &ending, &for_replay(&options.budget))
-                .map_err(|no_run| bugs.push(no_run))
-                .ok();
-            // Then it is not shown, and nothing is called proved all the same.
-            bugs.retain(|no_run| !matches!(no_run, NoRun::TooMuch | NoRun::Stopped(_)));
-            let place = replayed.as_mut().and_then(|replayed| replayed.fault_place(&label, found));
-            let run = replayed.map(|replayed| ReplayedRun::new(&run, replayed, ending));
-            run.map(|run| FaultyRun { run, fault: found, place, property: None })
-        }
-    };
+    let claims = engine::search(system, goals, rules, options, budget)?;
     let is_faulty =
-        has_fault || claims.answers.iter().any(|(claim, _)| matches!(claim, engine::Claim::NoValue(..)));
-    let mut answers = Vec::new();
-    let mut rechecks = Rechecks::new(system, rules, &options.budget);
-    for (property, (claim, searched)) in properties.iter().zip(claims.answers) {
+        claims.fault.is_some() || claims.goals.iter().any(|(claim, _)| matches!(claim, Claim::NoValue(..)));
+    let (mut fault, mut bug) = (None, None);
+    match claims.fault.map(|(run, label, found)| FaultyRun::of_step(system, rules, &run, label, found, budget)) {
+        Some(Ok(run)) => fault = Some(run),
+        // Then the run is not shown, but there are no proofs either.
+        None | Some(Err(NoRun::TooMuch | NoRun::Stopped(_))) => {}
+        Some(Err(why)) => bug = Some(Bug::new(format!("the run to a runtime error does not replay: {why:?}"))),
+    }
+    let mut results = Vec::new();
+    let mut rechecks = Rechecks::new(system, rules, budget);
+    for (&goal, (claim, searched)) in goals.iter().zip(claims.goals) {
         let begin = Instant::now();
-        let mut bug = None;
         let status = match claim {
-            // Of bounded runs other questions are asked.
-            engine::Claim::Holds if options.max_steps.is_some() => Status::Proved(Proof::Explored),
-            engine::Claim::Holds => {
-                let stores = |ends: Option<&Expr>| engine::stores(system, rules, ends, &options.budget);
-                match rechecks.holds(property, stores) {
-                    Recheck::Agrees => Status::Proved(Proof::Rechecked),
-                    Recheck::TooLarge => Status::Proved(Proof::Explored),
-                    Recheck::Wrong(reason) => {
-                        bug = Some(reason);
-                        Status::Unknown(NoAnswer::Fault)
-                    }
+            // Bounded runs give the modalities another meaning.
+            Claim::Holds(_, states) if options.max_steps.is_some() => {
+                Ok(Status::Proved(Proof::Explored(states)))
+            }
+            Claim::Holds(property, states) => {
+                match rechecks.holds(property, |ends| engine::stores(system, rules, ends, budget)) {
+                    Recheck::Agrees => Ok(Status::Proved(Proof::Rechecked(states))),
+                    Recheck::TooLarge => Ok(Status::Proved(Proof::Explored(states))),
+                    Recheck::Wrong(reason) => Err(Bug::new(reason)),
                 }
             }
-            engine::Claim::Implied => Status::Proved(Proof::Values),
-            engine::Claim::Unknown(reason) => Status::Unknown(reason),
-            engine::Claim::Bug(reason) => {
-                bug = Some(reason);
-                Status::Unknown(NoAnswer::Fault)
+            Claim::Final(status) => Ok(status),
+            Claim::Bug(bug) => Err(bug),
+            Claim::NoValue(property, run, found) => {
+                fault = fault.or_else(|| FaultyRun::of_formula(system, rules, &run, property, found, budget));
+                Ok(Status::Unknown(runtime_error()))
             }
-            engine::Claim::NoValue(run, found) => {
-                let of_property = |replayed| FaultyRun {
-                    run: ReplayedRun::new(&run, replayed, Ending::Open),
-                    fault: found,
-                    place: None,
-                    property: Some(property.name.clone()),
-                };
-                let replayed =
-                    || replay_all(system, rules, &run, &Ending::Open, &for_replay(&options.budget)).ok();
-                fault = fault.or_else(|| replayed().map(of_property));
-                Status::Unknown(NoAnswer::Fault)
-            }
-            engine::Claim::Violated(found) => {
-                let evidence = options.budget.for_evidence();
-                match recheck(system, rules, property, &found, options.max_steps, &options.budget, &evidence)
-                {
+            Claim::Violated(property, found) => {
+                let evidence = budget.for_evidence();
+                match recheck(system, rules, property, &found, options.max_steps, budget, &evidence) {
                     Ok((replayed, closed)) => {
                         let run = ReplayedRun::new(&found.run, replayed, found.ending);
-                        Status::Violated(Violation { run, closed })
+                        Ok(Status::Violated(Violation { run, closed }))
                     }
-                    Err(Refusal::TooMuch) => Status::Unknown(NoAnswer::Unchecked),
-                    Err(Refusal::Stopped(stop)) => Status::Unknown(NoAnswer::Stopped(stop)),
-                    Err(Refusal::Bug(reason)) => {
-                        bug = Some(reason);
-                        Status::Unknown(NoAnswer::Fault)
-                    }
+                    Err(Refusal::TooMuch) => Ok(Status::Unknown(unchecked())),
+                    Err(Refusal::Stopped(stop)) => Ok(Status::Unknown(stop.into())),
+                    Err(Refusal::Bug(reason)) => Err(Bug::new(reason)),
                 }
             }
         };
-        // A runtime error retracts every proof below.
-        if bugs.is_empty() && !(is_faulty && matches!(status, Status::Proved(_))) {
-            status.record(&property.name, &options.budget);
-        }
-        let elapsed = searched + begin.elapsed();
-        let by_symmetry = options.reductions.symmetry
-            && options.max_steps.is_none()
-            && is_symmetric(system, property, &rules);
-        answers.push(Answer { property: property.name.clone(), status, by_symmetry, elapsed, bug });
-    }
-    if let Some(no_run) = bugs.first() {
-        let reason = format!("the run to a fault is none: {no_run:?}");
-        answers.iter_mut().for_each(|answer| answer.bug = answer.bug.take().or(Some(reason.clone())));
-    }
-    if has_fault || fault.is_some() {
-        for answer in &mut answers {
-            if matches!(answer.status, Status::Proved(_)) {
-                answer.status = Status::Unknown(NoAnswer::Fault);
+        let status = status.and_then(|status| match (status, &bug) {
+            (_, Some(bug)) => Err(bug.clone()),
+            (Status::Proved(_), None) if is_faulty => Ok(Status::Unknown(runtime_error())),
+            (status, None) => Ok(status),
+        });
+        let (name, by_symmetry) = match goal {
+            Goal::Property(property) => {
+                let is_reduced = engine::reductions(options).symmetry && options.max_steps.is_none();
+                (property.name.as_str(), is_reduced && is_symmetric(system, property, &rules))
             }
+            Goal::Deadlock => (DEADLOCK, false),
+        };
+        if let Ok(status) = &status {
+            status.record(name, budget);
         }
+        results.push(Finding { status, by_symmetry, elapsed: searched + begin.elapsed() });
     }
-    Ok(Decision { explored: claims.explored, elapsed, fault, answers })
+    Ok(Findings { fault, results })
 }
 
 impl ReplayedRun {
@@ -359,5 +274,36 @@ impl ReplayedRun {
         let places = labels.iter().enumerate().map(|(step, label)| replayed.place(step, label)).collect();
         let stores = replayed.states.into_iter().map(|state| state.store).collect();
         ReplayedRun { labels, stores, places, ending }
+    }
+}
+
+impl FaultyRun {
+    /// Replays a run after which the step `label` causes `fault`.
+    fn of_step(
+        system: &System,
+        rules: Rules,
+        run: &Run,
+        label: Label,
+        fault: Fault,
+        budget: &Budget,
+    ) -> Result<Self, NoRun> {
+        let ending = Ending::Fault(label.clone(), fault);
+        let mut replayed = replay_all(system, rules, run, &ending, &for_replay(budget))?;
+        let place = replayed.fault_place(&label, fault);
+        Ok(FaultyRun { run: ReplayedRun::new(run, replayed, ending), fault, place, property: None })
+    }
+
+    /// Replays a run in whose last state a formula of `property` causes `fault`.
+    fn of_formula(
+        system: &System,
+        rules: Rules,
+        run: &Run,
+        property: &Property,
+        fault: Fault,
+        budget: &Budget,
+    ) -> Option<Self> {
+        let replayed = replay_all(system, rules, run, &Ending::Open, &for_replay(budget)).ok()?;
+        let run = ReplayedRun::new(run, replayed, Ending::Open);
+        Some(FaultyRun { run, fault, place: None, property: Some(property.name.clone()) })
     }
 }

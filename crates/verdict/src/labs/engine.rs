@@ -1,329 +1,322 @@
-//! The search: from a system and properties to claims, each with the run that shows it. Nothing here is
-//! believed before it is rechecked.
-//!
-//! [`search`] is the only way in; the states are packed, by the crate *emulation*. A system that does not fit
-//! there has no answer ([`NoAnswer::TooLarge`]).
+//! The search on packed states. It makes claims, which the caller rechecks.
 
 use std::time::{Duration, Instant};
 
 use paramcheck_emulation::labs::Unfit;
-use paramcheck_emulation::labs::engine::{Engine, Evidence, Options as SearchOptions, Outcome, Reason};
+use paramcheck_emulation::labs::engine::{self, Counts, Engine, Evidence, Outcome};
+use paramcheck_emulation::labs::reduce::Reductions;
+use paramcheck_interface::cluster::Job;
+use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
-use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::source::Span;
 
-use super::recheck::proof::is_implied;
+use super::deadlock::{self, Found};
+use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
 use super::recheck::{for_replay, gone_round, recheck};
-use super::{NoAnswer, NoStart, Options, is_shared};
+use super::{Goal, NoStart, Proof, fitted, runtime_error, within_bound};
+use crate::Status;
 
-/// What was explored.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// The values of [`Options::reduction`].
+pub const REDUCTIONS: [Choice; 4] = [
+    Choice { name: "messages", help: "Treat messages that can change nothing as sent (the default)" },
+    Choice { name: "symmetry", help: "Identify states that differ by a permutation of agents" },
+    Choice { name: "all", help: "Apply all reductions" },
+    Choice { name: "none", help: "Explore every state" },
+];
+
+/// The result of [`count`].
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explored {
-    /// How many states were seen: stores, and what each agent has left to do.
-    pub states: usize,
-    /// What was counted beside; counting takes time, and questions can be answered without.
+    /// The counts, unless the search could not start.
     pub counts: Option<Counts>,
-    /// Whether these are all.
-    pub is_complete: bool,
-    /// The limit of the run that ended the counting, if one did.
-    pub stopped: Option<Stop>,
+    /// The limit that ended the search.
+    pub incomplete: Option<Unknown>,
 }
 
-impl Explored {
-    /// Nothing, for this reason.
-    fn nothing(reason: NoAnswer) -> Explored {
-        let stopped = if let NoAnswer::Stopped(stop) = reason { Some(stop) } else { None };
-        Explored { stopped, ..Explored::default() }
+/// The result of the search for one goal.
+pub(super) enum Claim<'a> {
+    /// The property holds in all of these many states.
+    Holds(&'a Property, u64),
+    /// This run violates the property.
+    Violated(&'a Property, Violation),
+    /// A formula of the property causes a runtime error in the last state of this run.
+    NoValue(&'a Property, Run, Fault),
+    /// A result that needs no further check.
+    Final(Status<Proof, super::Violation, Unknown>),
+    /// The search contradicts itself.
+    Bug(Bug),
+}
+
+impl Claim<'_> {
+    fn unknown(why: impl Into<Unknown>) -> Self {
+        Claim::Final(Status::Unknown(why.into()))
+    }
+
+    fn is_timed_out(&self) -> bool {
+        matches!(self, Claim::Final(Status::Unknown(why)) if why.reason == Reason::TimeLimit)
     }
 }
 
-/// What is counted of states.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
-    /// How many are initial.
-    pub initial: usize,
-    /// How many different stores: values, pending messages, ages.
-    pub stores: usize,
-    /// How many stores of states in which nothing can happen.
-    pub stuck_stores: usize,
-    /// How many transitions.
-    pub transitions: usize,
-}
-
-/// What the search claims of a property.
-pub(super) enum Claim {
-    /// It holds: all states are known.
-    Holds,
-    /// It holds, whatever values of those that they may have variables have; that was rechecked.
-    Implied,
-    /// A run violates it.
-    Violated(Violation),
-    /// Nothing.
-    Unknown(NoAnswer),
-    /// At the end of this run a formula of it has no value.
-    NoValue(Run, Fault),
-    /// Nothing: the search is wrong, and how.
-    Bug(String),
-}
-
-impl Claim {
-    /// Whether there was no time for it.
-    fn is_late(&self) -> bool {
-        matches!(self, Claim::Unknown(NoAnswer::Stopped(Stop::Time)))
-    }
-}
-
-/// What the search claims.
-pub(super) struct Claims {
-    pub(super) explored: Explored,
-    /// A run, and the step behind it that leads out of the language.
+/// The result of [`search`].
+pub(super) struct Claims<'a> {
+    /// A run, and a step after it that causes a runtime error.
     pub(super) fault: Option<(Run, Label, Fault)>,
-    /// Per property, and how long it took.
-    pub(super) answers: Vec<(Claim, Duration)>,
+    /// The claim about each goal, and the time that it took.
+    pub(super) goals: Vec<(Claim<'a>, Duration)>,
 }
 
-/// A search of packed states.
 struct Search<'a> {
-    /// While processes search together.
+    /// The work of the cluster, as long as its processes search together.
     job: Option<Job<'a>>,
     system: &'a System,
     rules: Rules,
-    options: &'a Options,
+    options: Options<'a>,
+    budget: &'a Budget,
     engine: Engine<'a>,
-    explored: Explored,
     fault: Option<(Run, Label, Fault)>,
 }
 
-/// Searches all states, as far as the limits allow; without properties they are counted.
+pub(super) fn reductions(options: &Options<'_>) -> Reductions {
+    let is = |name| options.reduction.is_some_and(|chosen| chosen == name || chosen == "all");
+    Reductions { messages: options.reduction.is_none() || is("messages"), symmetry: is("symmetry") }
+}
+
+fn search_options(options: &Options<'_>) -> engine::Options {
+    // The tables of a single process are bounded by the supervisor, through the budget.
+    let memory = options.cluster.and(options.memory);
+    engine::Options {
+        threads: options.threads,
+        max_states: options.state_limit(),
+        memory: memory.map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX)),
+        reductions: reductions(options),
+    }
+}
+
+/// The name of the job includes everything that can differ between two searches of one call.
+fn job<'a>(system: &System, rules: Rules, options: &Options<'a>) -> Option<Job<'a>> {
+    options.cluster.map(|cluster| Job::of(cluster).part((&system.parameters, rules)))
+}
+
+/// Counts the reachable states, without reductions.
 ///
 /// # Errors
 /// There is no initial state.
-pub(super) fn search(
-    job: Option<Job<'_>>,
+pub fn count(
     system: &System,
-    properties: &[Property],
     rules: Rules,
-    options: &Options,
-) -> Result<Claims, NoStart> {
-    let engine = match Engine::new(system, rules, &options.budget) {
-        Ok(engine) => engine,
-        Err(unfit) => {
-            let open = no_answer(unfit)?;
-            let answers = properties.iter().map(|_| (Claim::Unknown(open), Duration::ZERO)).collect();
-            let explored = if properties.is_empty() { Explored::nothing(open) } else { Explored::default() };
-            return Ok(Claims { explored, fault: None, answers });
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Explored, NoStart> {
+    let system = fitted(system, rules)?;
+    let counted = Engine::new(&system, rules, budget).and_then(|mut engine| {
+        engine.work_on(job(&system, rules, options));
+        engine.explore(None, &search_options(options), budget)
+    });
+    Ok(match counted {
+        Ok(counts) => {
+            let incomplete = counts.incomplete.map(|reason| limit(reason, options));
+            Explored { counts: Some(counts), incomplete }
         }
-    };
-    let explored = Explored { is_complete: true, ..Explored::default() };
-    let job = job.map(|job| job.part(format!("{rules:?}")));
-    let mut search = Search { job, system, rules, options, engine, explored, fault: None };
-    if properties.is_empty() {
-        search.count()?;
-        return Ok(Claims { explored: search.explored, fault: search.fault, answers: Vec::new() });
-    }
-    let answers = search.shared_first(properties)?;
-    search.explored.is_complete =
-        answers.iter().all(|(claim, _)| matches!(claim, Claim::Holds | Claim::Implied));
-    Ok(Claims { explored: search.explored, fault: search.fault, answers })
+        Err(unfit) => Explored { counts: None, incomplete: Some(unknown(unfit)?) },
+    })
 }
 
-/// How many different stores the search has, not going on behind states in which a formula is true; nothing, if not all
-/// were seen.
+/// Searches for violations of each goal.
+///
+/// # Errors
+/// There is no initial state.
+pub(super) fn search<'g>(
+    system: &System,
+    goals: &[Goal<'g>],
+    rules: Rules,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Claims<'g>, NoStart> {
+    let engine = match Engine::new(system, rules, budget) {
+        Ok(engine) => engine,
+        Err(unfit) => return Ok(Claims { fault: None, goals: all_unknown(goals, &unknown(unfit)?) }),
+    };
+    let job = job(system, rules, options);
+    let mut search = Search { job, system, rules, options: *options, budget, engine, fault: None };
+    let goals = search.shared_first(goals)?;
+    Ok(Claims { fault: search.fault, goals })
+}
+
+fn all_unknown<'g>(goals: &[Goal<'g>], why: &Unknown) -> Vec<(Claim<'g>, Duration)> {
+    goals.iter().map(|_| (Claim::unknown(why.clone()), Duration::ZERO)).collect()
+}
+
+/// The number of different stores that are reachable without passing a state that satisfies `ends`, if the search
+/// is complete.
 pub(super) fn stores(system: &System, rules: Rules, ends: Option<&Expr>, budget: &Budget) -> Option<usize> {
     let engine = Engine::new(system, rules, budget).ok()?;
-    let counts = engine.explore(ends, &SearchOptions::default(), budget).ok()?;
+    let counts = engine.explore(ends, &engine::Options::default(), budget).ok()?;
     counts.incomplete.is_none().then_some(usize::try_from(counts.stores).ok()?)
 }
 
-/// The part of a budget that the next of so many questions may use: time is divided evenly.
-pub(crate) fn share(budget: &Budget, questions: usize) -> Budget {
+/// The budget for the first of `remaining` searches that divide the time evenly.
+pub(crate) fn share(budget: &Budget, remaining: usize) -> Budget {
     let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
-    match (left, u32::try_from(questions)) {
-        (Some(left), Ok(questions @ 2..)) => budget.within(left / questions),
+    match (left, u32::try_from(remaining)) {
+        (Some(left), Ok(remaining @ 2..)) => budget.within(left / remaining),
         _ => budget.clone(),
     }
 }
 
-/// That all processes of `job`, if there is one, are there and may go on: so they give up a question together.
+/// Checks that every process of `job` has budget left, so that they all give up at the same point.
 pub(crate) fn roll_call(job: Option<Job<'_>>, budget: &Budget) -> Result<(), Stop> {
     job.map_or(Ok(()), |job| {
         job.part("roll call").gather(budget.check().map(|()| Vec::new()), budget).map(drop)
     })
 }
 
-/// Why there is no answer.
+/// The result for a system or property that the engine rejects.
 ///
 /// # Errors
 /// There is no initial state.
-pub(super) fn no_answer(unfit: Unfit) -> Result<NoAnswer, NoStart> {
-    match unfit {
-        Unfit::NoInitialState => Err(NoStart::NoInitialState),
-        Unfit::Assumption(fault) => Err(NoStart::Assumption(fault)),
-        Unfit::NotFound(tries) => Err(NoStart::NotFound(tries)),
-        Unfit::Stopped(stop) => Ok(NoAnswer::Stopped(stop)),
-        Unfit::Formula => Ok(NoAnswer::Formula),
-        Unfit::Automaton => Ok(NoAnswer::Automaton),
-        Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => Ok(NoAnswer::TooLarge),
+pub(super) fn unknown(unfit: Unfit) -> Result<Unknown, NoStart> {
+    let text = match unfit {
+        Unfit::NoInitialState => return Err(NoStart::NoInitialState),
+        Unfit::Assumption(fault) => return Err(NoStart::Assumption(fault)),
+        Unfit::NotFound(tries) => return Err(NoStart::NotFound(tries)),
+        Unfit::Stopped(stop) => return Ok(stop.into()),
+        Unfit::Formula => "the formula is too large: its quantifiers range over too many combinations of agents",
+        Unfit::Automaton => "the automaton of the formula is too large; check its parts one by one",
+        Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => {
+            "the system is too large to be explored"
+        }
+    };
+    Ok(Unknown::new(Reason::Unsupported, text))
+}
+
+fn limit(reason: engine::Reason, options: &Options<'_>) -> Unknown {
+    match reason {
+        engine::Reason::States => Unknown::state_limit(options.state_limit()),
+        engine::Reason::Stopped(stop) => stop.into(),
     }
 }
 
 impl Search<'_> {
-    fn options(&self) -> SearchOptions {
-        let Options { threads, max_states, memory, reductions, .. } = *self.options;
-        SearchOptions { threads, max_states, memory, reductions }
-    }
-
-    /// Counts the states; where a run leaves the language, it is looked for.
-    fn count(&mut self) -> Result<(), NoStart> {
-        self.engine.work_on(self.job);
-        let counted = match self.engine.explore(None, &self.options(), &self.options.budget) {
-            Ok(counted) => counted,
-            Err(unfit) => {
-                self.explored = Explored::nothing(no_answer(unfit)?);
-                return Ok(());
-            }
-        };
-        let number = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
-        self.explored = Explored {
-            states: number(counted.states),
-            counts: Some(Counts {
-                initial: number(counted.initial),
-                stores: number(counted.stores),
-                stuck_stores: number(counted.stuck_stores),
-                transitions: number(counted.transitions),
-            }),
-            is_complete: counted.incomplete.is_none(),
-            stopped: match counted.incomplete {
-                Some(Reason::Stopped(stop)) => Some(stop),
-                Some(Reason::States) | None => None,
-            },
-        };
-        if counted.fault.is_some() {
-            let anything = Property {
-                name: String::new(),
-                modality: Modality::Always,
-                formula: Expr::Number(1),
-                span: Span::default(),
-                demand: Span::default(),
-            };
-            let explored = self.explored;
-            self.claim(&anything, &self.options.budget)?;
-            self.explored = explored;
-        }
-        Ok(())
-    }
-
-    /// As [`Search::claims`]. What processes search together comes first, and gets no share of the time: their
-    /// clocks would end it at different points.
-    fn shared_first(&mut self, properties: &[Property]) -> Result<Vec<(Claim, Duration)>, NoStart> {
-        let Options { max_steps, budget, .. } = self.options;
-        let stopped = |stop| Claim::Unknown(NoAnswer::Stopped(stop));
+    /// Like [`Search::claims`], but the goals that a cluster shares come first. They get no time slices, because the
+    /// clocks of the processes would end a slice at different points.
+    fn shared_first<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Vec<(Claim<'g>, Duration)>, NoStart> {
         let (mut shared, mut rest) = (Vec::new(), Vec::new());
-        for (at, property) in properties.iter().enumerate() {
-            if self.job.is_none() || !is_shared(property, *max_steps) {
-                rest.push(property);
+        for (position, &goal) in goals.iter().enumerate() {
+            if self.job.is_none() || !goal.is_shared(self.options.max_steps) {
+                rest.push(goal);
                 continue;
             }
             let begin = Instant::now();
-            let claim = match roll_call(self.job, budget) {
-                Ok(()) => self.claim(property, budget)?,
-                Err(stop) => stopped(stop),
+            let claim = match roll_call(self.job, self.budget) {
+                Ok(()) => self.claim(goal, self.budget)?,
+                Err(stop) => Claim::unknown(stop),
             };
-            shared.push((at, (claim, begin.elapsed())));
+            shared.push((position, (claim, begin.elapsed())));
         }
-        let mut claims = match roll_call(self.job.take(), budget) {
+        let mut claims = match roll_call(self.job.take(), self.budget) {
             Ok(()) => self.claims(&rest)?,
-            Err(stop) => rest.iter().map(|_| (stopped(stop), Duration::ZERO)).collect(),
+            Err(stop) => all_unknown(&rest, &stop.into()),
         };
-        shared.into_iter().for_each(|(at, claim)| claims.insert(at, claim));
+        shared.into_iter().for_each(|(position, claim)| claims.insert(position, claim));
         Ok(claims)
     }
 
-    /// What is claimed of each property, and how long that took. A hard question leaves time to the others; it is
-    /// asked again with what is left at the end.
-    fn claims(&mut self, properties: &[&Property]) -> Result<Vec<(Claim, Duration)>, NoStart> {
-        let budget = &self.options.budget;
-        let mut claims: Vec<(Claim, Duration)> = Vec::new();
-        for (at, property) in properties.iter().enumerate() {
-            let begin = Instant::now();
-            let claim = self.claim(property, &share(budget, properties.len() - at))?;
-            claims.push((claim, begin.elapsed()));
-        }
-        let late = Claim::is_late;
-        while budget.check().is_ok() && claims.iter().any(|(claim, _)| late(claim)) {
-            let mut open = claims.iter().filter(|(claim, _)| late(claim)).count();
-            for (property, (claim, elapsed)) in properties.iter().zip(&mut claims) {
-                if late(claim) {
+    /// Gives each goal a slice of the time, and retries those that exceed it with the time that is left.
+    fn claims<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Vec<(Claim<'g>, Duration)>, NoStart> {
+        let mut claims = all_unknown(goals, &Stop::Time.into());
+        let mut open = goals.len();
+        while open > 0 {
+            for (&goal, (claim, elapsed)) in goals.iter().zip(&mut claims) {
+                if claim.is_timed_out() {
                     let begin = Instant::now();
-                    *claim = self.claim(property, &share(budget, open))?;
+                    *claim = self.claim(goal, &share(self.budget, open))?;
                     *elapsed += begin.elapsed();
                     open -= 1;
                 }
             }
+            if self.budget.check().is_ok() {
+                open = claims.iter().filter(|(claim, _)| claim.is_timed_out()).count();
+            }
         }
         Ok(claims)
     }
 
-    fn claim(&mut self, property: &Property, budget: &Budget) -> Result<Claim, NoStart> {
-        let options = self.options();
+    fn claim<'g>(&mut self, goal: Goal<'g>, budget: &Budget) -> Result<Claim<'g>, NoStart> {
+        let Goal::Property(property) = goal else { return self.deadlock(budget) };
         if property.modality == Modality::Always
             && is_implied(self.system, self.rules, self.engine.values(), &property.formula, budget)
         {
-            return Ok(Claim::Implied);
+            return Ok(Claim::Final(Status::Proved(Proof::Values)));
         }
+        let options = search_options(&self.options);
         let steps = self.options.max_steps.filter(|_| !property.modality.is_unbounded());
         self.engine.work_on(self.job.map(|job| job.part(format!("{property:?}"))));
         let outcome = match steps {
             None => self.engine.decide(property, &options, budget),
             Some(steps) => self.engine.decide_within(property, steps as u64, &options, budget),
         };
-        let outcome = match outcome {
-            Ok(outcome) => outcome,
-            Err(Unfit::NoRoom) => return Ok(Claim::Bug(Unfit::NoRoom.to_string())),
-            Err(unfit) => return no_answer(unfit).map(Claim::Unknown),
-        };
-        if let Outcome::Holds(states) | Outcome::Within(_, states) = &outcome {
-            let states = usize::try_from(*states).unwrap_or(usize::MAX);
-            self.explored.states = self.explored.states.max(states);
-        }
         Ok(match outcome {
-            Outcome::Holds(_) => Claim::Holds,
-            Outcome::Within(..) => Claim::Unknown(NoAnswer::Steps(steps.unwrap_or_default())),
-            Outcome::Unknown(reason) => Claim::Unknown(match reason {
-                Reason::States => NoAnswer::States(self.options.max_states),
-                Reason::Stopped(stop) => NoAnswer::Stopped(stop),
-            }),
-            Outcome::Violated(evidence) => Claim::Violated(self.violation(property, evidence)),
-            Outcome::Fault(fault, evidence) => match evidence.leaves.clone() {
+            Err(Unfit::NoRoom) => Claim::Bug(Bug::new(Unfit::NoRoom)),
+            Err(unfit) => Claim::unknown(unknown(unfit)?),
+            Ok(Outcome::Holds(states)) => Claim::Holds(property, states),
+            Ok(Outcome::Within(..)) => Claim::unknown(within_bound(steps.unwrap_or_default())),
+            Ok(Outcome::Unknown(reason)) => Claim::unknown(limit(reason, &self.options)),
+            Ok(Outcome::Violated(evidence)) => Claim::Violated(property, self.violation(property, evidence)),
+            Ok(Outcome::Fault(fault, evidence)) => match evidence.leaves.clone() {
                 Some((label, fault)) => {
-                    let run = run(evidence);
-                    self.fault.get_or_insert((run, label, fault));
-                    Claim::Unknown(NoAnswer::Fault)
+                    self.fault.get_or_insert((run(evidence), label, fault));
+                    Claim::unknown(runtime_error())
                 }
-                None => Claim::NoValue(run(evidence), fault),
+                None => Claim::NoValue(property, run(evidence), fault),
             },
         })
     }
 
+    /// Searches for a deadlock on the reference semantics. The engine cannot find the path to one, but it can show
+    /// much faster that every state of a large system has a successor.
+    fn deadlock<'g>(&mut self, budget: &Budget) -> Result<Claim<'g>, NoStart> {
+        let (limit, max_steps) = (self.options.state_limit(), self.options.max_steps);
+        let search = |limit| deadlock::search(self.system, self.rules, limit, max_steps, budget);
+        let mut found = search(limit.min(MAX_RECHECKED_STATES))?;
+        if limit > MAX_RECHECKED_STATES && matches!(found, Found::TooManyStates) {
+            self.engine.work_on(None);
+            if max_steps.is_none()
+                && let Ok(Counts { states, stuck_stores: 0, incomplete: None, fault: None, .. }) =
+                    self.engine.explore(None, &search_options(&self.options), budget)
+            {
+                return Ok(Claim::Final(Status::Proved(Proof::Explored(states))));
+            }
+            found = search(limit)?;
+        }
+        Ok(match found {
+            Found::Nothing(states) => Claim::Final(Status::Proved(Proof::Rechecked(states))),
+            Found::Deadlock(run) => Claim::Final(Status::Violated(super::Violation { run, closed: None })),
+            Found::Fault(run, label, fault) => {
+                self.fault.get_or_insert((run, label, fault));
+                Claim::unknown(runtime_error())
+            }
+            Found::TooManyStates => Claim::unknown(Unknown::state_limit(limit)),
+            Found::Incomplete(why) => Claim::unknown(why),
+        })
+    }
+
     fn violation(&self, property: &Property, evidence: Evidence) -> Violation {
+        let Search { system, rules, budget, .. } = *self;
         let searched = evidence.searched.and_then(|states| usize::try_from(states).ok());
         let cycle = evidence.cycle;
         let run = run(evidence);
         if let Some(step) = cycle {
-            let (run, ending) = gone_round(self.system, self.rules, run, step, &self.options.budget);
+            let (run, ending) = gone_round(system, rules, run, step, budget);
             return Violation { run, ending, searched };
         }
-        // That nothing can happen at the end is claimed where it matters.
+        // A run is said to be stuck only if the violation depends on it.
         let open = Violation { run, ending: Ending::Open, searched };
-        if searched.is_some() {
-            return open;
-        }
-        let (system, rules, Options { max_steps, budget, .. }) = (self.system, self.rules, self.options);
-        if recheck(system, rules, property, &open, *max_steps, budget, budget).is_ok() {
+        if searched.is_some()
+            || recheck(system, rules, property, &open, self.options.max_steps, budget, budget).is_ok()
+        {
             return open;
         }
         match replay_all(system, rules, &open.run, &Ending::Stuck, &for_replay(budget)) {
@@ -334,7 +327,7 @@ impl Search<'_> {
     }
 }
 
-/// The run without what comes after it.
+/// The steps of `evidence`, without its ending.
 pub(super) fn run(evidence: Evidence) -> Run {
     let mut steps = evidence.steps.into_iter();
     let initial = steps.next().map_or_else(Vec::new, |first| first.store.cells);

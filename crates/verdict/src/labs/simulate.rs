@@ -1,9 +1,7 @@
-//! Runs by chance: how often properties hold in runs of bounded length.
+//! Random runs of bounded length, and the number of them in which each property holds.
 //!
-//! In: a system, properties, how many runs of how many steps, and a seed; the same seed gives the same runs,
-//! on every machine and with any number of threads. Runs are made by the crate *emulation*
-//! ([`Simulator`]). Nothing is proved by this; the first run that violates a property is made again and
-//! rechecked.
+//! The same seed gives the same runs on every machine and with any number of threads. Nothing is proved. The first run
+//! that violates a property is generated again and rechecked.
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -11,63 +9,56 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::Engine;
 use paramcheck_emulation::labs::simulate::{End, Judged, Simulator};
+use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
-use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, Run, Violation as Claimed, replay_all};
-use paramcheck_labs::semantics::step::{Label, Rules};
+use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::{Budget, Phase};
 
-use super::engine::{no_answer, run};
+use super::engine::{run, unknown};
 use super::recheck::{Refusal, for_replay, recheck};
-use super::{FaultyRun, NoAnswer, NoStart, ReplayedRun, Violation, fitted};
+use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted, runtime_error, unchecked};
 
-/// What to simulate.
-#[derive(Clone, Debug)]
+/// The runs to generate.
+#[derive(Clone, Copy, Debug)]
 pub struct Simulation {
-    /// How many runs.
-    pub runs: usize,
-    /// How many steps each has at most.
+    /// The number of runs.
+    pub runs: u64,
+    /// The maximum length of a run.
     pub steps: usize,
-    /// Where the choices come from.
+    /// The seed.
     pub seed: u64,
-    /// The most threads; the runs do not depend on it.
+    /// The maximum number of threads.
     pub threads: usize,
-    /// Whether all runs are kept, not those alone that show something.
+    /// Whether [`Simulated::runs`] is filled.
     pub keeps_runs: bool,
-    /// Time, interruption.
-    pub budget: Budget,
 }
 
-/// What the runs came to.
+/// The results of a simulation.
 #[derive(Clone, Debug)]
 pub struct Simulated {
-    /// How many were made.
-    pub count: usize,
-    /// How many steps they had together.
+    /// The total length of all runs.
     pub steps: usize,
-    /// The runs, if they are kept.
+    /// All runs, if they are kept.
     pub runs: Vec<ReplayedRun>,
-    /// Per property.
+    /// The result for each property.
     pub properties: Vec<Frequency>,
-    /// The first run that leaves the language, or in which a formula has no value.
+    /// The first run with a runtime error.
     pub fault: Option<FaultyRun>,
-    /// What ended the simulation early.
-    pub stopped: Option<NoAnswer>,
+    /// The limit that ended the simulation early.
+    pub stopped: Option<Unknown>,
 }
 
-/// How often a property held.
+/// The result of a simulation for one property.
 #[derive(Clone, Debug)]
 pub struct Frequency {
-    /// Per run whether it holds in it: not, if the run leaves the language.
+    /// For each run, whether the property holds in it. It does not in a run that ends in a runtime error.
     pub held: Vec<bool>,
-    /// The first run that violates it, if the rules can go through it.
-    pub violation: Option<Violation>,
-    /// What shows that the simulation is wrong: its run does not stand up.
-    pub bug: Option<String>,
+    /// The first counterexample or the reason why there is none, unless the counterexample has failed the recheck.
+    pub violation: Result<Result<Violation, Unknown>, Bug>,
 }
 
-/// Makes runs by chance. Properties about what can still be reached ([`Modality::Fairly`]) are no questions about
-/// runs: leave them out.
+/// Generates random runs. No property may be [unbounded](Modality::is_unbounded).
 ///
 /// # Errors
 /// There is no initial state, or none was found.
@@ -75,66 +66,57 @@ pub fn simulate(
     system: &System,
     properties: &[Property],
     rules: Rules,
-    simulation: &Simulation,
+    simulation: Simulation,
+    budget: &Budget,
 ) -> Result<Simulated, NoStart> {
     let fitted = fitted(system, rules)?;
     let system = fitted.as_ref();
-    let (steps, seed, budget) = (simulation.steps, simulation.seed, &simulation.budget);
+    let Simulation { runs, steps, seed, threads, keeps_runs } = simulation;
     budget.progress.enter(Phase::Exploring);
-    let mut simulated = Simulated {
-        count: 0,
-        steps: 0,
-        runs: Vec::new(),
-        properties: Vec::new(),
-        fault: None,
-        stopped: None,
-    };
     let engine = Engine::new(system, rules, budget);
     let simulator = match &engine {
         Ok(engine) => engine.simulator(properties, steps as u64, seed, budget),
         Err(unfit) => Err(*unfit),
     };
-    let (simulator, judged, stopped) = match simulator {
-        Ok(simulator) => {
-            let (judged, stopped) = judge_all(&simulator, simulation);
-            (Some(simulator), judged, stopped)
-        }
-        Err(unfit) => (None, Vec::new(), Some(unfit)),
+    let (judged, stopped) = match &simulator {
+        Ok(simulator) => judge_all(simulator, runs, threads, budget),
+        Err(unfit) => (Vec::new(), Some(*unfit)),
     };
-    if let Some(unfit) = stopped {
-        simulated.stopped = Some(no_answer(unfit)?);
-    }
-    simulated.count = judged.len();
-    simulated.steps = judged.iter().map(|run| length(run.steps)).sum();
-    let again = Again { system, rules, steps, simulator: simulator.as_ref(), budget };
-    for (at, property) in properties.iter().enumerate() {
-        // In a run that leaves the language a property is neither true nor false, if it was not violated before.
-        let is_held = |run: &Judged| run.violated[at].is_none() && !matches!(run.end, End::Leaves(..));
-        let held = judged.iter().map(is_held).collect();
-        let first = judged.iter().zip(0..).find_map(|(run, number)| Some((number, run.violated[at]?)));
-        let (violation, bug) = match first.map(|(number, length)| again.violation(property, number, length)) {
-            Some(Ok(violation)) => (Some(violation), None),
-            Some(Err(Refusal::Bug(reason))) => (None, Some(reason)),
-            Some(Err(Refusal::TooMuch | Refusal::Stopped(_))) | None => (None, None),
+    let stopped = stopped.map(unknown).transpose()?;
+    let again = Again { system, rules, steps, simulator: simulator.as_ref().ok(), budget };
+    let fault = judged.iter().zip(0..).find_map(|(run, number)| again.fault(properties, run, number));
+    let frequency = |(position, property): (usize, &Property)| {
+        let holds = |run: &Judged| run.violated[position].is_none() && !matches!(run.end, End::Leaves(..));
+        let held: Vec<bool> = judged.iter().map(holds).collect();
+        let first = judged.iter().zip(0..).find_map(|(run, number)| Some((number, run.violated[position]?)));
+        let violation = match first.map(|(number, length)| again.violation(property, number, length)) {
+            Some(Ok(violation)) => Ok(Ok(violation)),
+            Some(Err(Refusal::Bug(reason))) => Err(Bug::new(reason)),
+            Some(Err(Refusal::TooMuch | Refusal::Stopped(_))) => Ok(Err(unchecked())),
+            None if held.contains(&false) => Ok(Err(runtime_error())),
+            None => {
+                let sampled = || Unknown::new(Reason::Bounded, "no counterexample among the random runs");
+                Ok(Err(stopped.clone().unwrap_or_else(sampled)))
+            }
         };
-        simulated.properties.push(Frequency { held, violation, bug });
-    }
-    simulated.fault = judged.iter().zip(0..).find_map(|(run, number)| again.fault(properties, run, number));
-    if simulation.keeps_runs {
-        simulated.runs = (0..simulated.count as u64).map_while(|number| again.replayed(number)).collect();
-    }
-    Ok(simulated)
+        Frequency { held, violation }
+    };
+    let properties = properties.iter().enumerate().map(frequency).collect();
+    let kept = if keeps_runs { judged.len() as u64 } else { 0 };
+    let runs = (0..kept).map_while(|number| again.replayed(number)).collect();
+    let steps = judged.iter().map(|run| length(run.steps)).sum();
+    Ok(Simulated { steps, runs, properties, fault, stopped })
 }
 
-/// Runs with their numbers, and why there are no more.
+/// The runs that all threads have finished, with their numbers, and the reason why they stopped early.
 #[derive(Default)]
 struct Made {
     runs: Vec<(u64, Judged)>,
     stopped: Option<Unfit>,
 }
 
-/// The runs by number, up to the first that was not made to its end, and why it was not.
-fn judge_all(simulator: &Simulator<'_, '_>, simulation: &Simulation) -> (Vec<Judged>, Option<Unfit>) {
+/// The runs in order, up to the first unfinished one, and the reason why that is unfinished.
+fn judge_all(simulator: &Simulator<'_, '_>, count: u64, threads: usize, budget: &Budget) -> (Vec<Judged>, Option<Unfit>) {
     let (next, steps, is_over) = (AtomicU64::new(0), AtomicU64::new(0), AtomicBool::new(false));
     let all: Mutex<Made> = Mutex::default();
     let work = || {
@@ -142,13 +124,13 @@ fn judge_all(simulator: &Simulator<'_, '_>, simulation: &Simulation) -> (Vec<Jud
         let mut unfit = None;
         while unfit.is_none() && !is_over.load(Ordering::Relaxed) {
             let number = next.fetch_add(1, Ordering::Relaxed);
-            if number >= simulation.runs as u64 {
+            if number >= count {
                 break;
             }
-            match simulation.budget.check().map_err(Unfit::Stopped).and_then(|()| simulator.judge(number)) {
+            match budget.check().map_err(Unfit::Stopped).and_then(|()| simulator.judge(number)) {
                 Ok(judged) => {
                     let made = steps.fetch_add(judged.steps, Ordering::Relaxed) + judged.steps;
-                    simulation.budget.progress.set(made);
+                    budget.progress.set(made);
                     own.push((number, judged));
                 }
                 Err(reason) => unfit = Some(reason),
@@ -162,7 +144,7 @@ fn judge_all(simulator: &Simulator<'_, '_>, simulation: &Simulation) -> (Vec<Jud
             all.stopped = all.stopped.or(unfit);
         }
     };
-    let threads = simulation.threads.clamp(1, simulation.runs.max(1));
+    let threads = threads.clamp(1, length(count).max(1));
     std::thread::scope(|scope| {
         for _ in 1..threads {
             scope.spawn(work);
@@ -179,7 +161,7 @@ fn length(steps: u64) -> usize {
     usize::try_from(steps).unwrap_or(usize::MAX)
 }
 
-/// What makes runs again.
+/// Generates runs again by their numbers, and replays them.
 struct Again<'a> {
     system: &'a System,
     rules: Rules,
@@ -189,16 +171,12 @@ struct Again<'a> {
 }
 
 impl Again<'_> {
-    /// The run of this number, and how it ends.
     fn run(&self, number: u64) -> Option<(Run, End)> {
         let (evidence, end) = self.simulator?.record(number).ok()?;
         Some((run(evidence), end))
     }
 
-    /// The violation of a property by the run of this number, which is known after so many steps.
-    ///
-    /// # Errors
-    /// It is none, or that is not known.
+    /// Rechecks a run that violates `property` after `length` steps.
     fn violation(&self, property: &Property, number: u64, length: u64) -> Result<Violation, Refusal> {
         let steps = if property.modality == Modality::Always { length } else { self.steps as u64 };
         let recorded = self.simulator.and_then(|simulator| simulator.record_first(number, steps).ok());
@@ -211,36 +189,18 @@ impl Again<'_> {
         Ok(Violation { run: ReplayedRun::new(&claimed.run, replayed, claimed.ending), closed })
     }
 
-    /// The run of this number, if it leaves the language or a formula has no value in it.
+    /// The run with this number, if it has a runtime error in a step or in a formula.
     fn fault(&self, properties: &[Property], judged: &Judged, number: u64) -> Option<FaultyRun> {
+        let Again { system, rules, budget, .. } = *self;
         if let Some((length, property, fault)) = judged.without_value {
             let (mut run, _) = self.run(number)?;
             run.steps.truncate(self::length(length));
-            let replayed =
-                replay_all(self.system, self.rules, &run, &Ending::Open, &for_replay(self.budget)).ok()?;
-            let run = ReplayedRun::new(&run, replayed, Ending::Open);
-            return Some(FaultyRun {
-                run,
-                fault,
-                place: None,
-                property: Some(properties[property].name.clone()),
-            });
+            return FaultyRun::of_formula(system, rules, &run, &properties[property], fault, budget);
         }
         let End::Leaves(label, fault) = &judged.end else { return None };
-        let (run, _) = self.run(number)?;
-        self.faulty(run, label, *fault)
+        FaultyRun::of_step(system, rules, &self.run(number)?.0, label.clone(), *fault, budget).ok()
     }
 
-    fn faulty(&self, run: Run, label: &Label, fault: Fault) -> Option<FaultyRun> {
-        let ending = Ending::Fault(label.clone(), fault);
-        let mut replayed =
-            replay_all(self.system, self.rules, &run, &ending, &for_replay(self.budget)).ok()?;
-        let place = replayed.fault_place(label, fault);
-        let run = ReplayedRun::new(&run, replayed, ending);
-        Some(FaultyRun { run, fault, place, property: None })
-    }
-
-    /// The run of this number, gone through by the rules.
     fn replayed(&self, number: u64) -> Option<ReplayedRun> {
         let (run, end) = self.run(number)?;
         let ending = match end {

@@ -1,308 +1,171 @@
-//! Other verifiers about agents: queried side by side, and what of their answers is believed.
+//! LAbS systems as programs for other verifiers.
 //!
-//! Each gets a program per property ([`AgentProgram`]), and first one about faults, where one may be reached.
-//! A violation is believed when its run was replayed, by the triples and then by the rules of the language,
-//! and is what the property forbids. A proof is the verifier's word; it counts only where the verifier has
-//! also proved that no fault is reached.
-
-use std::time::Duration;
+//! A counterexample counts after it has been replayed and judged on the reference semantics. A proof counts only if
+//! the verifier has also excluded runtime errors; see [`Reply::unless_faulty`].
 
 use paramcheck_emulation::labs::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
 use paramcheck_emulation::program::Program;
+use paramcheck_interface::{Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
-use paramcheck_labs::semantics::run::{Ending, Run, Violation as Found, replay_all};
-use paramcheck_labs::semantics::step::{Label, Rules};
+use paramcheck_labs::semantics::run::{Ending, Violation as Claimed};
+use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
 
 use super::engine::share;
-use super::recheck::{for_replay, gone_round, recheck};
-use super::{FaultyRun, NoStart, ReplayedRun, Violation};
+use super::recheck::{Refusal, gone_round, recheck};
+use super::{FaultyRun, NoStart, ReplayedRun, Violation, within_bound};
 use crate::Status;
-use crate::process::{NoAnswer, Verifier, verifiers};
+use crate::verifiers::{Reply, Unconfirmed, Verifier};
 
-/// What verifiers are to decide, and how long they may take.
-#[derive(Clone, Debug)]
-pub struct Options {
-    /// Only runs of so many steps at most.
-    pub max_steps: Option<usize>,
-    /// How long a verifier may take for a question, where the call has no limit of its own.
-    pub patience: Option<Duration>,
-    /// Time, interruption.
-    pub budget: Budget,
-}
-
-/// Another verifier reports that a property holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Claimed;
-
-/// Why there is no answer that is believed.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoVerdict {
-    /// As where this program itself has none.
-    #[error(transparent)]
-    Agents(#[from] super::NoAnswer),
-    /// As of verifiers of processes.
-    #[error(transparent)]
-    Verifier(#[from] NoAnswer),
-}
-
-impl NoVerdict {
-    /// The code of the reason in documents, which never changes.
-    pub fn code(&self) -> &'static str {
-        match self {
-            NoVerdict::Agents(why) => why.code(),
-            NoVerdict::Verifier(why) => why.code(),
-        }
-    }
-}
-
-/// What a verifier answers to one property.
-#[derive(Clone, Debug)]
-pub struct VerifierAnswer {
-    /// The verifier's name.
-    pub verifier: String,
-    /// The answer with its evidence.
-    pub status: Status<Claimed, Violation, NoVerdict>,
-    /// How long it took.
-    pub elapsed: Duration,
-    /// The most memory that its processes had at once, in bytes, where that is known.
-    pub memory: Option<u64>,
-    /// What was run and what it wrote, for a bug report.
-    pub transcript: String,
-}
-
-/// What a verifier answers.
-#[derive(Clone, Debug)]
-pub struct VerifierAnswers {
-    /// A run that leaves the language.
-    pub fault: Option<FaultyRun>,
-    /// Whether the verifier reports that there is none.
-    pub denies_fault: bool,
-    /// Per property.
-    pub answers: Vec<VerifierAnswer>,
-}
-
-/// A question to verifiers.
+/// A system that is translated to programs.
 #[derive(Clone, Copy, Debug)]
-pub struct Question<'a> {
-    /// What the system is called.
-    pub name: &'a str,
-    /// What it was read from.
-    pub text: &'a str,
-    /// The system.
+pub struct Translation<'a> {
+    /// The text of the model.
+    pub source: &'a SourceFile,
+    /// The system, fitted to the integer width.
     pub system: &'a System,
-    /// The properties.
-    pub properties: &'a [Property],
-    /// The rules of runs.
+    /// The semantics.
     pub rules: Rules,
+    /// The bound on the length of runs.
+    pub max_steps: Option<usize>,
 }
 
-/// The answers of all verifiers, and what `native` gives, which is done meanwhile.
-///
-/// # Errors
-/// There is no initial state: then a verifier would prove anything.
-pub fn query<T>(
-    question: Question<'_>,
-    verifiers: &[&dyn Verifier],
-    options: &Options,
-    native: impl FnOnce() -> T,
-) -> Result<(T, Vec<VerifierAnswers>), NoStart> {
-    let Question { text, system, properties, rules, .. } = question;
-    match initial_values(system, &rules, 1, &options.budget) {
-        Ok(values) if values.is_empty() => return Err(NoStart::NoInitialState),
-        Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
-        // There is one, or the budget has ended, which verifiers see too.
-        Ok(_) | Err(_) => {}
-    }
-    let made = |goal| program(system, text, rules, goal, options.max_steps, &options.budget);
-    let fault = made(Goal::Fault);
-    let programs: Vec<Result<AgentProgram, NotProgrammed>> =
-        properties.iter().map(|property| made(Goal::Property(property))).collect();
-    let poser = Poser { question, options, fault: &fault, programs: &programs };
-    Ok(verifiers::side_by_side(verifiers, |verifier| poser.all(verifier), native))
+/// The results of one verifier.
+#[derive(Clone, Debug)]
+pub struct Replies {
+    /// The result about runtime errors in steps.
+    pub fault: Reply<FaultyRun>,
+    /// The result for each property.
+    pub properties: Vec<Reply<Violation>>,
 }
 
-/// What is known of faults.
-enum Faults {
-    /// None is reached.
-    None,
-    /// One is.
-    Found(Box<FaultyRun>),
-    /// That was not decided.
-    Unknown(NoAnswer),
+/// The reason why there is no program, in the terms of the command line.
+pub fn no_program(why: NotProgrammed) -> Unknown {
+    let text = match why {
+        NotProgrammed::Stopped(stop) => return stop.into(),
+        NotProgrammed::Temporal => "`ltl` properties are not translated for other verifiers".to_owned(),
+        NotProgrammed::StaysOpen => "a scope that may stay open is translated only with --max-steps".to_owned(),
+        why => why.to_string(),
+    };
+    Unknown::new(Reason::Unsupported, text)
 }
 
-/// What a verifier claims of a program.
-struct Claim {
-    /// That it holds, or a run of the system.
-    run: Result<Option<AgentRun>, NoAnswer>,
-    elapsed: Duration,
-    memory: Option<u64>,
-    transcript: String,
-}
-
-struct Poser<'a> {
-    question: Question<'a>,
-    options: &'a Options,
-    fault: &'a Result<AgentProgram, NotProgrammed>,
-    programs: &'a [Result<AgentProgram, NotProgrammed>],
-}
-
-impl Poser<'_> {
-    fn all(&self, verifier: &dyn Verifier) -> VerifierAnswers {
-        let faults = match self.fault {
-            Ok(program) if program.may_fault => self.faults(verifier, program),
-            Ok(_) => Faults::None,
-            Err(why) => Faults::Unknown(no_program(*why)),
-        };
-        // A hard question leaves time to the others.
-        let answer = |(position, program)| {
-            let budget = share(&self.options.budget, self.programs.len() - position);
-            let options = Options { budget, ..self.options.clone() };
-            Poser { options: &options, ..*self }.property(verifier, position, program, &faults)
-        };
-        let answers = self.programs.iter().enumerate().map(answer).collect();
-        let denies_fault = matches!(faults, Faults::None) && self.options.max_steps.is_none();
-        let fault = match faults {
-            Faults::Found(fault) => Some(*fault),
-            Faults::None | Faults::Unknown(_) => None,
-        };
-        VerifierAnswers { fault, denies_fault, answers }
-    }
-
-    fn faults(&self, verifier: &dyn Verifier, program: &AgentProgram) -> Faults {
-        let Question { system, rules, .. } = self.question;
-        let title = verifier.about().title;
-        let not_replayed = |why: &str| {
-            Faults::Unknown(NoAnswer::NotReplayed(format!(
-                "{title} claims a fault, but its run is none: {why}"
-            )))
-        };
-        match self.claim(verifier, program).run {
-            Ok(None) => Faults::None,
-            Err(why) => Faults::Unknown(why),
-            Ok(Some(claimed)) => match claimed.fault {
-                Some(label) => match faulty(system, rules, &claimed.run, &label, &self.options.budget) {
-                    Some(fault) => Faults::Found(Box::new(fault)),
-                    None => not_replayed("the rules do not lead out of the language there"),
-                },
-                None => not_replayed("it ends within the language"),
-            },
+impl Translation<'_> {
+    /// The program for one goal.
+    ///
+    /// # Errors
+    /// The system or the goal cannot be translated, or a limit is reached.
+    pub fn program(&self, goal: Goal<'_>, budget: &Budget) -> Result<AgentProgram, Unknown> {
+        if self.rules.fairness != Fairness::None {
+            let text = "programs for other verifiers have no fairness; omit --fairness";
+            return Err(Unknown::new(Reason::Unsupported, text));
         }
+        program(self.system, &self.source.text, self.rules, goal, self.max_steps, budget).map_err(no_program)
     }
 
-    fn property(
+    /// A program as the writers and back ends take it. The schedule is already encoded in its variables.
+    pub fn sequential<'p>(&'p self, program: &'p AgentProgram) -> Program<'p> {
+        let AgentProgram { structure, question, .. } = program;
+        Program { model: &self.source.name, structure, question, schedule: Schedule::Any }
+    }
+
+    /// Runs a verifier, first on runtime errors and then on each property.
+    ///
+    /// # Errors
+    /// There is no initial state, so that a verifier would prove anything.
+    pub fn ask(
         &self,
-        verifier: &dyn Verifier,
-        position: usize,
-        program: &Result<AgentProgram, NotProgrammed>,
-        faults: &Faults,
-    ) -> VerifierAnswer {
-        let name = verifier.about().name.to_owned();
-        let property = &self.question.properties[position];
-        let program = match program {
-            Ok(program) => program,
-            Err(why) => {
-                let status = Status::Unknown(no_program(*why).into());
-                let (elapsed, transcript) = (Duration::ZERO, String::new());
-                return VerifierAnswer { verifier: name, status, elapsed, memory: None, transcript };
-            }
-        };
-        let Claim { run, elapsed, memory, transcript } = self.claim(verifier, program);
-        let status = match run {
-            Err(why) => Status::Unknown(why.into()),
-            Ok(Some(claimed)) => match self.violation(property, claimed) {
-                Ok(violation) => Status::Violated(violation),
-                Err(why) => {
-                    let title = verifier.about().title;
-                    let why = format!("{title} claims a violation, but its run is none: {why}");
-                    Status::Unknown(NoAnswer::NotReplayed(why).into())
-                }
-            },
-            Ok(None) => match (faults, self.options.max_steps) {
-                (Faults::Found(_), _) => Status::Unknown(super::NoAnswer::Fault.into()),
-                (Faults::Unknown(why), _) => {
-                    let why =
-                        format!("it holds unless a run leaves the language, and that is not known: {why}");
-                    Status::Unknown(NoAnswer::Inconclusive(why).into())
-                }
-                (Faults::None, Some(steps)) => Status::Unknown(super::NoAnswer::Steps(steps).into()),
-                (Faults::None, None) => Status::Proved(Claimed),
-            },
-        };
-        status.record(&property.name, &self.options.budget);
-        VerifierAnswer { verifier: name, status, elapsed, memory, transcript }
-    }
-
-    /// What a verifier claims, as far as the triples bear it out.
-    fn claim(&self, verifier: &dyn Verifier, own: &AgentProgram) -> Claim {
-        let Question { name, system, rules, .. } = self.question;
-        let program = Program {
-            model: name,
-            structure: &own.structure,
-            question: &own.question,
-            schedule: Schedule::Any,
-        };
-        let run = verifiers::Claim::new(verifier, &program, self.options.patience, &self.options.budget);
-        let title = verifier.about().title;
-        let decode = |replayed| {
-            let none =
-                || NoAnswer::NotReplayed(format!("{title} claims a violation whose steps mean nothing"));
-            own.run(system, &replayed, rules.is_sync).ok_or_else(none)
-        };
-        let found = run.run.and_then(|replayed| replayed.map(decode).transpose());
-        Claim { run: found, elapsed: run.elapsed, memory: run.memory, transcript: run.transcript }
-    }
-
-    /// A run as a violation of a property, rechecked by the rules.
-    fn violation(&self, property: &Property, claimed: AgentRun) -> Result<Violation, String> {
-        let Question { system, rules, .. } = self.question;
-        if claimed.fault.is_some() {
-            return Err("it leaves the language".to_owned());
+        verifier: &Verifier<'_>,
+        properties: &[&Property],
+        budget: &Budget,
+    ) -> Result<Replies, NoStart> {
+        match initial_values(self.system, &self.rules, 1, budget) {
+            Ok(values) if values.is_empty() => return Err(NoStart::NoInitialState),
+            Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
+            // There is one, or the budget is exhausted, which the verifier notices too.
+            Ok(_) | Err(_) => {}
         }
-        let open = |ending| (claimed.run.clone(), ending);
+        let fault = match self.program(Goal::Fault, budget) {
+            Ok(program) if program.may_fault => self.run(verifier, &program, budget, |run| self.fault(run, budget)),
+            Ok(_) => Reply::proved(),
+            Err(why) => Reply::unknown(why),
+        };
+        let ask = |(position, property): (usize, &&Property)| {
+            let budget = &share(budget, properties.len() - position);
+            let reply = match self.program(Goal::Property(property), budget) {
+                Ok(program) => self.run(verifier, &program, budget, |run| self.violation(property, run, budget)),
+                Err(why) => Reply::unknown(why),
+            };
+            self.bounded(reply.unless_faulty(&fault))
+        };
+        let properties = properties.iter().enumerate().map(ask).collect();
+        Ok(Replies { fault: self.bounded(fault), properties })
+    }
+
+    fn run<V>(
+        &self,
+        verifier: &Verifier<'_>,
+        program: &AgentProgram,
+        budget: &Budget,
+        confirm: impl FnOnce(AgentRun) -> Result<V, Unconfirmed>,
+    ) -> Reply<V> {
+        verifier.decide(&self.sequential(program), budget, |replayed| {
+            let run = program.run(self.system, replayed, self.rules.is_sync);
+            confirm(run.ok_or_else(|| wrong("its steps are not steps of the system"))?)
+        })
+    }
+
+    /// Withdraws a proof that covers bounded runs only.
+    fn bounded<V>(&self, mut reply: Reply<V>) -> Reply<V> {
+        if let (Status::Proved(()), Some(max_steps)) = (&reply.status, self.max_steps) {
+            reply.status = Status::Unknown(within_bound(max_steps));
+        }
+        reply
+    }
+
+    /// Confirms a runtime error. The program does not distinguish their kinds.
+    fn fault(&self, claimed: AgentRun, budget: &Budget) -> Result<FaultyRun, Unconfirmed> {
+        let label = claimed.fault.ok_or_else(|| wrong("it does not end in a runtime error"))?;
+        let replay = |fault| FaultyRun::of_step(self.system, self.rules, &claimed.run, label.clone(), fault, budget);
+        [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent]
+            .into_iter()
+            .find_map(|fault| replay(fault).ok())
+            .ok_or_else(|| wrong("its last step causes no runtime error"))
+    }
+
+    /// Confirms a counterexample.
+    fn violation(&self, property: &Property, claimed: AgentRun, budget: &Budget) -> Result<Violation, Unconfirmed> {
+        let Translation { system, rules, max_steps, .. } = *self;
+        if claimed.fault.is_some() {
+            return Err(wrong("it ends in a runtime error"));
+        }
+        let finite = |ending| (claimed.run.clone(), ending);
         let runs = match (claimed.loop_start, &property.modality) {
-            (Some(start), _) => vec![gone_round(system, rules, claimed.run, start, &self.options.budget)],
-            (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => {
-                vec![open(Ending::Open)]
-            }
+            (Some(start), _) => vec![gone_round(system, rules, claimed.run, start, budget)],
+            (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => vec![finite(Ending::Open)],
             (None, Modality::Eventually { .. } | Modality::Scope { .. } | Modality::Ltl(_)) => {
-                vec![open(Ending::Open), open(Ending::Stuck)]
+                vec![finite(Ending::Open), finite(Ending::Stuck)]
             }
         };
         let mut reason = String::new();
         for (run, ending) in runs {
-            let found = Found { run, ending, searched: None };
-            let Options { max_steps, budget, .. } = self.options;
-            match recheck(system, rules, property, &found, *max_steps, budget, budget) {
+            let found = Claimed { run, ending, searched: None };
+            match recheck(system, rules, property, &found, max_steps, budget, budget) {
                 Ok((replayed, closed)) => {
-                    let run = ReplayedRun::new(&found.run, replayed, found.ending);
-                    return Ok(Violation { run, closed });
+                    return Ok(Violation { run: ReplayedRun::new(&found.run, replayed, found.ending), closed });
                 }
+                Err(Refusal::Stopped(stop)) => return Err(Unconfirmed::Stopped(stop)),
                 Err(why) => reason = why.to_string(),
             }
         }
-        Err(reason)
+        Err(Unconfirmed::Wrong(reason))
     }
 }
 
-/// The run to a fault by the rules: which fault it is, is theirs to tell.
-fn faulty(system: &System, rules: Rules, run: &Run, label: &Label, budget: &Budget) -> Option<FaultyRun> {
-    let all = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
-    all.into_iter().find_map(|fault| {
-        let ending = Ending::Fault(label.clone(), fault);
-        let mut replayed = replay_all(system, rules, run, &ending, &for_replay(budget)).ok()?;
-        let place = replayed.fault_place(label, fault);
-        Some(FaultyRun { run: ReplayedRun::new(run, replayed, ending), fault, place, property: None })
-    })
-}
-
-fn no_program(why: NotProgrammed) -> NoAnswer {
-    match why {
-        NotProgrammed::Stopped(stop) => stop.into(),
-        why => NoAnswer::Refused(why.to_string()),
-    }
+fn wrong(why: &str) -> Unconfirmed {
+    Unconfirmed::Wrong(why.to_owned())
 }

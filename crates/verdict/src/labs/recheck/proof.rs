@@ -131,7 +131,7 @@ impl<'a> Rechecks<'a> {
 }
 
 /// The formulas of a property.
-fn formulas(property: &Property) -> impl Iterator<Item = &Expr> {
+pub fn formulas(property: &Property) -> impl Iterator<Item = &Expr> {
     let more = match &property.modality {
         Modality::Scope { opens, closes, within, .. } => {
             let first = match within {
