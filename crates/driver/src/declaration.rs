@@ -22,7 +22,7 @@ impl<'a> Declaration<'a> {
     pub fn new(text: &'a str, keyword: &str) -> Self {
         let text = text.trim_end().strip_suffix(';').unwrap_or(text).trim_end();
         let after_keyword = |text: &'a str| text.strip_prefix(keyword).filter(|rest| rest.starts_with(' '));
-        let is_name = |name: &str| match after_keyword(name) {
+        let is_name = |name: &'a str| match after_keyword(name) {
             Some(number) => number.trim().parse::<usize>().is_ok(),
             None => {
                 name.starts_with(|letter: char| letter.is_alphabetic() || letter == '_')
