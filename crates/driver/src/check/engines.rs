@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Answer, Bug, Checker, Decided, EngineRun, Failure, Model, Options, PropertyId, Status, Unknown, Verdict,
+    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Status, Unknown, Verdict,
 };
 use paramcheck_text::limits::Budget;
 
@@ -70,7 +70,11 @@ impl<'a> Engines<'a> {
             }
             Ok(results)
         });
-        let mut columns = results?.into_iter().map(Vec::into_iter).collect_vec();
+        let results = results?;
+        if let Some(bug) = proof_despite_fault(&results) {
+            return Ok(group.iter().map(|_| Err(bug.clone())).collect());
+        }
+        let mut columns = results.into_iter().map(Vec::into_iter).collect_vec();
         Ok(group.iter().map(|_| combine(columns.iter_mut().filter_map(Iterator::next))).collect())
     }
 }
@@ -114,6 +118,17 @@ impl Engine<'_> {
         }
         Ok(results)
     }
+}
+
+/// A runtime error that one engine finds contradicts every proof by another engine that has found none.
+fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
+    let is_fault = |it: &&Answer| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
+    let fault = results.iter().flatten().flatten().find(is_fault)?;
+    let others = results.iter().filter(|answers| !answers.iter().flatten().any(|answer| is_fault(&answer)));
+    let proof = others.flatten().flatten().find(|answer| answer.verdict() == Verdict::Proved)?;
+    let (prover, finder) = (&proof.engines.first()?.engine, &fault.engines.first()?.engine);
+    let name = &proof.property.name;
+    Some(Bug::new(format!("the engines contradict each other: {prover} proves `{name}`, {finder} finds a runtime error")))
 }
 
 /// The first conclusive result of several engines about one property, with the outcomes of all.
