@@ -37,6 +37,22 @@ pub struct Trace {
 }
 
 impl Trace {
+    /// A trace without an instance, initial values or steps; see [`Semantics::header`](crate::Semantics::header).
+    pub fn new(language: &str, settings: Settings, variables: Vec<Variable>) -> Self {
+        Trace {
+            language: language.to_owned(),
+            settings,
+            max_steps: None,
+            instance: None,
+            property: None,
+            variables,
+            initial: Vec::new(),
+            steps: Vec::new(),
+            end: End::Open,
+            witnesses: Vec::new(),
+        }
+    }
+
     /// The value of each variable after the first `steps` steps.
     pub fn values_after(&self, steps: usize) -> Vec<Value> {
         let mut values = self.initial.clone();

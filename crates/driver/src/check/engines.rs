@@ -5,7 +5,8 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Status, Unknown, Verdict,
+    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Status,
+    Unknown, Verdict,
 };
 use paramcheck_text::limits::Budget;
 
@@ -128,7 +129,9 @@ fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
     let proof = others.flatten().flatten().find(|answer| answer.verdict() == Verdict::Proved)?;
     let (prover, finder) = (&proof.engines.first()?.engine, &fault.engines.first()?.engine);
     let name = &proof.property.name;
-    Some(Bug::new(format!("the engines contradict each other: {prover} proves `{name}`, {finder} finds a runtime error")))
+    Some(Bug::new(format!(
+        "the engines contradict each other: {prover} proves `{name}`, {finder} finds a runtime error"
+    )))
 }
 
 /// The first conclusive result of several engines about one property, with the outcomes of all.
@@ -156,7 +159,7 @@ fn combine(results: impl Iterator<Item = Decided>) -> Decided {
 
 #[cfg(test)]
 mod tests {
-    use paramcheck_interface::{CheckedBy, End, Extent, Kind, Proof, Property, Scope, Settings, Trace};
+    use paramcheck_interface::{CheckedBy, Extent, Kind, Proof, Property, Scope, Settings, Trace};
 
     use super::*;
 
@@ -173,17 +176,7 @@ mod tests {
     }
 
     fn violated() -> Status {
-        Status::from(Trace {
-            language: String::new(),
-            settings: Settings::default(),
-            instance: None,
-            property: None,
-            variables: Vec::new(),
-            initial: Vec::new(),
-            steps: Vec::new(),
-            end: End::Open,
-            witnesses: Vec::new(),
-        })
+        Trace::new("", Settings::default(), Vec::new()).into()
     }
 
     #[test]
