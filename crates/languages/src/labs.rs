@@ -1,1 +1,202 @@
-//! labs
+//! LAbS: agents that interact through a shared environment and virtual stigmergies.
+//!
+//! A model is one concrete system, with values for all its parameters. Besides its declared properties it has two
+//! built-in ones: `deadlock`, and `fault` for runtime errors.
+
+mod checker;
+mod editor;
+mod emit;
+mod load;
+mod semantics;
+mod sliver;
+mod trace;
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use itertools::Itertools;
+use paramcheck_driver::Walk;
+use paramcheck_driver::text::decimal;
+use paramcheck_emulation::labs::triples::Texts;
+use paramcheck_interface::editor::{Completion, Index};
+use paramcheck_interface::{
+    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, LanguageOption, Loaded,
+    Model, Options, Property, PropertyId, Schedule, Scope, Settings, Simulator, StateSpace, Summary, Template,
+};
+use paramcheck_labs::model::{self, System};
+use paramcheck_labs::semantics::step::Rules;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::labs::{self as verdict, Explored};
+use paramcheck_verdict::verifiers::{ENGINES, engine_names};
+
+use semantics::Reference;
+
+/// The language.
+pub(crate) struct Labs;
+
+const fn option(name: &'static str, values: &'static [&'static str], help: &'static str) -> LanguageOption {
+    LanguageOption { name, help, values, is_for_formatting: false }
+}
+
+static INFO: Info = Info {
+    name: "labs",
+    title: "LAbS",
+    extensions: &["labs"],
+    has_parameters: true,
+    schedules: &Schedule::ALL,
+    options: &[
+        option("semantics", &["paper", "sliver"], "The rules for messages: those of the papers, or of SLiVER"),
+        option("sync", &[], "Deliver all messages within the step that causes them"),
+        option("int-bits", &["16", "8", "32"], "The width of integers"),
+        option("wrap", &[], "Let integers wrap around instead of overflowing"),
+    ],
+    engines: &ENGINES,
+    reductions: &verdict::REDUCTIONS,
+    has_bounded_runs: true,
+    formats: emit::FORMATS,
+    templates: &[Template {
+        name: "agents",
+        help: "Workers that take tasks and share their progress",
+        text: include_str!("../../../templates/agents.labs"),
+        parameters: &[],
+    }],
+    examples: &[Choice { name: "leader.labs n=2..4", help: "Check a LAbS model for three values of a parameter" }],
+    ..Info::EMPTY
+};
+
+impl Language for Labs {
+    fn info(&self) -> &'static Info {
+        &INFO
+    }
+
+    fn load(&self, source: Arc<SourceFile>, settings: &Settings, _: &Budget) -> Loaded {
+        load::load(source, settings)
+    }
+
+    fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
+        paramcheck_labs::format::format(&source.text)
+    }
+
+    fn index(&self, source: &SourceFile) -> Index {
+        editor::index(source)
+    }
+
+    fn complete(&self, source: &SourceFile, offset: usize) -> Vec<Completion> {
+        editor::complete(source, offset)
+    }
+}
+
+/// The meaning of a [`Property`].
+#[derive(Clone, Debug)]
+enum Meaning {
+    /// A runtime error is reachable.
+    Fault,
+    /// A deadlock is reachable.
+    Deadlock,
+    /// A property written in LAbS.
+    Written(Box<model::Property>),
+}
+
+/// A system whose initial values fit the integer width, and which calls no C function.
+struct LabsModel {
+    source: Arc<SourceFile>,
+    system: System,
+    rules: Rules,
+    settings: Settings,
+    properties: Vec<Property>,
+    /// One entry for each of `properties`.
+    meanings: Vec<Meaning>,
+}
+
+impl LabsModel {
+    fn get(&self, id: PropertyId) -> Result<(&Property, &Meaning), Bug> {
+        let found = self.properties.get(id.index()).zip(self.meanings.get(id.index()));
+        found.ok_or_else(|| Bug::new(format!("the model has no {id:?}")))
+    }
+
+    fn scope(&self, max_steps: Option<usize>) -> Scope {
+        Scope { max_steps, ..Scope::new(Extent::System, &self.settings) }
+    }
+
+    fn texts(&self) -> Texts<'_> {
+        Texts { system: &self.system, text: &self.source.text, rules: self.rules }
+    }
+}
+
+impl Model for LabsModel {
+    fn summary(&self) -> Summary {
+        let mut kinds = self.system.kinds.iter().map(|kind| format!("{} {}", kind.agents.len(), kind.name));
+        Summary { title: kinds.join(", "), scope: self.scope(None), details: Vec::new() }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, _: Option<Kind>) -> Defined {
+        self.define_property(&text.text)
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        checker::new(self, engine, options)
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        if options.max_steps.is_some() || options.simulate.is_some() {
+            let message = "`explore` counts the states of all runs";
+            return Err(Failure::invalid(message, "omit --max-steps and --simulate"));
+        }
+        let begin = Instant::now();
+        let Explored { counts, incomplete } =
+            verdict::count(&self.system, self.rules, options, budget).map_err(|why| self.no_start(why))?;
+        let count = |key, count: u64| Detail::new(key, decimal(&count.to_string())).with_value(count);
+        let details = counts.iter().flat_map(|counts| {
+            let fault = counts.fault.map(|fault| {
+                Detail::new("runtime-error", format!("{}; `check -p fault` shows a trace", trace::fault_name(fault)))
+            });
+            let stuck = count("stuck-stores", counts.stuck_stores);
+            [count("initial-states", counts.initial), count("stores", counts.stores), stuck].into_iter().chain(fault)
+        });
+        each(StateSpace {
+            scope: self.scope(None),
+            states: counts.map_or(0, |counts| counts.states).to_string(),
+            transitions: counts.map(|counts| counts.transitions.to_string()),
+            // The engine does not distinguish deadlock from termination.
+            deadlocks: None,
+            depth: None,
+            incomplete,
+            details: details.collect(),
+            elapsed: begin.elapsed(),
+        });
+        Ok(())
+    }
+
+    fn simulate(&self, budget: &Budget, with: &mut (dyn FnMut(&mut dyn Simulator) + Send)) -> Result<(), Failure> {
+        let reference = Reference::new(self, budget);
+        if !reference.may_start() {
+            return Err(self.no_start(verdict::NoStart::NoInitialState).into());
+        }
+        with(&mut Walk::new(reference, budget)?);
+        Ok(())
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
+        Err(INFO.no_such_output(picture))
+    }
+}

@@ -18,6 +18,6 @@ pub static ALL: &[&dyn Language] = &[
     &rewriting::Rewriting,
     &process::CCS,
     &process::CHOREOGRAPHY,
-    // &labs::Labs,
+    &labs::Labs,
     &rcheck::Rcheck,
 ];

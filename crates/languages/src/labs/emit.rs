@@ -1,0 +1,126 @@
+//! The output formats.
+
+use paramcheck_emulation::labs::program::{Goal, NotProgrammed, cadp};
+use paramcheck_emulation::labs::triples::{MAX_TRIPLES, NotEncoded, dot, encode, table};
+use paramcheck_emulation::labs::{Unfit, states};
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::export;
+use paramcheck_verdict::labs::NoStart;
+use paramcheck_verdict::labs::verifiers::Translation;
+
+use super::{INFO, LabsModel, Meaning, sliver};
+
+/// The default limit on the states of a transition system, which is built on the slow reference semantics.
+const MAX_LTS_STATES: usize = 1_000_000;
+
+const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
+    Output { name, help, extensions, needs: Needs::Nothing }
+}
+
+pub(super) const FORMATS: &[Output] = &[
+    export::C,
+    export::C_LASSO,
+    export::C_STANDALONE,
+    export::CHC,
+    export::PROMELA,
+    export::SMV,
+    format("lnt", &["lnt"], "An LNT module for CADP (untested)"),
+    format("mcl", &["mcl"], "One property in MCL, for CADP (untested)"),
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+    format("labs", &["labs"], "The model as it was read, with the values of its parameters"),
+    Output { needs: Needs::Trace, ..format("sliver", &[], "A trace as SLiVER prints it") },
+    format("sliver-simulation", &[], "Random runs as SLiVER prints them; see --simulate, --max-steps, --seed"),
+];
+
+pub(super) fn emit(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    let LabsModel { source, system, rules, .. } = model;
+    if export::is_program(format) {
+        return program(model, format, about, budget);
+    }
+    if about.options.max_steps.is_some() && format != "sliver-simulation" {
+        return Err(Failure::invalid(format!("--max-steps has no effect on `--as {format}`"), "omit it"));
+    }
+    match format {
+        "triples" => Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?),
+        "triples-dot" => Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?),
+        "lnt" => cadp::lnt(system, &source.text, &source.name, *rules, budget).map_err(not_written),
+        "mcl" => match meaning(model, format, about)? {
+            Some(Meaning::Written(property)) => cadp::mcl(system, &source.name, property, *rules).map_err(not_written),
+            _ => Err(export::not_writable("built-in properties have no formula in MCL")),
+        },
+        "labs" => {
+            let text = paramcheck_labs::format::format(&source.text);
+            let text = text.map_err(|_| Bug::new("a model that was loaded cannot be formatted"))?;
+            let values = system.parameters.iter().map(|(name, value)| format!("# _{name} = {value}\n"));
+            Ok(values.chain([text]).collect())
+        }
+        "sliver" => match about.trace {
+            Some(trace) => sliver::trace(model, trace, budget),
+            None => Err(Failure::invalid("`--as sliver` needs a trace", "add --trace FILE")),
+        },
+        "sliver-simulation" => sliver::simulation(model, about, budget),
+        _ if export::is_lts(format) => {
+            let limit = about.options.max_states.unwrap_or(MAX_LTS_STATES);
+            let lts = states::states(system, *rules, limit, budget).map_err(|why| match why {
+                Unfit::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
+                Unfit::NoInitialState => model.no_start(NoStart::NoInitialState).into(),
+                Unfit::Stopped(stop) => stop.into(),
+                _ => export::incomplete(Incomplete::States(limit)),
+            })?;
+            export::lts(format, &lts, budget)
+        }
+        _ => Err(INFO.no_such_output(format)),
+    }
+}
+
+/// The one property that a format is about, unless it needs none.
+fn meaning<'a>(model: &'a LabsModel, format: &str, about: &About<'_>) -> Result<Option<&'a Meaning>, Failure> {
+    let id = export::property(format, about, &model.properties)?;
+    Ok(id.map(|id| model.get(id)).transpose()?.map(|(_, meaning)| meaning))
+}
+
+fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    let LabsModel { source, system, rules, .. } = model;
+    let (meaning, max_steps) = (meaning(model, format, about)?, about.options.max_steps);
+    let goal = match meaning {
+        Some(Meaning::Written(property)) => Goal::Property(property),
+        Some(Meaning::Fault) | None => Goal::Fault,
+        Some(Meaning::Deadlock) => return Err(export::not_writable("`deadlock` is not translated")),
+    };
+    let translation = Translation { source, system, rules: *rules, max_steps };
+    let mut program = translation
+        .program(goal, budget)
+        .map_err(|why| why.reason.stop().map_or_else(|| export::not_writable(&why.text), Failure::from))?;
+    if meaning.is_none() {
+        program.question = export::no_question();
+    }
+    let shape = max_steps.and_then(|steps| u32::try_from(steps).ok()).map_or(Shape::Loop, Shape::Base);
+    export::program(format, &translation.sequential(&program), shape, about.engine, budget)
+}
+
+fn not_encoded(why: NotEncoded) -> Failure {
+    match why {
+        NotEncoded::Stopped(stop) => stop.into(),
+        NotEncoded::TooMany => {
+            let message = format!("the model has more than {MAX_TRIPLES} triples");
+            Failure::input(&TOO_LARGE, message, "compose fewer processes in parallel")
+        }
+    }
+}
+
+fn not_written(why: cadp::NotWritten) -> Failure {
+    match why {
+        cadp::NotWritten::Program(NotProgrammed::Stopped(stop)) => stop.into(),
+        cadp::NotWritten::Program(why) => export::not_writable(paramcheck_verdict::labs::verifiers::no_program(why).text),
+        cadp::NotWritten::Scope => export::not_writable(why),
+    }
+}

@@ -1,0 +1,256 @@
+//! The reference semantics of LAbS, on process terms.
+
+use std::cell::RefCell;
+use std::ops::Range;
+use std::rc::Rc;
+
+use paramcheck_interface::{
+    Change, Enabled, End, Event, Halt, PropertyId, Run, Semantics, Start, Step, Trace, Truth, Value,
+};
+use paramcheck_labs::model::{Initial, Modality, Property, System};
+use paramcheck_labs::semantics::evaluate;
+use paramcheck_labs::semantics::explore::{holds_in, initial_values};
+use paramcheck_labs::semantics::judge::{Judgement, judge};
+use paramcheck_labs::semantics::run::{self, Ending, MAX_OUTCOMES, NoRun, replay_all};
+use paramcheck_labs::semantics::step::{Label, Outcome, State, Stepper};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::source::Span;
+use paramcheck_verdict::labs::formulas;
+
+use super::trace::{Recorder, Slot, formula_fault};
+use super::{LabsModel, Meaning};
+
+/// The maximum number of initial values that are offered for one variable.
+const MAX_OFFERED: u64 = 1 << 16;
+/// The maximum number of initial values of one variable from which those are removed that no assumption allows.
+const MAX_FILTERED: u64 = 1_000;
+/// The maximum number of combinations of initial values that are tried for that.
+const MAX_COMBINATIONS: u64 = 100_000;
+
+/// A step together with its target.
+#[derive(Clone, Debug)]
+pub(super) struct Transition {
+    pub(super) label: Label,
+    pub(super) outcome: Rc<Outcome>,
+}
+
+/// The steps of one state.
+struct Successors {
+    from: State,
+    steps: Vec<Transition>,
+    /// Whether there are more steps than could be listed.
+    is_cut: bool,
+}
+
+/// The semantics of one model.
+pub(super) struct Reference<'a> {
+    model: &'a LabsModel,
+    recorder: Recorder<'a>,
+    stepper: RefCell<Stepper<'a>>,
+    /// The latest result of [`Reference::successors`].
+    cached: Option<Rc<Successors>>,
+    budget: Budget,
+}
+
+impl<'a> Reference<'a> {
+    pub(super) fn new(model: &'a LabsModel, budget: &Budget) -> Self {
+        let stepper = RefCell::new(Stepper::limited(&model.system, model.rules, MAX_OUTCOMES).within(budget));
+        Reference { model, recorder: Recorder::new(model, None), stepper, cached: None, budget: budget.clone() }
+    }
+
+    /// Whether the assumptions are satisfiable, or too expensive to refute.
+    pub(super) fn may_start(&self) -> bool {
+        self.is_satisfiable(&self.model.system, &self.budget.with_work(MAX_COMBINATIONS))
+    }
+
+    fn is_satisfiable(&self, system: &System, budget: &Budget) -> bool {
+        // With room for no initial state, the first one is an error.
+        initial_values(system, &self.model.rules, 0, budget).is_err()
+    }
+
+    /// The initial values of `cell` that the assumptions may allow, given the values of the cells before it.
+    fn offered(&self, before: &[evaluate::Value], cell: usize) -> Vec<Value> {
+        let system = &self.model.system;
+        let initial = &system.initial[cell];
+        let mut values: Vec<_> = (0..initial.count().min(MAX_OFFERED)).map(|at| initial.value(at)).collect();
+        if !system.assumptions.is_empty() && initial.count() <= MAX_FILTERED {
+            let only = |value: evaluate::Value| value.map_or(Initial::Undefined, |it| Initial::OneOf(vec![it]));
+            let (mut narrowed, budget) = (system.clone(), self.budget.with_work(MAX_COMBINATIONS));
+            narrowed.initial.splice(..cell, before.iter().copied().map(only));
+            values.retain(|value| {
+                narrowed.initial[cell] = only(*value);
+                self.is_satisfiable(&narrowed, &budget)
+            });
+        }
+        values.into_iter().map(|value| Slot::Cell(cell).value(value)).collect()
+    }
+
+    fn successors(&mut self, state: &State) -> Result<Rc<Successors>, Halt> {
+        if let Some(cached) = self.cached.as_ref().filter(|cached| cached.from == *state) {
+            return Ok(Rc::clone(cached));
+        }
+        self.cached = None;
+        let stepper = self.stepper.get_mut();
+        let steps = stepper.successors(state).into_iter();
+        stepper.stop().map_or(Ok(()), Err)?;
+        let steps = steps.map(|(label, outcome)| Transition { label, outcome: Rc::new(outcome) }).collect();
+        let successors = Successors { from: state.clone(), steps, is_cut: stepper.is_last_cut() };
+        Ok(Rc::clone(self.cached.insert(Rc::new(successors))))
+    }
+
+    /// The steps of a state that are `wanted`. An empty list is complete.
+    fn steps(&mut self, state: &State, wanted: impl Fn(&Self, &Transition) -> bool) -> Result<Vec<Transition>, Halt> {
+        let successors = self.successors(state)?;
+        let steps: Vec<_> = successors.steps.iter().filter(|step| wanted(self, step)).cloned().collect();
+        if steps.is_empty() && successors.is_cut { Err(Stop::Work.into()) } else { Ok(steps) }
+    }
+
+    fn span(&self, from: &State, step: &Transition) -> Option<Span> {
+        let Label::Act(agent) = step.label else { return None };
+        self.stepper.borrow_mut().place_of(from, agent, &step.outcome)
+    }
+
+    fn meaning(&self, property: PropertyId) -> Result<&'a Meaning, Halt> {
+        self.model.get(property).map(|(_, meaning)| meaning).map_err(|bug| Halt::Rejected(bug.message))
+    }
+
+    /// The description of the first runtime error in the formulas of `property`.
+    fn fault_of(&self, property: &Property, state: &State) -> Option<String> {
+        let LabsModel { system, rules, .. } = self.model;
+        let halt = match &property.modality {
+            Modality::Ltl(temporal) => temporal.letter(system, state, rules).err(),
+            _ => formulas(property).find_map(|it| holds_in(system, it, &state.store.cells, rules).err()),
+        };
+        let evaluate::Halt::Fault(fault) = halt? else { return None };
+        Some(formula_fault(fault, &property.name))
+    }
+
+    fn judge_written(&self, property: &Property, run: &Run<State, Transition>, budget: &Budget) -> Result<Truth, Halt> {
+        let LabsModel { system, rules, .. } = self.model;
+        let store = |step: &Transition| Some((step.label.clone(), (*step.outcome).as_ref().ok()?.store.clone()));
+        let steps = run.steps.iter().map_while(store).collect();
+        let stores = run::Run { initial: run.initial.store.cells.clone(), steps };
+        let ending = match run.end {
+            End::Open | End::Fault { .. } => Ending::Open,
+            End::Deadlock | End::Terminated => Ending::Stuck,
+            End::Loop { from } => Ending::BackTo(from),
+        };
+        let too_much = || Truth::Undecided("it takes too much work to decide".to_owned());
+        let mut replayed = match replay_all(system, *rules, &stores, &ending, budget) {
+            Ok(replayed) => replayed,
+            Err(NoRun::Stopped(stop)) => return Err(stop.into()),
+            Err(NoRun::TooMuch) => return Ok(too_much()),
+            Err(NoRun::Ending) => return Ok(Truth::NotViolated("the cycle is not fair".to_owned())),
+            Err(NoRun::Initial | NoRun::Step(_)) => return Err(Halt::Rejected("this is no run".to_owned())),
+        };
+        Ok(match judge(system, *rules, property, &mut replayed, &ending, self.recorder.max_steps, budget) {
+            Ok(Judgement::Violated(_)) => Truth::Violated,
+            Ok(Judgement::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
+            Ok(Judgement::TooMuch) => too_much(),
+            Err(_) => Truth::NotViolated("its formula causes a runtime error".to_owned()),
+        })
+    }
+}
+
+impl Semantics for Reference<'_> {
+    type State = State;
+    type Step = Transition;
+
+    fn header(&self) -> Trace {
+        self.recorder.header()
+    }
+
+    fn set_max_steps(&mut self, max_steps: Option<usize>) {
+        self.recorder.max_steps = max_steps;
+    }
+
+    fn values(&self, state: &State) -> Vec<Value> {
+        self.recorder.values(&state.store)
+    }
+
+    fn changes(&self, from: &State, to: &State) -> Vec<Change> {
+        self.recorder.changes(&from.store, &to.store).collect()
+    }
+
+    fn event(&self, from: &State, step: &Transition) -> Event {
+        let to = (*step.outcome).as_ref().unwrap_or(from);
+        self.recorder.event(&step.label, self.span(from, step), &from.store, &to.store)
+    }
+
+    fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<State>, Halt> {
+        let LabsModel { system, rules, .. } = self.model;
+        let mut cells = Vec::with_capacity(system.initial.len());
+        for (variable, (slot, chosen)) in self.recorder.slots.iter().zip(chosen).enumerate() {
+            let Slot::Cell(cell) = *slot else { continue };
+            let initial = &system.initial[cell];
+            cells.push(match chosen {
+                _ if initial.count() == 1 => initial.value(0),
+                None => return Ok(Start::Open { variable, values: self.offered(&cells, cell) }),
+                Some(Value::Int(value)) if initial.has(Some(*value)) => Some(*value),
+                Some(value) => {
+                    let name = system.cell_name(cell).1;
+                    return Err(Halt::Rejected(format!("`{value}` is not an initial value of `{name}`")));
+                }
+            });
+        }
+        match system.assumptions.iter().find(|it| holds_in(system, &it.formula, &cells, rules) != Ok(true)) {
+            Some(violated) => {
+                Err(Halt::Rejected(format!("the initial values violate the assumption `{}`", violated.name)))
+            }
+            None => Ok(Start::State(self.stepper.get_mut().initial(cells))),
+        }
+    }
+
+    fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Transition>, Halt> {
+        Ok(Enabled::slice(self.steps(state, |_, _| true)?, range))
+    }
+
+    fn apply(&mut self, state: &State, step: &Transition) -> Result<State, Halt> {
+        let fault = |fault| Halt::Fault(self.model.step_fault(fault, &step.label, self.span(state, step)));
+        Outcome::clone(&step.outcome).map_err(fault)
+    }
+
+    /// Selects by effect, because the event of a step is expensive if its action has many outcomes.
+    fn matching(&mut self, state: &State, wanted: &Step) -> Result<Vec<Transition>, Halt> {
+        self.steps(state, |this, step| {
+            let has_effect = |to: &State| this.recorder.changes(&state.store, &to.store).eq(wanted.changes.iter().cloned());
+            (*step.outcome).as_ref().is_ok_and(has_effect)
+        })
+    }
+
+    fn is_terminated(&self, state: &State) -> bool {
+        state.terms.iter().all(|term| self.stepper.borrow_mut().control().is_done(*term))
+    }
+
+    fn has_fault(&mut self, state: &State, message: &str) -> Result<bool, Halt> {
+        let is_in_formula = |meaning: &Meaning| match meaning {
+            Meaning::Written(property) => self.fault_of(property, state).is_some_and(|found| found == message),
+            Meaning::Fault | Meaning::Deadlock => false,
+        };
+        if self.model.meanings.iter().any(is_in_formula) {
+            return Ok(true);
+        }
+        let mut failing = self.steps(state, |_, step| step.outcome.is_err())?;
+        failing.dedup_by(|step, other| (&step.label, &step.outcome) == (&other.label, &other.outcome));
+        Ok(failing.iter().any(|step| self.apply(state, step) == Err(Halt::Fault(message.to_owned()))))
+    }
+
+    fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {
+        Ok(match self.meaning(property)? {
+            Meaning::Deadlock => self.enabled(state, 0..0)?.count == 0 && !self.is_terminated(state),
+            Meaning::Written(written) if written.modality == Modality::Always => {
+                holds_in(&self.model.system, &written.formula, &state.store.cells, &self.model.rules) == Ok(false)
+            }
+            Meaning::Fault | Meaning::Written(_) => false,
+        })
+    }
+
+    fn judge(&mut self, property: PropertyId, run: &Run<State, Transition>, budget: &Budget) -> Result<Truth, Halt> {
+        Ok(match (self.meaning(property)?, &run.end) {
+            (Meaning::Written(written), _) => self.judge_written(written, run, budget)?,
+            (Meaning::Fault, End::Fault { .. }) | (Meaning::Deadlock, End::Deadlock) => Truth::Violated,
+            (Meaning::Fault, _) => Truth::NotViolated("the run does not end in a runtime error".to_owned()),
+            (Meaning::Deadlock, _) => Truth::NotViolated("the run does not end in a deadlock".to_owned()),
+        })
+    }
+}
