@@ -53,6 +53,7 @@ pub fn replay<S: Semantics>(
     trace: &Trace,
     budget: &Budget,
 ) -> Result<Run<S::State, S::Step>, Mismatch> {
+    semantics.set_max_steps(trace.max_steps);
     let initial = initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?;
     let mut branches = vec![Branch { state: initial.clone(), cycle_start: None }];
     // For each step and each branch after it: the branch before it, and the step between them.

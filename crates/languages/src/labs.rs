@@ -20,8 +20,9 @@ use paramcheck_driver::text::decimal;
 use paramcheck_emulation::labs::triples::Texts;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
-    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, LanguageOption, Loaded,
-    Model, Options, Property, PropertyId, Schedule, Scope, Settings, Simulator, StateSpace, Summary, Template,
+    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, LanguageOption,
+    Loaded, Model, Options, Property, PropertyId, Schedule, Scope, Settings, Simulator, StateSpace, Summary,
+    Template,
 };
 use paramcheck_labs::model::{self, System};
 use paramcheck_labs::semantics::step::Rules;
@@ -48,7 +49,11 @@ static INFO: Info = Info {
     has_parameters: true,
     schedules: &Schedule::ALL,
     options: &[
-        option("semantics", &["paper", "sliver"], "The rules for messages: those of the papers, or of SLiVER"),
+        option(
+            "semantics",
+            &["paper", "sliver"],
+            "The rules for messages: those of the papers, or of SLiVER",
+        ),
         option("sync", &[], "Deliver all messages within the step that causes them"),
         option("int-bits", &["16", "8", "32"], "The width of integers"),
         option("wrap", &[], "Let integers wrap around instead of overflowing"),
@@ -63,7 +68,10 @@ static INFO: Info = Info {
         text: include_str!("../../../templates/agents.labs"),
         parameters: &[],
     }],
-    examples: &[Choice { name: "leader.labs n=2..4", help: "Check a LAbS model for three values of a parameter" }],
+    examples: &[Choice {
+        name: "leader.labs n=2..4",
+        help: "Check a LAbS model for three values of a parameter",
+    }],
     ..Info::EMPTY
 };
 
@@ -164,10 +172,15 @@ impl Model for LabsModel {
         let count = |key, count: u64| Detail::new(key, decimal(&count.to_string())).with_value(count);
         let details = counts.iter().flat_map(|counts| {
             let fault = counts.fault.map(|fault| {
-                Detail::new("runtime-error", format!("{}; `check -p fault` shows a trace", trace::fault_name(fault)))
+                Detail::new(
+                    "runtime-error",
+                    format!("{}; `check -p fault` shows a trace", trace::fault_name(fault)),
+                )
             });
             let stuck = count("stuck-stores", counts.stuck_stores);
-            [count("initial-states", counts.initial), count("stores", counts.stores), stuck].into_iter().chain(fault)
+            [count("initial-states", counts.initial), count("stores", counts.stores), stuck]
+                .into_iter()
+                .chain(fault)
         });
         each(StateSpace {
             scope: self.scope(None),
@@ -183,7 +196,11 @@ impl Model for LabsModel {
         Ok(())
     }
 
-    fn simulate(&self, budget: &Budget, with: &mut (dyn FnMut(&mut dyn Simulator) + Send)) -> Result<(), Failure> {
+    fn simulate(
+        &self,
+        budget: &Budget,
+        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
+    ) -> Result<(), Failure> {
         let reference = Reference::new(self, budget);
         if !reference.may_start() {
             return Err(self.no_start(verdict::NoStart::NoInitialState).into());

@@ -14,10 +14,5 @@ mod rewriting;
 use paramcheck_interface::Language;
 
 /// All languages. The first is the default for a file whose extension no language claims.
-pub static ALL: &[&dyn Language] = &[
-    &rewriting::Rewriting,
-    &process::CCS,
-    &process::CHOREOGRAPHY,
-    &labs::Labs,
-    &rcheck::Rcheck,
-];
+pub static ALL: &[&dyn Language] =
+    &[&rewriting::Rewriting, &process::CCS, &process::CHOREOGRAPHY, &labs::Labs, &rcheck::Rcheck];

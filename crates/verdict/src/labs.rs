@@ -207,11 +207,16 @@ pub fn decide(
     let is_faulty =
         claims.fault.is_some() || claims.goals.iter().any(|(claim, _)| matches!(claim, Claim::NoValue(..)));
     let (mut fault, mut bug) = (None, None);
-    match claims.fault.map(|(run, label, found)| FaultyRun::of_step(system, rules, &run, label, found, budget)) {
+    match claims
+        .fault
+        .map(|(run, label, found)| FaultyRun::of_step(system, rules, &run, label, found, budget))
+    {
         Some(Ok(run)) => fault = Some(run),
         // Then the run is not shown, but there are no proofs either.
         None | Some(Err(NoRun::TooMuch | NoRun::Stopped(_))) => {}
-        Some(Err(why)) => bug = Some(Bug::new(format!("the run to a runtime error does not replay: {why:?}"))),
+        Some(Err(why)) => {
+            bug = Some(Bug::new(format!("the run to a runtime error does not replay: {why:?}")))
+        }
     }
     let mut results = Vec::new();
     let mut rechecks = Rechecks::new(system, rules, budget);

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use paramcheck_driver::text::{decimal, grouped, plural};
 use paramcheck_interface::{
-    Answer, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason, Status,
-    Unknown,
+    Answer, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
+    Status, Unknown,
 };
 use paramcheck_labs::model::{self, Modality};
 use paramcheck_text::index::Idx;
@@ -78,7 +78,8 @@ pub(super) fn simulation(options: &Options<'_>) -> Result<Simulation, Failure> {
 impl Checker for LabsChecker<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
         let all = properties.iter().map(|id| self.model.get(*id)).collect::<Result<Vec<_>, _>>()?;
-        let (fault, always_true) = (self.model.get(PropertyId::new(FAULT_POSITION))?.0, verdict::always_true());
+        let (fault, always_true) =
+            (self.model.get(PropertyId::new(FAULT_POSITION))?.0, verdict::always_true());
         let mut tasks = Vec::new();
         for &(property, meaning) in all.iter().filter(|(_, meaning)| self.rejection(meaning).is_none()) {
             match meaning {
@@ -98,12 +99,16 @@ impl Checker for LabsChecker<'_> {
             Method::Foreign(verifier) => self.ask(&tasks, fault, verifier, budget)?,
         };
         let result = |&(property, meaning): &(&Property, &Meaning)| {
-            let of_task = tasks.iter().zip(&results.tasks).find(|(task, _)| task.property.name == property.name);
+            let of_task =
+                tasks.iter().zip(&results.tasks).find(|(task, _)| task.property.name == property.name);
             let of_fault = results.fault.as_ref().filter(|_| matches!(meaning, Meaning::Fault));
             of_fault.or(of_task.map(|(_, decided)| decided)).cloned().unwrap_or_else(|| {
                 let unknown = match self.rejection(meaning) {
                     Some(text) => Unknown::new(Reason::Unsupported, text),
-                    None => Unknown::new(Reason::Inconclusive, "none was found; `-p fault` alone searches all states"),
+                    None => Unknown::new(
+                        Reason::Inconclusive,
+                        "none was found; `-p fault` alone searches all states",
+                    ),
                 };
                 Ok(self.answer(property, unknown.into()))
             })
@@ -116,7 +121,9 @@ impl LabsChecker<'_> {
     /// The reason why this engine cannot decide a property.
     fn rejection(&self, meaning: &Meaning) -> Option<&'static str> {
         match meaning {
-            Meaning::Written(written) if self.options.max_steps.is_some() && written.modality.is_unbounded() => {
+            Meaning::Written(written)
+                if self.options.max_steps.is_some() && written.modality.is_unbounded() =>
+            {
                 Some("it is about runs of any length; omit --max-steps")
             }
             Meaning::Deadlock if !matches!(self.method, Method::Exhaustive) => {
@@ -135,7 +142,8 @@ impl LabsChecker<'_> {
     }
 
     fn violated(&self, property: &Property, violation: &Violation, budget: &Budget) -> Answer {
-        let mut answer = self.answer(property, self.recorder().trace(&violation.run, property, budget).into());
+        let mut answer =
+            self.answer(property, self.recorder().trace(&violation.run, property, budget).into());
         answer.details.extend(violation.closed.map(|closed| {
             let (states, rechecked) = (closed.states, closed.is_rechecked);
             let text = format!(
@@ -160,7 +168,9 @@ impl LabsChecker<'_> {
         let found = found.map_err(|why| self.model.no_start(why))?;
         let mut fault_answer = found.fault.as_ref().map(|run| self.faulty(fault, run, budget));
         let mut results = Vec::new();
-        for (Task { property, goal }, Finding { status, by_symmetry, elapsed }) in tasks.iter().zip(found.results) {
+        for (Task { property, goal }, Finding { status, by_symmetry, elapsed }) in
+            tasks.iter().zip(found.results)
+        {
             let answer = status.map(|status| match status {
                 Found::Proved(found) => self.answer(property, proof(found, by_symmetry).into()),
                 Found::Violated(violation) => self.violated(property, &violation, budget),
@@ -169,13 +179,20 @@ impl LabsChecker<'_> {
             results.push(answer.map(|mut answer| {
                 answer.elapsed = elapsed.max(Duration::from_nanos(1));
                 if self.options.cluster.is_some() && !goal.is_shared(self.options.max_steps) {
-                    answer.remarks.push("each process of the cluster decides this alone, in its own memory".to_owned());
+                    answer
+                        .remarks
+                        .push("each process of the cluster decides this alone, in its own memory".to_owned());
                 }
                 let visits_all_states = match goal {
-                    Goal::Property(written) => matches!(written.modality, Modality::Always | Modality::FairlyInfinite),
+                    Goal::Property(written) => {
+                        matches!(written.modality, Modality::Always | Modality::FairlyInfinite)
+                    }
                     Goal::Deadlock => true,
                 };
-                if visits_all_states && fault_answer.is_none() && matches!(answer.status, Status::Proved { .. }) {
+                if visits_all_states
+                    && fault_answer.is_none()
+                    && matches!(answer.status, Status::Proved { .. })
+                {
                     fault_answer = Some(Answer { property: fault.clone(), ..answer.clone() });
                 }
                 answer
@@ -220,12 +237,17 @@ impl LabsChecker<'_> {
         let scope = || self.model.scope(self.options.max_steps);
         // The program for runtime errors covers steps only. A property without a verdict may have one in its formula.
         let is_open = |reply: &Reply<_>| matches!(reply.status, Found::Unknown(_));
-        let is_partial = matches!(replies.fault.status, Found::Proved(())) && replies.properties.iter().any(is_open);
+        let is_partial =
+            matches!(replies.fault.status, Found::Proved(())) && replies.properties.iter().any(is_open);
         let fault = (!is_partial).then(|| {
-            replies.fault.into_answer(verifier, fault, scope(), budget, |run| Ok(self.faulty(fault, &run, budget).status))
+            replies.fault.into_answer(verifier, fault, scope(), budget, |run| {
+                Ok(self.faulty(fault, &run, budget).status)
+            })
         });
         let results = tasks.iter().zip(replies.properties).map(|(Task { property, .. }, reply)| {
-            reply.into_answer(verifier, property, scope(), budget, |run| Ok(self.violated(property, &run, budget).status))
+            reply.into_answer(verifier, property, scope(), budget, |run| {
+                Ok(self.violated(property, &run, budget).status)
+            })
         });
         Ok(Results { tasks: results.collect(), fault })
     }
@@ -245,7 +267,8 @@ fn proof(found: verdict::Proof, by_symmetry: bool) -> Proof {
         verdict::Proof::Rechecked(states) => (states, CheckedBy::ReferenceSemantics),
         verdict::Proof::Explored(states) => (states, CheckedBy::Nobody),
     };
-    let (noun, symmetry) = (if states == 1 { "state" } else { "states" }, if by_symmetry { " up to symmetry" } else { "" });
+    let (noun, symmetry) =
+        (if states == 1 { "state" } else { "states" }, if by_symmetry { " up to symmetry" } else { "" });
     Proof::new(format!("{} {noun}{symmetry}", decimal(&states.to_string())), checked_by)
 }
 

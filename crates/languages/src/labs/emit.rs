@@ -38,10 +38,19 @@ pub(super) const FORMATS: &[Output] = &[
     export::LTS_REDUCED_DOT,
     format("labs", &["labs"], "The model as it was read, with the values of its parameters"),
     Output { needs: Needs::Trace, ..format("sliver", &[], "A trace as SLiVER prints it") },
-    format("sliver-simulation", &[], "Random runs as SLiVER prints them; see --simulate, --max-steps, --seed"),
+    format(
+        "sliver-simulation",
+        &[],
+        "Random runs as SLiVER prints them; see --simulate, --max-steps, --seed",
+    ),
 ];
 
-pub(super) fn emit(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+pub(super) fn emit(
+    model: &LabsModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
     let LabsModel { source, system, rules, .. } = model;
     if export::is_program(format) {
         return program(model, format, about, budget);
@@ -51,10 +60,14 @@ pub(super) fn emit(model: &LabsModel, format: &str, about: &About<'_>, budget: &
     }
     match format {
         "triples" => Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?),
-        "triples-dot" => Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?),
+        "triples-dot" => {
+            Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?)
+        }
         "lnt" => cadp::lnt(system, &source.text, &source.name, *rules, budget).map_err(not_written),
         "mcl" => match meaning(model, format, about)? {
-            Some(Meaning::Written(property)) => cadp::mcl(system, &source.name, property, *rules).map_err(not_written),
+            Some(Meaning::Written(property)) => {
+                cadp::mcl(system, &source.name, property, *rules).map_err(not_written)
+            }
             _ => Err(export::not_writable("built-in properties have no formula in MCL")),
         },
         "labs" => {
@@ -83,7 +96,11 @@ pub(super) fn emit(model: &LabsModel, format: &str, about: &About<'_>, budget: &
 }
 
 /// The one property that a format is about, unless it needs none.
-fn meaning<'a>(model: &'a LabsModel, format: &str, about: &About<'_>) -> Result<Option<&'a Meaning>, Failure> {
+fn meaning<'a>(
+    model: &'a LabsModel,
+    format: &str,
+    about: &About<'_>,
+) -> Result<Option<&'a Meaning>, Failure> {
     let id = export::property(format, about, &model.properties)?;
     Ok(id.map(|id| model.get(id)).transpose()?.map(|(_, meaning)| meaning))
 }
@@ -120,7 +137,9 @@ fn not_encoded(why: NotEncoded) -> Failure {
 fn not_written(why: cadp::NotWritten) -> Failure {
     match why {
         cadp::NotWritten::Program(NotProgrammed::Stopped(stop)) => stop.into(),
-        cadp::NotWritten::Program(why) => export::not_writable(paramcheck_verdict::labs::verifiers::no_program(why).text),
+        cadp::NotWritten::Program(why) => {
+            export::not_writable(paramcheck_verdict::labs::verifiers::no_program(why).text)
+        }
         cadp::NotWritten::Scope => export::not_writable(why),
     }
 }

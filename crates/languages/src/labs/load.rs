@@ -4,14 +4,18 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use paramcheck_emulation::labs::program::FAULT;
-use paramcheck_interface::{self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings};
+use paramcheck_interface::{
+    self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings,
+};
 use paramcheck_labs::ast::{Section, Variable};
 use paramcheck_labs::model::{self, Modality, System, Within};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::{lower, parser};
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
-use paramcheck_text::diagnostic::codes::labs::meaning::{DUPLICATE, MISPLACED, NO_INITIAL_STATE, OUT_OF_RANGE};
+use paramcheck_text::diagnostic::codes::labs::meaning::{
+    DUPLICATE, MISPLACED, NO_INITIAL_STATE, OUT_OF_RANGE,
+};
 use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::{SourceFile, Span};
@@ -74,7 +78,11 @@ fn rules(settings: &Settings) -> Result<Rules, Diagnostic> {
         })?,
     };
     Ok(Rules {
-        semantics: if settings.option("semantics") == Some("sliver") { Semantics::Sliver } else { Semantics::Paper },
+        semantics: if settings.option("semantics") == Some("sliver") {
+            Semantics::Sliver
+        } else {
+            Semantics::Paper
+        },
         schedule,
         fairness,
         is_sync: settings.flag("sync"),
@@ -88,14 +96,16 @@ impl LabsModel {
             return Err(foreign_call(name, span));
         }
         let rules = rules(&settings)?;
-        let mut model = LabsModel { source, system, rules, settings, properties: Vec::new(), meanings: Vec::new() };
+        let mut model =
+            LabsModel { source, system, rules, settings, properties: Vec::new(), meanings: Vec::new() };
         match model.system.fitted(rules.width) {
             Ok(Cow::Owned(wrapped)) => model.system = wrapped,
             Ok(Cow::Borrowed(_)) => {}
             Err((cell, value)) => return Err(model.no_start(NoStart::OutOfRange(cell, value))),
         }
         // Without other properties, the absence of runtime errors is all there is to check.
-        let inclusion = if model.system.properties.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
+        let inclusion =
+            if model.system.properties.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
         let formula = "a runtime error (overflow, division by zero, index out of range)";
         model.add(built_in(FAULT, formula, inclusion), Meaning::Fault);
         for written in model.system.properties.clone() {
@@ -119,7 +129,8 @@ impl LabsModel {
         if defined.property.is_some() {
             return defined;
         }
-        let names = (1..).map(|number| if number == 1 { UNNAMED.to_owned() } else { format!("{UNNAMED}{number}") });
+        let names =
+            (1..).map(|number| if number == 1 { UNNAMED.to_owned() } else { format!("{UNNAMED}{number}") });
         let mut unused = names.filter(|name| self.properties.iter().all(|property| property.name != *name));
         let prefix = format!("{} = ", unused.next().unwrap_or_default());
         let named = format!("{prefix}{text}");
@@ -127,7 +138,8 @@ impl LabsModel {
             return defined;
         }
         let mut defined = self.define_named(&named);
-        for Label { span, .. } in defined.diagnostics.iter_mut().flat_map(|diagnostic| &mut diagnostic.labels) {
+        for Label { span, .. } in defined.diagnostics.iter_mut().flat_map(|diagnostic| &mut diagnostic.labels)
+        {
             *span = Span::new(span.start.saturating_sub(prefix.len()), span.end.saturating_sub(prefix.len()));
         }
         defined
@@ -177,7 +189,9 @@ impl LabsModel {
             NoStart::NotFound(_) => "give the variables fewer initial values, or omit --simulate",
         };
         let keyword = sections.iter().find_map(|section| match section {
-            Section::Assume(section) => Some(Span::new(section.span.start, section.span.start + "assume".len())),
+            Section::Assume(section) => {
+                Some(Span::new(section.span.start, section.span.start + "assume".len()))
+            }
             _ => None,
         });
         let message = match reason {
@@ -206,7 +220,8 @@ impl LabsModel {
             }
         });
         let name = element.split('[').next().unwrap_or_default();
-        let span = declared.map(|variable| &variable.name).find(|ident| ident.text == name).map(|ident| ident.span);
+        let span =
+            declared.map(|variable| &variable.name).find(|ident| ident.text == name).map(|ident| ident.span);
         let owner = agent.map(|agent| format!(" of {}", system.agent_name(agent))).unwrap_or_default();
         let message = format!("the initial value {value} of `{element}`{owner} is out of range");
         error(&OUT_OF_RANGE, message, span, "choose another value, or use --int-bits 32 or --wrap")
@@ -215,7 +230,14 @@ impl LabsModel {
 
 /// All properties are in one group, because a runtime error that one search finds withdraws the proofs of the others.
 fn built_in(name: &str, formula: &str, inclusion: Inclusion) -> Property {
-    Property { name: name.to_owned(), kind: Kind::Error, formula: formula.to_owned(), span: None, group: 0, inclusion }
+    Property {
+        name: name.to_owned(),
+        kind: Kind::Error,
+        formula: formula.to_owned(),
+        span: None,
+        group: 0,
+        inclusion,
+    }
 }
 
 /// The description of a property that is declared in `text`.

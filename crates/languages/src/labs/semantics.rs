@@ -55,7 +55,13 @@ pub(super) struct Reference<'a> {
 impl<'a> Reference<'a> {
     pub(super) fn new(model: &'a LabsModel, budget: &Budget) -> Self {
         let stepper = RefCell::new(Stepper::limited(&model.system, model.rules, MAX_OUTCOMES).within(budget));
-        Reference { model, recorder: Recorder::new(model, None), stepper, cached: None, budget: budget.clone() }
+        Reference {
+            model,
+            recorder: Recorder::new(model, None),
+            stepper,
+            cached: None,
+            budget: budget.clone(),
+        }
     }
 
     /// Whether the assumptions are satisfiable, or too expensive to refute.
@@ -74,7 +80,8 @@ impl<'a> Reference<'a> {
         let initial = &system.initial[cell];
         let mut values: Vec<_> = (0..initial.count().min(MAX_OFFERED)).map(|at| initial.value(at)).collect();
         if !system.assumptions.is_empty() && initial.count() <= MAX_FILTERED {
-            let only = |value: evaluate::Value| value.map_or(Initial::Undefined, |it| Initial::OneOf(vec![it]));
+            let only =
+                |value: evaluate::Value| value.map_or(Initial::Undefined, |it| Initial::OneOf(vec![it]));
             let (mut narrowed, budget) = (system.clone(), self.budget.with_work(MAX_COMBINATIONS));
             narrowed.initial.splice(..cell, before.iter().copied().map(only));
             values.retain(|value| {
@@ -99,7 +106,11 @@ impl<'a> Reference<'a> {
     }
 
     /// The steps of a state that are `wanted`. An empty list is complete.
-    fn steps(&mut self, state: &State, wanted: impl Fn(&Self, &Transition) -> bool) -> Result<Vec<Transition>, Halt> {
+    fn steps(
+        &mut self,
+        state: &State,
+        wanted: impl Fn(&Self, &Transition) -> bool,
+    ) -> Result<Vec<Transition>, Halt> {
         let successors = self.successors(state)?;
         let steps: Vec<_> = successors.steps.iter().filter(|step| wanted(self, step)).cloned().collect();
         if steps.is_empty() && successors.is_cut { Err(Stop::Work.into()) } else { Ok(steps) }
@@ -125,9 +136,15 @@ impl<'a> Reference<'a> {
         Some(formula_fault(fault, &property.name))
     }
 
-    fn judge_written(&self, property: &Property, run: &Run<State, Transition>, budget: &Budget) -> Result<Truth, Halt> {
+    fn judge_written(
+        &self,
+        property: &Property,
+        run: &Run<State, Transition>,
+        budget: &Budget,
+    ) -> Result<Truth, Halt> {
         let LabsModel { system, rules, .. } = self.model;
-        let store = |step: &Transition| Some((step.label.clone(), (*step.outcome).as_ref().ok()?.store.clone()));
+        let store =
+            |step: &Transition| Some((step.label.clone(), (*step.outcome).as_ref().ok()?.store.clone()));
         let steps = run.steps.iter().map_while(store).collect();
         let stores = run::Run { initial: run.initial.store.cells.clone(), steps };
         let ending = match run.end {
@@ -213,7 +230,9 @@ impl Semantics for Reference<'_> {
     /// Selects by effect, because the event of a step is expensive if its action has many outcomes.
     fn matching(&mut self, state: &State, wanted: &Step) -> Result<Vec<Transition>, Halt> {
         self.steps(state, |this, step| {
-            let has_effect = |to: &State| this.recorder.changes(&state.store, &to.store).eq(wanted.changes.iter().cloned());
+            let has_effect = |to: &State| {
+                this.recorder.changes(&state.store, &to.store).eq(wanted.changes.iter().cloned())
+            };
             (*step.outcome).as_ref().is_ok_and(has_effect)
         })
     }
@@ -224,7 +243,9 @@ impl Semantics for Reference<'_> {
 
     fn has_fault(&mut self, state: &State, message: &str) -> Result<bool, Halt> {
         let is_in_formula = |meaning: &Meaning| match meaning {
-            Meaning::Written(property) => self.fault_of(property, state).is_some_and(|found| found == message),
+            Meaning::Written(property) => {
+                self.fault_of(property, state).is_some_and(|found| found == message)
+            }
             Meaning::Fault | Meaning::Deadlock => false,
         };
         if self.model.meanings.iter().any(is_in_formula) {
@@ -239,13 +260,19 @@ impl Semantics for Reference<'_> {
         Ok(match self.meaning(property)? {
             Meaning::Deadlock => self.enabled(state, 0..0)?.count == 0 && !self.is_terminated(state),
             Meaning::Written(written) if written.modality == Modality::Always => {
-                holds_in(&self.model.system, &written.formula, &state.store.cells, &self.model.rules) == Ok(false)
+                holds_in(&self.model.system, &written.formula, &state.store.cells, &self.model.rules)
+                    == Ok(false)
             }
             Meaning::Fault | Meaning::Written(_) => false,
         })
     }
 
-    fn judge(&mut self, property: PropertyId, run: &Run<State, Transition>, budget: &Budget) -> Result<Truth, Halt> {
+    fn judge(
+        &mut self,
+        property: PropertyId,
+        run: &Run<State, Transition>,
+        budget: &Budget,
+    ) -> Result<Truth, Halt> {
         Ok(match (self.meaning(property)?, &run.end) {
             (Meaning::Written(written), _) => self.judge_written(written, run, budget)?,
             (Meaning::Fault, End::Fault { .. }) | (Meaning::Deadlock, End::Deadlock) => Truth::Violated,

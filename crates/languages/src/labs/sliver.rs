@@ -19,11 +19,13 @@ use super::{LabsModel, Meaning, checker};
 
 /// A trace of the model.
 pub(super) fn trace(model: &LabsModel, trace: &Trace, budget: &Budget) -> Result<String, Failure> {
-    let replayed = replay(&mut Reference::new(model, budget), trace, budget).map_err(|mismatch| match mismatch {
-        Mismatch::Stopped(stop) => Failure::from(stop),
-        Mismatch::Invalid { message, .. } => Bug::new(message).into(),
-    })?;
-    let steps = replayed.steps.iter().map_while(|step| Some((&step.label, &(*step.outcome).as_ref().ok()?.store)));
+    let replayed =
+        replay(&mut Reference::new(model, budget), trace, budget).map_err(|mismatch| match mismatch {
+            Mismatch::Stopped(stop) => Failure::from(stop),
+            Mismatch::Invalid { message, .. } => Bug::new(message).into(),
+        })?;
+    let steps =
+        replayed.steps.iter().map_while(|step| Some((&step.label, &(*step.outcome).as_ref().ok()?.store)));
     let mut text = run(&model.system, &replayed.initial.store, steps, &trace.end);
     if let Some(property) = trace.property.as_ref().filter(|_| !matches!(trace.end, End::Fault { .. })) {
         text += &format!("<property violated: '{}'>\n", property.name);
@@ -38,13 +40,15 @@ pub(super) fn simulation(model: &LabsModel, about: &About<'_>, budget: &Budget) 
         selected => selected.iter().any(|id| id.index() == position),
     };
     let properties = model.meanings.iter().enumerate().filter_map(|(position, meaning)| match meaning {
-        Meaning::Written(written) if is_selected(position) && !written.modality.is_unbounded() => Some(&**written),
+        Meaning::Written(written) if is_selected(position) && !written.modality.is_unbounded() => {
+            Some(&**written)
+        }
         _ => None,
     });
     let properties: Vec<_> = properties.cloned().collect();
     let simulation = Simulation { keeps_runs: true, ..checker::simulation(&about.options)? };
-    let simulated =
-        simulate(&model.system, &properties, model.rules, simulation, budget).map_err(|why| model.no_start(why))?;
+    let simulated = simulate(&model.system, &properties, model.rules, simulation, budget)
+        .map_err(|why| model.no_start(why))?;
     budget.check()?;
     if let Some(why) = simulated.stopped {
         return Err(Failure::unsupported(why.text, "make the model smaller"));
@@ -58,7 +62,8 @@ pub(super) fn simulation(model: &LabsModel, about: &About<'_>, budget: &Budget) 
             Ending::Open | Ending::BackTo(_) => End::Open,
         };
         let title = format!("====== Trace #{} ======", number + 1);
-        text += &format!("{title}\n{}", run(&model.system, initial, replayed.labels.iter().zip(stores), &end));
+        text +=
+            &format!("{title}\n{}", run(&model.system, initial, replayed.labels.iter().zip(stores), &end));
         for (property, frequency) in properties.iter().zip(&simulated.properties) {
             let verdict = if frequency.held.get(number) == Some(&true) { "Satisfied" } else { "Violation" };
             text += &format!("<(SIMULATION) {verdict}: {}>\n", property.name);
@@ -113,7 +118,9 @@ fn assignment(system: &System, actor: &str, cell: usize, value: Option<i64>) -> 
             (system.agent_name(agent), arrow, variables, cell - system.first_cells[agent])
         }
     };
-    let array = variables.iter().find(|it| !it.extents.is_empty() && (it.offset..it.offset + it.size()).contains(&offset));
+    let array = variables
+        .iter()
+        .find(|it| !it.extents.is_empty() && (it.offset..it.offset + it.size()).contains(&offset));
     let name = array.map_or(element, |array| format!("{}[{}]", array.name, offset - array.offset));
     let value = value.map_or_else(|| UNDEFINED.to_owned(), |value| value.to_string());
     let colon = if owner.is_empty() { "" } else { ":" };

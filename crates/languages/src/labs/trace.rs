@@ -91,8 +91,11 @@ impl<'a> Recorder<'a> {
         for (agent, kind) in system.agents.enumerate() {
             let (first, kind) = (system.first_cells[agent], &system.kinds[*kind]);
             slots.extend((first..first + kind.cells).map(Slot::Cell));
-            for (tuple, _) in system.tuples.enumerate().filter(|(_, it)| kind.stigmergies.contains(&it.stigmergy)) {
-                slots.extend([Slot::Confirm, Slot::Propagate, Slot::Timestamp].map(|slot| slot(agent, tuple)));
+            for (tuple, _) in
+                system.tuples.enumerate().filter(|(_, it)| kind.stigmergies.contains(&it.stigmergy))
+            {
+                slots
+                    .extend([Slot::Confirm, Slot::Propagate, Slot::Timestamp].map(|slot| slot(agent, tuple)));
             }
         }
         Recorder { model, slots, max_steps }
@@ -136,7 +139,8 @@ impl<'a> Recorder<'a> {
             // With `--sync`, an action changes the copies of other agents too.
             Label::Act(_) if self.model.rules.is_sync => {
                 let is_changed = |&(agent, kind): &(AgentId, _)| {
-                    let cells = system.first_cells[agent]..system.first_cells[agent] + system.kinds[kind].cells;
+                    let cells =
+                        system.first_cells[agent]..system.first_cells[agent] + system.kinds[kind].cells;
                     agent != actor && from.cells[cells.clone()] != to.cells[cells]
                 };
                 let agents = system.agents.enumerate().map(|(agent, kind)| (agent, *kind));

@@ -89,7 +89,9 @@ pub(super) fn search(
         for (label, outcome) in successors {
             match outcome {
                 Ok(target) if known.contains(&target) => {}
-                _ if max_steps == Some(depth) => gap = gap.or_else(|| Some(Found::Incomplete(within_bound(depth)))),
+                _ if max_steps == Some(depth) => {
+                    gap = gap.or_else(|| Some(Found::Incomplete(within_bound(depth))))
+                }
                 Err(fault) => {
                     let ReplayedRun { labels, mut stores, .. } = run_to(&mut stepper, &nodes, next);
                     let initial = stores.remove(0).cells;

@@ -183,7 +183,9 @@ pub(super) fn unknown(unfit: Unfit) -> Result<Unknown, NoStart> {
         Unfit::Assumption(fault) => return Err(NoStart::Assumption(fault)),
         Unfit::NotFound(tries) => return Err(NoStart::NotFound(tries)),
         Unfit::Stopped(stop) => return Ok(stop.into()),
-        Unfit::Formula => "the formula is too large: its quantifiers range over too many combinations of agents",
+        Unfit::Formula => {
+            "the formula is too large: its quantifiers range over too many combinations of agents"
+        }
         Unfit::Automaton => "the automaton of the formula is too large; check its parts one by one",
         Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => {
             "the system is too large to be explored"

@@ -116,7 +116,12 @@ struct Made {
 }
 
 /// The runs in order, up to the first unfinished one, and the reason why that is unfinished.
-fn judge_all(simulator: &Simulator<'_, '_>, count: u64, threads: usize, budget: &Budget) -> (Vec<Judged>, Option<Unfit>) {
+fn judge_all(
+    simulator: &Simulator<'_, '_>,
+    count: u64,
+    threads: usize,
+    budget: &Budget,
+) -> (Vec<Judged>, Option<Unfit>) {
     let (next, steps, is_over) = (AtomicU64::new(0), AtomicU64::new(0), AtomicBool::new(false));
     let all: Mutex<Made> = Mutex::default();
     let work = || {

@@ -48,7 +48,9 @@ pub fn no_program(why: NotProgrammed) -> Unknown {
     let text = match why {
         NotProgrammed::Stopped(stop) => return stop.into(),
         NotProgrammed::Temporal => "`ltl` properties are not translated for other verifiers".to_owned(),
-        NotProgrammed::StaysOpen => "a scope that may stay open is translated only with --max-steps".to_owned(),
+        NotProgrammed::StaysOpen => {
+            "a scope that may stay open is translated only with --max-steps".to_owned()
+        }
         why => why.to_string(),
     };
     Unknown::new(Reason::Unsupported, text)
@@ -90,14 +92,18 @@ impl Translation<'_> {
             Ok(_) | Err(_) => {}
         }
         let fault = match self.program(Goal::Fault, budget) {
-            Ok(program) if program.may_fault => self.run(verifier, &program, budget, |run| self.fault(run, budget)),
+            Ok(program) if program.may_fault => {
+                self.run(verifier, &program, budget, |run| self.fault(run, budget))
+            }
             Ok(_) => Reply::proved(),
             Err(why) => Reply::unknown(why),
         };
         let ask = |(position, property): (usize, &&Property)| {
             let budget = &share(budget, properties.len() - position);
             let reply = match self.program(Goal::Property(property), budget) {
-                Ok(program) => self.run(verifier, &program, budget, |run| self.violation(property, run, budget)),
+                Ok(program) => {
+                    self.run(verifier, &program, budget, |run| self.violation(property, run, budget))
+                }
                 Err(why) => Reply::unknown(why),
             };
             self.bounded(reply.unless_faulty(&fault))
@@ -130,7 +136,8 @@ impl Translation<'_> {
     /// Confirms a runtime error. The program does not distinguish their kinds.
     fn fault(&self, claimed: AgentRun, budget: &Budget) -> Result<FaultyRun, Unconfirmed> {
         let label = claimed.fault.ok_or_else(|| wrong("it does not end in a runtime error"))?;
-        let replay = |fault| FaultyRun::of_step(self.system, self.rules, &claimed.run, label.clone(), fault, budget);
+        let replay =
+            |fault| FaultyRun::of_step(self.system, self.rules, &claimed.run, label.clone(), fault, budget);
         [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent]
             .into_iter()
             .find_map(|fault| replay(fault).ok())
@@ -138,7 +145,12 @@ impl Translation<'_> {
     }
 
     /// Confirms a counterexample.
-    fn violation(&self, property: &Property, claimed: AgentRun, budget: &Budget) -> Result<Violation, Unconfirmed> {
+    fn violation(
+        &self,
+        property: &Property,
+        claimed: AgentRun,
+        budget: &Budget,
+    ) -> Result<Violation, Unconfirmed> {
         let Translation { system, rules, max_steps, .. } = *self;
         if claimed.fault.is_some() {
             return Err(wrong("it ends in a runtime error"));
@@ -146,7 +158,9 @@ impl Translation<'_> {
         let finite = |ending| (claimed.run.clone(), ending);
         let runs = match (claimed.loop_start, &property.modality) {
             (Some(start), _) => vec![gone_round(system, rules, claimed.run, start, budget)],
-            (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => vec![finite(Ending::Open)],
+            (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => {
+                vec![finite(Ending::Open)]
+            }
             (None, Modality::Eventually { .. } | Modality::Scope { .. } | Modality::Ltl(_)) => {
                 vec![finite(Ending::Open), finite(Ending::Stuck)]
             }
@@ -156,7 +170,10 @@ impl Translation<'_> {
             let found = Claimed { run, ending, searched: None };
             match recheck(system, rules, property, &found, max_steps, budget, budget) {
                 Ok((replayed, closed)) => {
-                    return Ok(Violation { run: ReplayedRun::new(&found.run, replayed, found.ending), closed });
+                    return Ok(Violation {
+                        run: ReplayedRun::new(&found.run, replayed, found.ending),
+                        closed,
+                    });
                 }
                 Err(Refusal::Stopped(stop)) => return Err(Unconfirmed::Stopped(stop)),
                 Err(why) => reason = why.to_string(),
