@@ -6,7 +6,7 @@
 use std::f64::consts::{PI, TAU};
 
 use itertools::Itertools;
-use paramcheck_interface::{Needs, Output};
+use paramcheck_interface::{Failure, Needs, Output};
 
 use crate::canvas::{Anchor, Canvas};
 use crate::font::{self, Font};
@@ -27,12 +27,10 @@ pub const OUTPUT: Output = Output {
     extensions: &[],
     needs: Needs::Nothing,
 };
+/// The advice for automata that are too large to draw.
+pub const HELP: &str = "`--as dot` writes the picture for Graphviz, without a limit";
 
-const STATES: Bound = Bound {
-    things: "states in one automaton",
-    max: MAX_STATES,
-    help: "`--as dot` writes the picture for Graphviz, without a limit",
-};
+const STATES: Bound = Bound { things: "states in one automaton", max: MAX_STATES, help: HELP };
 const NAME: Font = Font::plain(12.5);
 const LEGEND: Font = Font::plain(11.5);
 const STROKE: f64 = 1.3;
@@ -81,6 +79,17 @@ pub struct LegendEntry {
     pub label: String,
     /// The text that it abbreviates.
     pub meaning: String,
+}
+
+/// Checks that `picture` is the name of this picture.
+///
+/// # Errors
+/// It is another name.
+pub fn check_name(picture: &str) -> Result<(), Failure> {
+    if picture == OUTPUT.name {
+        return Ok(());
+    }
+    Err(Failure::unsupported(format!("there is no picture `{picture}`"), "see `paramcheck draw --help`"))
 }
 
 /// The name of a state in which the automata with these names run in parallel.

@@ -1,0 +1,230 @@
+//! Pictures of rewriting systems, and the keys by which the web page highlights a run in them.
+//!
+//! [`architecture`] draws an instance in a state, with the annotations of a [`View`]. [`evidence`] uses it for
+//! invariants and potential counterexamples. [`tree`] draws the derivation of an instance. Both omit the middle of
+//! long [`repetitions`].
+
+mod architecture;
+mod dot;
+mod evidence;
+mod repetitions;
+mod tree;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{About, Bug, Event, Failure, Needs, Output, Trace};
+use paramcheck_model::component::{ComponentType, StateId, TypeId};
+use paramcheck_model::error::NamedError;
+use paramcheck_model::rule::InteractionId;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
+use paramcheck_picture::automata::{self, Automaton, INTERNAL, State, Transition};
+use paramcheck_picture::{key, violation};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+pub(super) use evidence::{invariant, limit, potential, witnesses};
+
+const ARCHITECTURE: Output = Output {
+    name: "architecture",
+    help: "The components of an instance in one state, and their interactions",
+    extensions: &[],
+    needs: Needs::Instance,
+};
+const TREE: Output =
+    Output { name: "tree", help: "The rewriting tree of an instance", extensions: &[], needs: Needs::Instance };
+const PROOF: Output =
+    Output { name: "proof", help: "An invariant of a proof, in an instance", extensions: &[], needs: Needs::Answer };
+const LIMIT: Output = Output {
+    name: "limit",
+    help: "The potential counterexample to a liveness property whose verdict is unknown",
+    extensions: &[],
+    needs: Needs::Answer,
+};
+
+/// The pictures that [`draw`] supports.
+pub(super) const PICTURES: &[Output] = &[ARCHITECTURE, automata::OUTPUT, TREE, PROOF, LIMIT];
+
+/// An instance in one state.
+#[derive(Clone, Copy)]
+pub(super) struct Scene<'a> {
+    pub system: &'a System,
+    pub tree: &'a RewritingTree,
+    pub net: &'a Net,
+    pub marking: &'a Marking,
+}
+
+impl<'a> Scene<'a> {
+    fn type_of(self, component: ComponentId) -> &'a ComponentType {
+        &self.system.types[self.net.components()[component].component_type]
+    }
+
+    fn state_name(self, component: ComponentId) -> &'a str {
+        &self.type_of(component).states[self.marking[component]].name
+    }
+
+    fn state_named(self, component: ComponentId, name: &str) -> Option<StateId> {
+        let states = &self.type_of(component).states;
+        states.indices().find(|&state| states[state].name == name)
+    }
+}
+
+/// The annotations of an architecture, and its level of detail.
+#[derive(Clone, Debug, Default)]
+struct View {
+    /// The components that get a heavy frame.
+    marked: BTreeSet<ComponentId>,
+    /// The local states that are listed in the boxes of their components.
+    chips: BTreeSet<Chip>,
+    /// The meaning of each color of chips.
+    legend: Vec<String>,
+    caption: Vec<String>,
+    /// Whether repetitions are drawn in full.
+    is_full: bool,
+    /// Whether the web page animates the picture. If so, only the color and text of a box depend on the state.
+    is_animated: bool,
+}
+
+/// A local state that is listed in the box of its component.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Chip {
+    component: ComponentId,
+    state: StateId,
+    /// The position of its frame's color in [`View::legend`].
+    color: usize,
+}
+
+/// Draws one of [`PICTURES`]. An architecture highlights the witnesses of `error`, or else those of the trace.
+pub(super) fn draw(
+    picture: &str,
+    system: &System,
+    scene: Option<Scene<'_>>,
+    error: Option<&NamedError>,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    let instance = || {
+        let help = "select one with `--size N` or `--tree TREE`";
+        scene.ok_or_else(|| Failure::invalid(format!("the picture `{picture}` shows an instance"), help))
+    };
+    match picture {
+        "tree" if about.as_dot => Ok(dot::tree(instance()?)),
+        "tree" => Ok(tree::draw(instance()?, about.is_full)?),
+        "architecture" => draw_state(instance()?, error, about),
+        "proof" | "limit" if about.as_dot => {
+            Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))
+        }
+        "proof" => evidence::draw_proof(system, scene.map(|scene| scene.tree), about, budget),
+        "limit" => evidence::draw_limit(system, about),
+        _ => {
+automata::check_name(picture)?;
+            let all = system.types.iter().map(|component_type| automaton(system, component_type)).collect_vec();
+            Ok(automata::draw(&format!("{}: component types", system.name()), &all, about.as_dot)?)
+        }
+    }
+}
+
+fn automaton(system: &System, component_type: &ComponentType) -> Automaton {
+    let states = component_type.states.iter().map(|state| State {
+        name: state.name.clone(),
+        tooltip: state.name.clone(),
+        is_final: state.is_final,
+    });
+    let transitions = component_type.transitions.iter().map(|transition| Transition {
+        from: transition.from.index(),
+        to: transition.to.index(),
+        label: transition.port.map_or(INTERNAL, |port| &system.ports[port]).to_owned(),
+    });
+    Automaton {
+        name: component_type.name.clone(),
+        states: states.collect(),
+        initial: component_type.initial.iter().map(|state| state.index()).collect(),
+        transitions: transitions.collect(),
+        legend: Vec::new(),
+    }
+}
+
+/// Draws the architecture in the state that `about` selects on its trace, or else in the state of the scene.
+fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -> Result<String, Failure> {
+    let is_full = about.is_full || about.is_animated;
+    let mut view = View { is_full, is_animated: about.is_animated, ..View::default() };
+    let mut marking = scene.marking.clone();
+    if let Some(trace) = about.trace {
+        let length = trace.steps.len();
+        let position = about.step.unwrap_or(length).min(length);
+        marking = marking_after(scene, trace, position)?;
+        view.caption.extend(about.step.map(|_| match trace.steps[..position].last() {
+            None => format!("the initial state, before {}", plural(length, "step")),
+            Some(step) => format!("after step {position} of {length}: {}", step.event.label),
+        }));
+        if error.is_none() && position == length {
+            view.caption.extend(trace.property.as_ref().map(violation));
+            let components = scene.net.components();
+            view.marked.extend(components.indices().filter(|&id| trace.witnesses.contains(&components[id].name)));
+        }
+    }
+    let scene = Scene { marking: &marking, ..scene };
+    if about.as_dot {
+        return Ok(dot::architecture(scene));
+    }
+    if let Some(error) = error {
+        evidence::highlight_error(scene, error, &mut view);
+    }
+    Ok(architecture::draw(scene, &view)?)
+}
+
+/// The state after some steps of a trace of this instance. Its first variables are the components.
+fn marking_after(scene: Scene<'_>, trace: &Trace, steps: usize) -> Result<Marking, Bug> {
+    let values = trace.values_after(steps);
+    let state = |id: ComponentId| scene.state_named(id, &values.get(id.index())?.to_string());
+    let marking: Option<Marking> = scene.net.components().indices().map(state).collect();
+    marking.ok_or_else(|| Bug::new("the trace to draw is not a run of the instance"))
+}
+
+/// The key of a component's box, and of the tree node that creates the component.
+pub(super) fn component_key(id: ComponentId) -> String {
+    format!("component-{}", id.index())
+}
+
+/// The key of the line that stands for all interactions among these components.
+fn interaction_key(participants: impl Iterator<Item = ComponentId>) -> String {
+    format!("interaction-{}", participants.map(Idx::index).sorted().join("-"))
+}
+
+/// The key of the table row of a quantified interaction at a tree node.
+fn quantified_key(node: usize, interaction: InteractionId) -> String {
+    format!("collective-{node}-{}", interaction.index())
+}
+
+/// The states of a component type, in the order of their colors.
+pub(super) fn colors(system: &System, component_type: TypeId) -> Arc<[String]> {
+    system.types[component_type].states.iter().map(|state| state.name.clone()).collect()
+}
+
+/// The keys of the states in the automata that some component is in.
+pub(super) fn locations(net: &Net, marking: &Marking) -> Vec<String> {
+    let states = net.components().iter().map(|component| component.component_type).zip(marking);
+    states.unique().map(|(component_type, state)| key::state(component_type.index(), state.index())).collect()
+}
+
+/// Sets the keys and handles of the event of `step`.
+pub(super) fn highlight(system: &System, net: &Net, step: &NetTransition, event: &mut Event) {
+    let participants = || step.moves.iter().map(|part| part.component);
+    let line = match step.interaction {
+        Some(id) if system.rules[step.rule].interactions[id].is_collective() => Some(quantified_key(step.node, id)),
+        Some(_) => Some(interaction_key(participants())),
+        None => participants().next().map(component_key),
+    };
+    let edges = step.moves.iter().map(|part| (net.components()[part.component].component_type, part.from, part.to));
+    let edges = edges.unique().map(|(automaton, from, to)| key::edge(automaton.index(), from.index(), to.index()));
+    event.handles = line.into_iter().chain(edges).collect();
+    event.keys.clone_from(&event.handles);
+    if step.interaction.is_some() {
+        event.keys.extend(participants().map(component_key));
+    }
+}

@@ -1,0 +1,194 @@
+//! The architecture of an instance: components are boxes, and interactions are the wires between them.
+//!
+//! A wire of two components is a line; any other is a junction with a line to each. Interactions among the same
+//! components share a wire, with their ports listed in the same order at each end. Enabled wires are thick. Internal
+//! transitions are not shown, and quantified interactions form a [`table`] below. [`diagram`] determines the boxes
+//! and wires, [`placement`] positions them, and [`boxes`] draws the components.
+
+mod boxes;
+mod diagram;
+mod placement;
+mod table;
+
+use paramcheck_driver::text::plural;
+use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
+use paramcheck_picture::font::{self, Font};
+use paramcheck_picture::geometry::{Area, Curve, Point, centroid, point};
+use paramcheck_picture::labels::Labels;
+use paramcheck_picture::palette::{self, FAINT, FRAMES, INK};
+use paramcheck_picture::{Bound, MAX_COMPONENTS, TooLarge};
+use paramcheck_text::index::Idx;
+
+use super::{Scene, View, interaction_key};
+use diagram::Diagram;
+use placement::Placement;
+use table::Table;
+
+pub(super) use diagram::links;
+pub(super) use table::participant_label;
+
+/// The advice for an instance that is too large to draw.
+pub(super) const HELP: &str =
+    "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
+const COMPONENTS: Bound = Bound { things: "components", max: MAX_COMPONENTS, help: HELP };
+const LINE_ENDS: Bound = Bound { things: "ends of lines", max: 300, help: HELP };
+
+pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
+    let diagram = Diagram::new(scene, view);
+    COMPONENTS.check(diagram.boxes.len())?;
+    LINE_ENDS.check(diagram.wires.iter().map(|wire| wire.ends.len()).sum())?;
+    let mut table = Table::new(&diagram)?;
+    let sizes: Vec<Point> = diagram.boxes.iter().map(|item| diagram.box_size(item)).collect();
+    let placement = match &mut table {
+        Some(table) if diagram.wires.is_empty() => {
+            Placement { areas: table.replace_headings(&sizes), junctions: Vec::new() }
+        }
+        _ => Placement::new(&diagram, sizes),
+    };
+    let mut canvas = Canvas::default();
+    let labels = draw_wires(&mut canvas, &diagram, &placement);
+    for (item, &area) in diagram.boxes.iter().zip(&placement.areas) {
+        diagram.draw_box(&mut canvas, item, area);
+    }
+    labels.draw(&mut canvas);
+    if let Some(table) = &table {
+        table.draw(&mut canvas);
+    }
+    draw_state_legend(&mut canvas, scene);
+    draw_frame_legend(&mut canvas, &view.legend);
+    if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
+        canvas.note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);
+    }
+    canvas.caption(&view.caption, !view.marked.is_empty());
+    let size = plural(scene.net.components().len(), "component");
+    Ok(canvas.finish(&format!("{}: an instance with {size}", scene.system.name())))
+}
+
+/// A part of a wire, from a box to another box or to the wire's junction.
+struct Line {
+    wire: usize,
+    /// Positions in [`Placement::areas`].
+    ends: [usize; 2],
+    curve: Curve,
+}
+
+/// The lines of all wires. Each is straight, or bent around boxes and earlier lines.
+fn route(diagram: &Diagram<'_>, Placement { areas, junctions }: &Placement) -> Vec<Line> {
+    let mut lines: Vec<Line> = Vec::new();
+    for (number, (wire, junction)) in diagram.wires.iter().zip(junctions).enumerate() {
+        let pairs: Vec<[usize; 2]> = match *junction {
+            Some(junction) => wire.ends.iter().map(|&end| [end, junction]).collect(),
+            None => wire.ends.first_chunk().into_iter().copied().collect(),
+        };
+        for ends in pairs {
+            let [from, to] = ends.map(|end| areas[end]);
+            let (mut least, mut best) = (f64::INFINITY, Curve::straight(from.center, to.center));
+            for bend in [0.0_f64, 22.0, -22.0, 45.0, -45.0, 75.0, -75.0, 110.0, -110.0, 160.0, -160.0] {
+                if bend.abs() / 50.0 >= least {
+                    break;
+                }
+                let curve = Curve::between(from, to, bend);
+                let others = (0..areas.len()).filter(|other| !ends.contains(other));
+                let covered = others.filter(|&other| curve.meets(areas[other].grown(5.0)));
+                let unrelated = lines.iter().filter(|line| !line.ends.iter().any(|end| ends.contains(end)));
+                let crossed = unrelated.filter(|line| curve.crosses(line.curve));
+                let cost = covered.count() as f64 * 10.0 + crossed.count() as f64 * 1.5 + bend.abs() / 50.0;
+                if cost < least {
+                    (least, best) = (cost, curve);
+                }
+            }
+            lines.push(Line { wire: number, ends, curve: best });
+        }
+    }
+    lines
+}
+
+/// Draws the wires, and returns the labels of their ports.
+fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement) -> Labels {
+    let Placement { areas, junctions } = placement;
+    let mut labels = Labels::default();
+    for (index, area) in areas.iter().enumerate() {
+        let is_marked = diagram.boxes.get(index).is_some_and(|item| diagram.view.marked.contains(&item.component));
+        labels.avoid(area.grown(if is_marked { 6.0 } else { 1.0 }));
+    }
+    let lines = route(diagram, placement);
+    // The sum of the directions in which lines leave each box.
+    let mut fans = vec![Point::default(); areas.len()];
+    for &Line { ends: [from, to], curve, .. } in &lines {
+        labels.avoid_line(curve);
+        fans[from] = fans[from] + curve.direction(0.0);
+        fans[to] = fans[to] - curve.direction(1.0);
+    }
+    let center = centroid(areas.iter().map(|area| area.center));
+    for (number, (wire, junction)) in diagram.wires.iter().zip(junctions).enumerate() {
+        let participants = wire.ends.iter().map(|&end| diagram.boxes[end].component);
+        let key = if wire.is_summary { String::new() } else { interaction_key(participants) };
+        canvas.begin_keyed("interaction", &key, &wire.tooltip);
+        let width = if wire.is_enabled && !diagram.view.is_animated { 2.4 } else { 1.1 };
+        for &Line { ends: [from, to], curve, .. } in lines.iter().filter(|line| line.wire == number) {
+            if wire.is_summary {
+                canvas.dashed(curve, width, FAINT);
+                continue;
+            }
+            canvas.line(curve, width, INK);
+            for (end, curve) in [(from, curve), (to, curve.reversed())] {
+                let ports = wire.ends.iter().zip(&wire.ports).find(|(other, ports)| **other == end && !ports.is_empty());
+                let Some((_, ports)) = ports else { continue };
+                if wire.ends.len() == 1 {
+                    labels.beyond(areas[to].center, curve.direction(1.0), ports);
+                } else {
+                    // A label prefers the side that faces away from the other lines and from the center.
+                    let outward = (curve.at(0.5) - center).unit() * 0.4 - (fans[end] - curve.direction(0.0));
+                    labels.at_start(curve, ports, outward);
+                }
+            }
+        }
+        if let Some(junction) = *junction {
+            canvas.disc(areas[junction].center, 4.0, if wire.is_summary { FAINT } else { INK });
+        }
+        canvas.end();
+    }
+    labels
+}
+
+/// Lists the states of each component type with their colors, below the picture.
+fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
+    let Point { x: left, mut y } = canvas.below(30.0);
+    let right = canvas.bounds().right().max(left + 260.0);
+    for (id, component_type) in system.types.enumerate() {
+        if !net.components().iter().any(|component| component.component_type == id) {
+            continue;
+        }
+        canvas.begin("legend", "");
+        canvas.name(&component_type.name, point(left, y), Anchor::Start, Font::NOTE.bold());
+        let start = left + Font::NOTE.bold().name_width(&component_type.name) + 12.0;
+        let mut x = start;
+        for (number, state) in component_type.states.iter().enumerate() {
+            let width = Font::NOTE.name_width(&state.name) + 24.0;
+            if x > start && x + width > right {
+                (x, y) = (start, y + 17.0);
+            }
+            let swatch = Area::new(point(x + 6.0, y - 4.0), point(12.0, 12.0));
+            canvas.rectangle(swatch, corner_radius(id.index(), swatch).min(6.0) / 2.0, palette::state(number), 0.8);
+            canvas.name(&state.name, point(x + 16.0, y), Anchor::Start, Font::NOTE);
+            x += width + 6.0;
+        }
+        canvas.end();
+        y += 17.0;
+    }
+}
+
+/// Explains the colors of the frames of chips, below the picture.
+fn draw_frame_legend(canvas: &mut Canvas, entries: &[String]) {
+    let mut at = canvas.below(20.0);
+    for (entry, color) in entries.iter().zip(FRAMES) {
+        canvas.begin("set", entry);
+        canvas.framed(Area::new(at + point(8.0, -4.0), point(14.0, 11.0)), 3.0, "none", 2.0, color);
+        for line in font::wrapped(entry) {
+            canvas.text(&line, at + point(22.0, 0.0), Anchor::Start, Font::plain(11.0));
+            at.y += 14.0;
+        }
+        canvas.end();
+        at.y += 3.0;
+    }
+}

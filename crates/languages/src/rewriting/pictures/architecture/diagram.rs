@@ -1,0 +1,165 @@
+//! The boxes and wires of an architecture, before they are positioned.
+//!
+//! The middle of a long repetition becomes one box, and the wires to its components are merged.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_nets::instance::net::ComponentId;
+use paramcheck_picture::font;
+use paramcheck_text::index::Idx;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::rewriting::pictures::{Scene, View, repetitions};
+
+/// The maximum number of components in an instance that is always drawn in full.
+const MAX_UNABRIDGED: usize = 20;
+/// The maximum number of wires with the same ports at one box that are labeled individually.
+const MAX_REPEATED_LABELS: usize = 9;
+/// The same maximum if several boxes exceed it, because then their wires cross.
+const MAX_REPEATED_LABELS_AT_HUBS: usize = 2;
+
+/// All interactions among the same components.
+#[derive(Default)]
+pub(in crate::rewriting::pictures) struct Link<'a> {
+    /// The components, in ascending order.
+    pub participants: Vec<ComponentId>,
+    /// For each interaction, the port of each participant.
+    pub ports: Vec<Vec<&'a str>>,
+    /// Each interaction as text.
+    pub descriptions: Vec<String>,
+    is_enabled: bool,
+}
+
+/// The interactions of an instance, grouped by their participants.
+pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
+    let Scene { system, net, marking, .. } = scene;
+    let mut positions: FxHashMap<Vec<ComponentId>, usize> = FxHashMap::default();
+    let mut links: Vec<Link<'_>> = Vec::new();
+    for (id, transition) in net.transitions().enumerate().filter(|(_, transition)| transition.interaction.is_some()) {
+        let ends = transition.moves.iter().map(|part| {
+            let port = scene.type_of(part.component).transitions[part.transition].port;
+            (part.component, port.map_or("", |port| system.ports[port].as_str()))
+        });
+        let (participants, ports): (Vec<_>, Vec<_>) = ends.sorted().unzip();
+        let position = *positions.entry(participants.clone()).or_insert_with(|| {
+            links.push(Link { participants, ..Link::default() });
+            links.len() - 1
+        });
+        let link = &mut links[position];
+        link.is_enabled |= net.is_enabled(id, marking);
+        // An interaction has several transitions if one of its ports has.
+        if !link.ports.contains(&ports) {
+            link.ports.push(ports);
+            let rule = &system.rules[transition.rule].label;
+            link.descriptions.push(format!("{rule}: {}", net.transition_name(system, id)));
+        }
+    }
+    links
+}
+
+/// The box of one component, or of several omitted ones.
+pub(super) struct ComponentBox {
+    /// The component, or the first of the omitted ones.
+    pub component: ComponentId,
+    pub omitted: Vec<ComponentId>,
+    /// The labels of many wires, which are written once inside the box, as in `lock ×12`.
+    pub shared_labels: Vec<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Wire {
+    /// The boxes that it connects.
+    pub ends: Vec<usize>,
+    /// The lines of the label at each end.
+    pub ports: Vec<Vec<String>>,
+    pub tooltip: String,
+    pub is_enabled: bool,
+    /// Whether it stands for the interactions with omitted components.
+    pub is_summary: bool,
+}
+
+pub(super) struct Diagram<'a> {
+    pub scene: Scene<'a>,
+    pub view: &'a View,
+    pub boxes: Vec<ComponentBox>,
+    /// The box of each component.
+    pub box_of: Vec<usize>,
+    pub wires: Vec<Wire>,
+}
+
+impl<'a> Diagram<'a> {
+    pub fn new(scene: Scene<'a>, view: &'a View) -> Self {
+        let Scene { tree, net, marking, .. } = scene;
+        let mut groups = vec![None; tree.nodes.len()];
+        if !view.is_full && net.components().len() > MAX_UNABRIDGED {
+            let annotated: FxHashSet<_> = view.chips.iter().map(|chip| &chip.component).chain(&view.marked).collect();
+            groups = repetitions::omitted(tree, |node| {
+                let own = (0..tree.nodes[node].initial.len()).filter_map(|atom| net.component_at(node, atom));
+                // An annotated component differs from all others, so it is never omitted.
+                let identity = |id: ComponentId| if annotated.contains(&id) { id.index() + 1 } else { 0 };
+                own.flat_map(|id| [identity(id), marking[id].index()]).collect()
+            });
+        }
+        let group_of = |id: ComponentId| groups[net.components()[id].node];
+        let (members, box_of) = repetitions::into_boxes(net.components().indices().map(group_of));
+        let boxes = members.into_iter().map(|members| {
+            let component = ComponentId::new(members[0]);
+            let omitted = members.into_iter().map(ComponentId::new).filter(|&id| group_of(id).is_some());
+            ComponentBox { component, omitted: omitted.collect(), shared_labels: Vec::new() }
+        });
+        let mut diagram = Diagram { scene, view, boxes: boxes.collect(), box_of, wires: Vec::new() };
+        diagram.add_wires();
+        diagram.share_labels();
+        diagram
+    }
+
+    fn add_wires(&mut self) {
+        // For each set of ends, its summary wire and the number of interactions that it stands for.
+        let mut summaries: FxHashMap<Vec<usize>, (usize, usize)> = FxHashMap::default();
+        for link in links(self.scene) {
+            let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
+            if ends.iter().all(|&end| self.boxes[end].omitted.is_empty()) {
+                let label = |end: usize| {
+                    let ports = link.ports.iter().map(|ports| ports[end]);
+                    let count = if ports.clone().all_equal() { 1 } else { link.ports.len() };
+                    ports.take(count).map(font::shortened).collect()
+                };
+                let (ports, tooltip) = ((0..ends.len()).map(label).collect(), link.descriptions.join("\n"));
+                self.wires.push(Wire { ends, ports, tooltip, is_enabled: link.is_enabled, is_summary: false });
+                continue;
+            }
+            let ends = ends.into_iter().sorted().dedup().collect_vec();
+            if ends.len() > 1 {
+                let (position, count) = summaries.entry(ends.clone()).or_insert_with(|| {
+                    self.wires.push(Wire { ends, is_summary: true, ..Wire::default() });
+                    (self.wires.len() - 1, 0)
+                });
+                *count += link.ports.len();
+                self.wires[*position].is_enabled |= link.is_enabled;
+                self.wires[*position].tooltip = plural(*count, "interaction");
+            }
+        }
+    }
+
+    /// Moves labels that many wires have at the same box into that box.
+    fn share_labels(&mut self) {
+        let mut counts: BTreeMap<(usize, Vec<String>), usize> = BTreeMap::new();
+        for (&end, ports) in self.wires.iter().flat_map(|wire| wire.ends.iter().zip(&wire.ports)) {
+            *counts.entry((end, ports.clone())).or_default() += 1;
+        }
+        counts.retain(|_, count| *count > MAX_REPEATED_LABELS_AT_HUBS);
+        if counts.keys().map(|(end, _)| end).all_equal() {
+            counts.retain(|_, count| *count > MAX_REPEATED_LABELS);
+        }
+        for (&end, ports) in self.wires.iter_mut().flat_map(|wire| wire.ends.iter().zip(&mut wire.ports)) {
+            if counts.contains_key(&(end, ports.clone())) {
+                ports.clear();
+            }
+        }
+        for ((end, ports), count) in counts {
+            self.boxes[end].shared_labels.push(format!("{} ×{count}", ports.join(", ")));
+        }
+    }
+}

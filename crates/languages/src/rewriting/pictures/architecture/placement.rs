@@ -1,0 +1,123 @@
+//! The positions of the boxes and junctions of an architecture: the least cluttered of several layouts.
+
+use itertools::Itertools;
+use paramcheck_picture::font::Font;
+use paramcheck_picture::geometry::{Area, Point, point};
+use paramcheck_picture::layout::{self, Edge, Graph, TreeNode};
+
+use super::diagram::{Diagram, Wire};
+
+/// The minimum visible length of a wire.
+const GAP: f64 = 64.0;
+
+pub(super) struct Placement {
+    /// The boxes, then the junctions.
+    pub areas: Vec<Area>,
+    /// For each wire, the position of its junction in `areas`, if it has one.
+    pub junctions: Vec<Option<usize>>,
+}
+
+fn label_width(wire: &Wire) -> f64 {
+    Font::LABEL.max_width(wire.ports.iter().flatten())
+}
+
+impl Placement {
+    pub fn new(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
+        // In `boxes`, a wire is a clique. In `whole`, it is a star around its junction.
+        let mut boxes = Graph { sizes, edges: Vec::new() };
+        let mut whole = boxes.clone();
+        let mut junctions = Vec::new();
+        for wire in &diagram.wires {
+            let (ends, gap) = (&wire.ends, GAP + label_width(wire));
+            boxes.edges.extend(ends.iter().tuple_combinations().map(|(&to, &from)| Edge { from, to, gap }));
+            if let [from, to] = ends[..] {
+                whole.edges.push(Edge { from, to, gap });
+                junctions.push(None);
+            } else {
+                let to = whole.sizes.len();
+                whole.sizes.push(point(8.0, 8.0));
+                whole.edges.extend(ends.iter().map(|&from| Edge { from, to, gap: gap * 0.55 }));
+                junctions.push(Some(to));
+            }
+        }
+        Placement { areas: whole.areas(&best_layout(diagram, &boxes, &whole)), junctions }
+    }
+}
+
+fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point> {
+    let widest = diagram.wires.iter().map(label_width).fold(0.0, f64::max);
+    let tallest = diagram.wires.iter().flat_map(|wire| &wire.ports).map(Vec::len).max().unwrap_or(0);
+    let room = GAP + (widest - 32.0).max(0.0) + 11.0 * tallest.saturating_sub(1) as f64;
+    let has_junctions = whole.sizes.len() > boxes.sizes.len();
+    if !has_junctions && let Some(positions) = layout::snake(boxes, room) {
+        return positions;
+    }
+    let free = &layout::stress(whole)[..boxes.sizes.len()];
+    // Junctions lie between the boxes, and their labels need room.
+    let extra = if has_junctions { 22.0 } else { 0.0 };
+    let circle = layout::circle(boxes, free, room + extra);
+    let hubs = layout::two_hubs(boxes);
+    let level = boxes.max_size().y + room.max(34.0 * tallest as f64 + 10.0);
+    let is_ring = circle.as_ref().is_some_and(|circle| circle.is_ring);
+    // Each candidate has a weight for its clutter. The hierarchy shows the structure best, so it may have more.
+    let candidates = [
+        (hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring), 0.1),
+        (hubs.and_then(|hubs| layout::between_hubs(boxes, hubs, room * 0.7 + extra)), 1.0),
+        (circle.map(|circle| circle.positions), 1.0),
+        (rows_by_type(diagram, boxes, room).filter(|_| hubs.is_none()), 1.0),
+        (Some(layout::spread(boxes, free, room * 0.5)), 1.0),
+    ];
+    let (mut least, mut best) = (f64::INFINITY, Vec::new());
+    for (positions, weight) in candidates {
+        let Some(mut positions) = positions else { continue };
+        layout::place_junctions(whole, &mut positions);
+        let cost = layout::clutter(whole, &positions) * weight;
+        // Among nearly equal candidates, the first wins.
+        if best.is_empty() || cost + 0.05 < least {
+            (least, best) = (cost, positions);
+        }
+    }
+    best
+}
+
+/// A top-down layout that follows the rewriting tree; `None` if it would be a chain or nearly a star.
+///
+/// The parent of a component is its first neighbor in the nearest tree node, at or above its own, that has one.
+fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Point>> {
+    let (tree, count) = (diagram.scene.tree, boxes.sizes.len());
+    let mut tree_parents = vec![None; tree.nodes.len()];
+    for (index, node) in tree.nodes.iter().enumerate() {
+        node.children.iter().for_each(|&child| tree_parents[child] = Some(index));
+    }
+    let tree_node = |index: usize| diagram.scene.net.components()[diagram.boxes[index].component].node;
+    // Node 0 is an invisible root above the boxes that have no parent.
+    let mut nodes = vec![TreeNode::default(); count + 1];
+    for (index, neighbors) in boxes.neighbors().iter().enumerate() {
+        let mut ancestors = std::iter::successors(Some(tree_node(index)), |&node| tree_parents[node]);
+        let parent = ancestors.find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
+        nodes[index + 1].width = boxes.sizes[index].x;
+        nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
+    }
+    let degree = nodes[1..].iter().map(|node| node.children.len()).max()?;
+    (2..=count / 2).contains(&degree).then(|| layout::tree(&nodes, gap.x, gap.y).split_off(1))
+}
+
+/// A layout with one row per component type; `None` if there is only one type, or a wire within a type.
+fn rows_by_type(diagram: &Diagram<'_>, boxes: &Graph, room: f64) -> Option<Vec<Point>> {
+    let components = diagram.scene.net.components();
+    let type_of = |index: usize| components[diagram.boxes[index].component].component_type;
+    let types = components.iter().map(|component| component.component_type).unique().sorted();
+    if types.len() < 2 || boxes.edges.iter().any(|edge| type_of(edge.from) == type_of(edge.to)) {
+        return None;
+    }
+    let mut positions = vec![Point::default(); boxes.sizes.len()];
+    for (row, component_type) in types.enumerate() {
+        let members = (0..positions.len()).filter(|&index| type_of(index) == component_type).collect_vec();
+        let step = members.iter().map(|&index| boxes.sizes[index].x).fold(0.0, f64::max) + room;
+        let (middle, y) = ((members.len() as f64 - 1.0) / 2.0, (boxes.max_size().y + room * 2.0) * row as f64);
+        for (column, index) in members.into_iter().enumerate() {
+            positions[index] = point(step * (column as f64 - middle), y);
+        }
+    }
+    Some(positions)
+}

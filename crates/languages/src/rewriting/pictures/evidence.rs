@@ -1,0 +1,255 @@
+//! Architectures that are annotated with evidence: the witnesses of an error, the invariants of a proof, or a
+//! potential counterexample.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_explanation::{Explained, Place, ShownSet};
+use paramcheck_interface::{About, Answer, Failure, Verdict};
+use paramcheck_invariants::direct::live::Limit;
+use paramcheck_model::error::print::print_formula;
+use paramcheck_model::error::{Comparison, ErrorFormula, NamedError};
+use paramcheck_model::live::NamedLive;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::marking::{Marking, evaluate};
+use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::instance::select::MAX_TRANSITIONS;
+use paramcheck_nets::instance::structure::ground;
+use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_picture::palette::FRAMES;
+use paramcheck_picture::{TooLarge, undrawable};
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::Status;
+
+use super::{Chip, Scene, View, architecture};
+use crate::rewriting::{Evidence, explain};
+
+/// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
+/// evaluate.
+///
+/// The witnesses of a lower bound are the components that it counts, and those of a deadlock are the components
+/// outside their final states. Negations and upper bounds have none.
+pub(in crate::rewriting) fn witnesses(
+    system: &System,
+    net: &Net,
+    formula: &ErrorFormula,
+    marking: &Marking,
+) -> Option<BTreeSet<ComponentId>> {
+    if evaluate(system, net, formula, marking) != Some(true) {
+        return None;
+    }
+    let components = net.components().indices();
+    let type_of = |id: ComponentId| net.components()[id].component_type;
+    Some(match formula {
+        ErrorFormula::Deadlock => {
+            components.filter(|&id| !system.types[type_of(id)].states[marking[id]].is_final).collect()
+        }
+        ErrorFormula::Count(count)
+            if matches!(count.comparison, Comparison::AtLeast | Comparison::Greater | Comparison::Equal) =>
+        {
+            let counted = |id| count.weights.iter().any(|weight| (weight.0, weight.1) == (type_of(id), marking[id]));
+            components.filter(|&id| counted(id)).collect()
+        }
+        ErrorFormula::Pattern(group) => {
+            let patterns = net.patterns().iter().filter(|pattern| {
+                pattern.group == *group && pattern.conditions.iter().all(|(id, states)| states.contains(&marking[*id]))
+            });
+            patterns.flat_map(|pattern| &pattern.conditions).map(|condition| condition.0).collect()
+        }
+        // A formula over components is evaluated by counting, so its variables are never bound.
+        ErrorFormula::Count(_) | ErrorFormula::Components(_) | ErrorFormula::Not(_) => BTreeSet::new(),
+        ErrorFormula::Structure(formula) => ground::witnesses(system, net, formula, marking),
+        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
+            parts.iter().filter_map(|part| witnesses(system, net, part, marking)).flatten().collect()
+        }
+    })
+}
+
+/// Frames the witnesses of an error, and says in the caption whether it holds.
+pub(super) fn highlight_error(scene: Scene<'_>, error: &NamedError, view: &mut View) {
+    let Scene { system, net, marking, .. } = scene;
+    let formula = print_formula(system, &error.formula);
+    let name = if formula == error.name { formula } else { format!("{} ({formula})", error.name) };
+    view.marked = witnesses(system, net, &error.formula, marking).unwrap_or_default();
+    view.caption.push(match evaluate(system, net, &error.formula, marking) {
+        Some(true) => format!("error {name}"),
+        Some(false) => format!("not an error: {name}"),
+        None => format!("too expensive to evaluate: {name}"),
+    });
+}
+
+/// Draws every component if that is legible, and otherwise omits repetitions.
+fn draw_generously(scene: Scene<'_>, view: View) -> Result<String, TooLarge> {
+    architecture::draw(scene, &View { is_full: true, ..view.clone() }).or_else(|_| architecture::draw(scene, &view))
+}
+
+/// Draws a state with the witnesses of an error.
+pub(in crate::rewriting) fn potential(scene: Scene<'_>, error: &NamedError) -> Result<String, TooLarge> {
+    let mut view = View::default();
+    highlight_error(scene, error, &mut view);
+    draw_generously(scene, view)
+}
+
+/// Draws an invariant, given as the weight of each state of each component.
+pub(in crate::rewriting) fn invariant(scene: Scene<'_>, weights: &[Vec<i64>]) -> Result<String, TooLarge> {
+    let legend = vec!["the states of the invariant; bold ones are initial".to_owned()];
+    let mut view = View { legend, ..View::default() };
+    for (component, weights) in scene.net.components().indices().zip(weights) {
+        let states = scene.type_of(component).states.indices().zip(weights).filter(|(_, weight)| **weight != 0);
+        view.chips.extend(states.map(|(state, _)| Chip { component, state, color: 0 }));
+    }
+    draw_generously(scene, view)
+}
+
+/// Draws a potential counterexample to a liveness property: a recurring state, and the steps that recur with it.
+pub(in crate::rewriting) fn limit(
+    system: &System,
+    live: &NamedLive,
+    limit: &Limit,
+    is_full: bool,
+) -> Result<String, TooLarge> {
+    const MAX_NAMED_STEPS: usize = 12;
+    let net = unfold(system, &limit.tree);
+    let mut view = View { marked: limit.waiting.into_iter().collect(), is_full, ..View::default() };
+    for (component, states) in limit.visited(&net).enumerate().filter(|(_, states)| states.len() > 1) {
+        view.chips.extend(states.iter().map(|&state| Chip { component, state, color: 0 }));
+    }
+    if !view.chips.is_empty() {
+        view.legend.push("states that are visited infinitely often; the other components do not move".to_owned());
+    }
+    view.caption.extend(limit.waiting.map(|id| format!("{} starves", net.components()[id].name)));
+    view.caption.push(format!("potential counterexample to {} ({})", live.name, live.text));
+    let mut steps = limit.recurring.iter().map(|&id| net.transition_name(system, id)).unique().collect_vec();
+    if !is_full && steps.len() > MAX_NAMED_STEPS {
+        let omitted = steps.split_off(MAX_NAMED_STEPS).len();
+        steps.push(format!("and {omitted} more"));
+    }
+    let future = format!("repeated forever: {}", steps.join("; "));
+    view.caption.push(if steps.is_empty() { "the run ends here".to_owned() } else { future });
+    architecture::draw(Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking }, &view)
+}
+
+fn answer<'a>(about: &About<'a>) -> Result<&'a Answer, Failure> {
+    about.answer.ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
+}
+
+/// Draws the picture `limit`.
+pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, Failure> {
+    let answer = answer(about)?;
+    if let Some(Evidence::Liveness(verdict)) = Evidence::of(answer)
+        && let Status::Unknown(unknown) = &verdict.status
+        && let Some(found) = &unknown.limit
+    {
+        return Ok(limit(system, &verdict.live, found, about.is_full)?);
+    }
+    let (name, verdict) = (&answer.property.name, answer.verdict().name());
+    Err(undrawable(
+        format!("there is no limit to draw for `{name}`, whose verdict is {verdict}"),
+        "a limit is a potential counterexample to a liveness property; `draw --trace PATH` draws a real one",
+    ))
+}
+
+/// A member of a family of invariants.
+struct Member<'a> {
+    /// The number of the family, from 1, as `--why` prints it.
+    number: usize,
+    family: &'a ShownSet,
+    places: &'a [Place],
+}
+
+/// Draws the picture `proof`, in the instance of `tree` or else in one that the explanation chooses.
+pub(super) fn draw_proof(
+    system: &System,
+    tree: Option<&RewritingTree>,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
+    let answer = answer(about)?;
+    let name = &answer.property.name;
+    let (Some(Evidence::Safety(verdict)), Verdict::Proved) = (Evidence::of(answer), answer.verdict()) else {
+        let message = format!("`{name}` is not a safety property that is proved for all sizes");
+        return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
+    };
+    let Explained { explanation, mut tree, mut net, .. } = explain::explained(system, verdict, tree, budget)?;
+    let families = &explanation.reason.sets;
+    let member = |number: usize, nth: usize| {
+        let family = families.get(number - 1)?;
+        Some(Member { number, family, places: family.spelled_out().get(nth - 1)?.0 })
+    };
+    let mut numbers = (1, 1);
+    match about.set {
+        Some("all") => {
+            let in_instance = (1..=families.len()).filter(|number| families[number - 1].elsewhere.is_none());
+            let members = in_instance.filter_map(|number| member(number, 1)).take(FRAMES.len()).collect_vec();
+            if !members.is_empty() {
+                return draw_members(system, &tree, &net, &members, families.len());
+            }
+        }
+        Some(text) => numbers = parse_numbers(text)?,
+        None => {}
+    }
+    let (number, nth) = numbers;
+    let Some(family) = families.get(number - 1) else {
+        let count = plural(families.len(), "invariant");
+        return Err(undrawable(format!("there is no invariant {number}: the proof of `{name}` has {count}"), HELP));
+    };
+    let term = family.elsewhere.as_ref().map_or(&explanation.instance, |elsewhere| &elsewhere.instance);
+    if family.elsewhere.is_some() {
+        let too_large = || undrawable(format!("the instance of invariant {number} is too large"), HELP);
+        tree = parse_term(system, term).map_err(|_| too_large())?;
+        net = unfold_within(system, &tree, MAX_TRANSITIONS).ok_or_else(too_large)?;
+    }
+    let Some(member) = member(number, nth) else {
+        let count = plural(family.spelled_out().len(), "member");
+        let message = format!("invariant {number} has {count} in {term}");
+        return Err(undrawable(message, "`--size N` or `--tree TREE` selects another instance"));
+    };
+    draw_members(system, &tree, &net, &[member], families.len())
+}
+
+/// Parses `2` or `2.3`: the number of a family, and of a member.
+fn parse_numbers(text: &str) -> Result<(usize, usize), Failure> {
+    let (family, member) = text.split_once('.').unwrap_or((text, "1"));
+    match (family.parse(), member.parse()) {
+        (Ok(family @ 1..), Ok(member @ 1..)) => Ok((family, member)),
+        _ => Err(Failure::invalid(
+            format!("`--set {text}` names no invariant"),
+            "give its number, as in `2`; one of its members, as in `2.3`; or `all`",
+        )),
+    }
+}
+
+fn draw_members(
+    system: &System,
+    tree: &RewritingTree,
+    net: &Net,
+    members: &[Member<'_>],
+    total: usize,
+) -> Result<String, Failure> {
+    let scene = Scene { system, tree, net, marking: &net.initial() };
+    let mut view = View::default();
+    for (color, Member { number, family, places }) in members.iter().enumerate() {
+        for (component, known) in net.components().enumerate() {
+            let own = places.iter().filter(|place| place.component == known.name);
+            let states = own.filter_map(|place| scene.state_named(component, &place.state));
+            view.chips.extend(states.map(|state| Chip { component, state, color }));
+        }
+        let mut entry = format!("invariant {number} of {total} ({})", family.kind);
+        if members.len() > 1 {
+            entry += &format!(": {}", family.summary);
+        }
+        for place in places.iter().filter(|place| place.weight != 1) {
+            entry += &format!("; {} {} has weight {}", place.component, place.state, place.weight);
+        }
+        view.legend.push(entry);
+    }
+    view.caption = match members {
+        [only] => vec![format!("{}:", only.family.says), "the framed states; bold ones are initial".to_owned()],
+        _ => vec!["each color of frames is one invariant; bold states are initial".to_owned()],
+    };
+    Ok(architecture::draw(scene, &view)?)
+}
