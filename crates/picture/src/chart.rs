@@ -40,8 +40,6 @@ pub struct ChartStyle {
     pub is_full: bool,
     /// Whether the web page animates the chart. If so, it includes the agents that have not moved yet.
     pub is_animated: bool,
-    /// The number of choices of initial values before the first step. They are numbered like steps, and share a row.
-    pub choices: usize,
 }
 
 /// Draws a trace as a sequence chart, in SVG.

@@ -27,7 +27,12 @@ const AUTOMATA: Bound = Bound { things: "kinds and operands", max: 60, help: aut
 const MAX_LABEL: usize = 30;
 
 /// Draws the automata of a system.
-pub(super) fn draw(picture: &str, texts: Texts<'_>, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+pub(super) fn draw(
+    picture: &str,
+    texts: Texts<'_>,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
     automata::check_name(picture)?;
     let structures = encode(texts.system, budget).map_err(|reason| match reason {
         NotEncoded::TooMany => undrawable(
@@ -42,7 +47,12 @@ pub(super) fn draw(picture: &str, texts: Texts<'_>, about: &About<'_>, budget: &
     let mut all = Vec::new();
     for (kind, structure) in structures.enumerate() {
         let names = &counters(texts.system, kind, structure);
-        all.extend(structure.components.indices().map(|id| Part::new(structure, id).to_automaton(texts, kind, names)));
+        all.extend(
+            structure
+                .components
+                .indices()
+                .map(|id| Part::new(structure, id).to_automaton(texts, kind, names)),
+        );
     }
     let kinds = texts.system.kinds.iter().map(|kind| &kind.name).join(", ");
     Ok(automata::draw(&format!("{kinds}: agents"), &all, about.as_dot)?)
@@ -74,14 +84,20 @@ impl<'a> Part<'a> {
     fn new(structure: &'a Structure, component: ComponentId) -> Self {
         let own = &structure.components[component];
         // An operand starts wherever a step of a sibling puts it.
-        let starts = structure.triples.iter().filter(|triple| Some(triple.component) == own.parent && triple.acting != component);
+        let starts = structure
+            .triples
+            .iter()
+            .filter(|triple| Some(triple.component) == own.parent && triple.acting != component);
         let mut locations = match own.parent {
             None => vec![structure.initial],
             Some(_) => starts.filter_map(|triple| target(triple, component)).sorted().dedup().collect(),
         };
         let (initial_count, mut arrows, mut from) = (locations.len(), Vec::new(), 0);
         while let Some(location) = locations.get(from).map(|&id| &own.locations[id]) {
-            let steps = location.offers.iter().filter_map(|&id| Some((target(&structure.triples[id], component)?, Some(id))));
+            let steps = location
+                .offers
+                .iter()
+                .filter_map(|&id| Some((target(&structure.triples[id], component)?, Some(id))));
             for (next, triple) in steps.chain(location.joined.map(|joined| (joined, None))) {
                 let to = locations.iter().position(|&known| known == next).unwrap_or_else(|| {
                     locations.push(next);
@@ -101,11 +117,16 @@ impl<'a> Part<'a> {
             let triple = &self.structure.triples[id];
             let (guard, action) = (texts.guard(triple), texts.action(triple));
             let text = if guard.is_empty() { action } else { format!("{guard} → {action}") };
-            if triple.acting == triple.component { text } else { format!("{}: {text}", names[triple.acting.index()]) }
+            if triple.acting == triple.component {
+                text
+            } else {
+                format!("{}: {text}", names[triple.acting.index()])
+            }
         };
         let number = |id: TripleId| (id.index() + 1).to_string();
         let triples = self.arrows.iter().filter_map(|arrow| arrow.triple).sorted().dedup();
-        let mut legend = triples.map(|id| LegendEntry { label: number(id), meaning: describe(id) }).collect_vec();
+        let mut legend =
+            triples.map(|id| LegendEntry { label: number(id), meaning: describe(id) }).collect_vec();
         if legend.iter().all(|entry| entry.meaning.chars().count() <= MAX_LABEL) {
             legend.clear();
         }

@@ -35,7 +35,12 @@ const MAX_TOOLTIP: usize = 400;
 const HELP: &str = "`paramcheck emit FILE --as triples-dot` writes the agents for Graphviz, without a limit";
 
 /// Draws the automata of a system. Equal agents are drawn once.
-pub(super) fn draw(picture: &str, system: &System, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+pub(super) fn draw(
+    picture: &str,
+    system: &System,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
     automata::check_name(picture)?;
     let built = with_interpreter(system, budget, |interpreter| build(system, interpreter));
     let (all, _) = built.map_err(|incomplete| match incomplete {
@@ -46,11 +51,17 @@ pub(super) fn draw(picture: &str, system: &System, about: &About<'_>, budget: &B
 }
 
 fn too_large(subject: &str, max: usize, things: &str) -> Failure {
-    undrawable(format!("{subject} has more than {max} {things}, and a picture of them would not be legible"), HELP)
+    undrawable(
+        format!("{subject} has more than {max} {things}, and a picture of them would not be legible"),
+        HELP,
+    )
 }
 
 /// The automata of the picture, and the parts of each distinct agent.
-fn build(system: &System, interpreter: &mut Interpreter<'_>) -> Result<(Vec<Automaton>, Vec<Vec<Part>>), Failure> {
+fn build(
+    system: &System,
+    interpreter: &mut Interpreter<'_>,
+) -> Result<(Vec<Automaton>, Vec<Vec<Part>>), Failure> {
     let initial = interpreter.initial();
     let mut names = initial.iter().copied().zip(interpreter.agent_names()).into_group_map();
     if names.len() > MAX_AUTOMATA {
@@ -62,8 +73,10 @@ fn build(system: &System, interpreter: &mut Interpreter<'_>) -> Result<(Vec<Auto
         let mut parts = agent_parts(system, interpreter, &Part::new(names, first))?;
         for index in 0..parts.len() {
             // Equal sequential parts share an automaton.
-            let is_equal = |other: &&Part| other.forks.is_empty() && other.states[0] == parts[index].states[0];
-            parts[index].automaton = parts[..index].iter().find(is_equal).map_or(automata.len(), |equal| equal.automaton);
+            let is_equal =
+                |other: &&Part| other.forks.is_empty() && other.states[0] == parts[index].states[0];
+            parts[index].automaton =
+                parts[..index].iter().find(is_equal).map_or(automata.len(), |equal| equal.automaton);
             match automata.get_mut(parts[index].automaton) {
                 Some(shared) => shared.name += &format!(", {}", parts[index].names.join(", ")),
                 None => automata.push(parts[index].to_automaton(interpreter, &parts)),
@@ -75,7 +88,11 @@ fn build(system: &System, interpreter: &mut Interpreter<'_>) -> Result<(Vec<Auto
 }
 
 /// The parts of the agent that starts like `root`.
-fn agent_parts(system: &System, interpreter: &mut Interpreter<'_>, root: &Part) -> Result<Vec<Part>, Failure> {
+fn agent_parts(
+    system: &System,
+    interpreter: &mut Interpreter<'_>,
+    root: &Part,
+) -> Result<Vec<Part>, Failure> {
     let mut is_restricted = false;
     let split = split(system, interpreter, root, &mut is_restricted).transpose();
     let mut interleaved = || {
@@ -107,7 +124,9 @@ fn split(
         let (behavior, known) = (parts[index].states[state], parts[index].states.len());
         match interpreter.inner(behavior) {
             Inner::Alternative => return Ok(None),
-            Inner::Parallel { operands, after, is_restricted: here } if !interpreter.is_terminated(&[behavior]) => {
+            Inner::Parallel { operands, after, is_restricted: here }
+                if !interpreter.is_terminated(&[behavior]) =>
+            {
                 *is_restricted |= here;
                 let fork = Fork { state, operands: parts.len()..parts.len() + operands.len() };
                 if fork.operands.end > MAX_AUTOMATA {
@@ -173,7 +192,12 @@ impl Part {
     }
 
     /// Adds the transitions that leave a state.
-    fn expand(&mut self, system: &System, interpreter: &mut Interpreter<'_>, from: usize) -> Result<(), Failure> {
+    fn expand(
+        &mut self,
+        system: &System,
+        interpreter: &mut Interpreter<'_>,
+        from: usize,
+    ) -> Result<(), Failure> {
         for step in interpreter.moves(self.states[from])?.iter() {
             self.add_transition(from, step.target, edge_label(show::label(system, step.label)))?;
         }

@@ -42,7 +42,11 @@ fn automaton(agent: &Agent, text: &str) -> Automaton {
         let body = written.strip_prefix(command.label.as_deref().unwrap_or_default()).unwrap_or(&written);
         let (label, meaning) = (action(agent, index), body.trim_start_matches([' ', ':']).to_owned());
         outgoing[command.source].push(meaning.clone());
-        automaton.transitions.push(Transition { from: command.source, to: command.target, label: label.clone() });
+        automaton.transitions.push(Transition {
+            from: command.source,
+            to: command.target,
+            label: label.clone(),
+        });
         automaton.legend.push(LegendEntry { label, meaning });
     }
     automaton.states.extend(outgoing.iter().enumerate().map(|(location, commands)| State {

@@ -36,10 +36,18 @@ const ARCHITECTURE: Output = Output {
     extensions: &[],
     needs: Needs::Instance,
 };
-const TREE: Output =
-    Output { name: "tree", help: "The rewriting tree of an instance", extensions: &[], needs: Needs::Instance };
-const PROOF: Output =
-    Output { name: "proof", help: "An invariant of a proof, in an instance", extensions: &[], needs: Needs::Answer };
+const TREE: Output = Output {
+    name: "tree",
+    help: "The rewriting tree of an instance",
+    extensions: &[],
+    needs: Needs::Instance,
+};
+const PROOF: Output = Output {
+    name: "proof",
+    help: "An invariant of a proof, in an instance",
+    extensions: &[],
+    needs: Needs::Answer,
+};
 const LIMIT: Output = Output {
     name: "limit",
     help: "The potential counterexample to a liveness property whose verdict is unknown",
@@ -122,8 +130,9 @@ pub(super) fn draw(
         "proof" => evidence::draw_proof(system, scene.map(|scene| scene.tree), about, budget),
         "limit" => evidence::draw_limit(system, about),
         _ => {
-automata::check_name(picture)?;
-            let all = system.types.iter().map(|component_type| automaton(system, component_type)).collect_vec();
+            automata::check_name(picture)?;
+            let all =
+                system.types.iter().map(|component_type| automaton(system, component_type)).collect_vec();
             Ok(automata::draw(&format!("{}: component types", system.name()), &all, about.as_dot)?)
         }
     }
@@ -165,7 +174,8 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
         if error.is_none() && position == length {
             view.caption.extend(trace.property.as_ref().map(violation));
             let components = scene.net.components();
-            view.marked.extend(components.indices().filter(|&id| trace.witnesses.contains(&components[id].name)));
+            view.marked
+                .extend(components.indices().filter(|&id| trace.witnesses.contains(&components[id].name)));
         }
     }
     let scene = Scene { marking: &marking, ..scene };
@@ -216,12 +226,16 @@ pub(super) fn locations(net: &Net, marking: &Marking) -> Vec<String> {
 pub(super) fn highlight(system: &System, net: &Net, step: &NetTransition, event: &mut Event) {
     let participants = || step.moves.iter().map(|part| part.component);
     let line = match step.interaction {
-        Some(id) if system.rules[step.rule].interactions[id].is_collective() => Some(quantified_key(step.node, id)),
+        Some(id) if system.rules[step.rule].interactions[id].is_collective() => {
+            Some(quantified_key(step.node, id))
+        }
         Some(_) => Some(interaction_key(participants())),
         None => participants().next().map(component_key),
     };
-    let edges = step.moves.iter().map(|part| (net.components()[part.component].component_type, part.from, part.to));
-    let edges = edges.unique().map(|(automaton, from, to)| key::edge(automaton.index(), from.index(), to.index()));
+    let edges =
+        step.moves.iter().map(|part| (net.components()[part.component].component_type, part.from, part.to));
+    let edges =
+        edges.unique().map(|(automaton, from, to)| key::edge(automaton.index(), from.index(), to.index()));
     event.handles = line.into_iter().chain(edges).collect();
     event.keys.clone_from(&event.handles);
     if step.interaction.is_some() {

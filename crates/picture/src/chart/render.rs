@@ -38,11 +38,6 @@ impl Chart<'_> {
                 self.draw_lifeline(&mut canvas, agent, head);
             }
         }
-        if self.style.choices > 0 {
-            canvas.begin_keyed("step", &key::steps(0..self.style.choices), "the choice of initial values");
-            canvas.text("initial values", point(-14.0, 10.0), Anchor::End, Font::NOTE);
-            canvas.end();
-        }
         for (number, row) in self.rows.iter().enumerate() {
             match row.event {
                 Some(event) => self.draw_step(&mut canvas, &heads, row, event, row_y(number)),
@@ -117,7 +112,7 @@ impl Chart<'_> {
     }
 
     fn draw_step(&self, canvas: &mut Canvas, heads: &Heads, row: &Row<'_>, event: &Event, y: f64) {
-        let number = self.style.choices + row.steps.end;
+        let number = row.steps.end;
         canvas.begin_keyed("step", &key::steps(number - 1..number), &format!("{number}. {}", event.label));
         canvas.text(&number.to_string(), point(-14.0, y + 4.0), Anchor::End, NUMBER);
         // The actions of the participants do not show the content of a message.
@@ -150,7 +145,7 @@ impl Chart<'_> {
 
     /// Draws the band that stands for omitted steps, and below it the values that they change.
     fn draw_band(&self, canvas: &mut Canvas, heads: &Heads, row: &Row<'_>, y: f64) {
-        let steps = self.style.choices + row.steps.start..self.style.choices + row.steps.end;
+        let steps = &row.steps;
         let text = format!("… {} …", plural(steps.len(), "more step"));
         let keys = if self.style.is_animated { key::steps(steps.clone()) } else { String::new() };
         canvas.begin_keyed("left-out", &keys, &format!("steps {} to {}", steps.start + 1, steps.end));
@@ -173,8 +168,7 @@ impl Chart<'_> {
         let [top, bottom] = [first, self.rows.len()].map(|row| row_y(row) - ROW_HEIGHT / 2.0);
         let (left, near) = (canvas.bounds().left(), canvas.bounds().right() + 4.0);
         let far = near + 22.0;
-        let [start, end] = [from.saturating_add(1), self.trace.steps.len()]
-            .map(|step| step.saturating_add(self.style.choices));
+        let (start, end) = (from.saturating_add(1), self.trace.steps.len());
         canvas.begin("loop", &format!("steps {start} to {end} repeat forever"));
         canvas.dashed(Curve::straight(point(left, top), point(near, top)), 1.0, MARK);
         canvas.line(Curve::straight(point(near, bottom), point(far, bottom)), 1.8, MARK);

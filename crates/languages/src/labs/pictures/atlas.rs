@@ -45,16 +45,18 @@ struct MappedStep {
 
 impl Atlas {
     /// Builds the atlas. If the system is too large to draw, it has no keys.
-    pub fn new(system: &System, control: &mut Control<'_>, budget: &Budget) -> Self {
+    pub(in crate::labs) fn new(system: &System, control: &mut Control<'_>, budget: &Budget) -> Self {
         let mut atlas = Atlas::default();
         let structures = encode(system, budget).unwrap_or_default();
         let components = || structures.iter().flat_map(|structure| &structure.components);
-        if components().count() > AUTOMATA.max || components().any(|own| own.locations.len() > 2 * MAX_STATES) {
+        if components().count() > AUTOMATA.max || components().any(|own| own.locations.len() > 2 * MAX_STATES)
+        {
             return atlas;
         }
         let mut first = 0;
         for (kind, structure) in structures.enumerate() {
-            let states = structure.components.indices().map(|id| Part::new(structure, id).locations).collect();
+            let states =
+                structure.components.indices().map(|id| Part::new(structure, id).locations).collect();
             atlas.explore(system, control, kind, &Program { structure, first, states });
             first += structure.components.len();
         }
@@ -75,27 +77,47 @@ impl Atlas {
             remaining = left;
             let mut steps = Vec::new();
             for (index, edge) in edges.iter().enumerate() {
-                let Some(triple) = program.matching(control, &counter, edge, &edges[..index]) else { continue };
+                let Some(triple) = program.matching(control, &counter, edge, &edges[..index]) else {
+                    continue;
+                };
                 let guard = edge.guards.last().map(|guard| system.guards[guard.0].span);
                 let span = edge.action.map(|action| system.actions[action].span).or(guard);
-                steps.extend(program.edge_key(&counter, triple).map(|key| MappedStep { next: edge.next, span, key }));
+                steps.extend(program.edge_key(&counter, triple).map(|key| MappedStep {
+                    next: edge.next,
+                    span,
+                    key,
+                }));
                 pending.push_back((edge.next, program.after(&counter, triple)));
             }
             let states = program.running(&counter).into_iter().filter_map(|component| {
-                Some(key::state(program.first + component.index(), program.state(component, counter[component])?))
+                Some(key::state(
+                    program.first + component.index(),
+                    program.state(component, counter[component])?,
+                ))
             });
             self.terms.insert((kind, term), Position { states: states.collect(), steps });
         }
     }
 
     /// The keys of the states that the agents are in.
-    pub fn locations(&self, system: &System, state: &State) -> Vec<String> {
+    pub(in crate::labs) fn locations(&self, system: &System, state: &State) -> Vec<String> {
         let agents = system.agents.iter().copied().zip(state.terms.iter().copied());
-        agents.filter_map(|agent| self.terms.get(&agent)).flat_map(|position| &position.states).unique().cloned().collect()
+        agents
+            .filter_map(|agent| self.terms.get(&agent))
+            .flat_map(|position| &position.states)
+            .unique()
+            .cloned()
+            .collect()
     }
 
     /// The key of the arrow from one term to another. If there are several, `span` selects the action.
-    pub fn edge(&self, kind: KindId, from: TermId, to: TermId, span: Option<Span>) -> Option<String> {
+    pub(in crate::labs) fn edge(
+        &self,
+        kind: KindId,
+        from: TermId,
+        to: TermId,
+        span: Option<Span>,
+    ) -> Option<String> {
         let steps = self.terms.get(&(kind, from))?.steps.iter().filter(|step| step.next == to);
         steps.min_by_key(|step| step.span != span).map(|step| step.key.clone())
     }
@@ -112,24 +134,35 @@ struct Program<'a> {
 
 impl Program<'_> {
     /// The triple that corresponds to a step of a term. `earlier` are the term's steps before this one.
-    fn matching(&self, control: &mut Control<'_>, counter: &Counter, edge: &Edge, earlier: &[Edge]) -> Option<&Triple> {
+    fn matching(
+        &self,
+        control: &mut Control<'_>,
+        counter: &Counter,
+        edge: &Edge,
+        earlier: &[Edge],
+    ) -> Option<&Triple> {
         let wanted = (&edge.guards, edge.action);
         // A definition that is called twice has its steps twice. Terms and triples both list them in textual order,
         // but triples with the same future are merged, so the future takes priority over the order.
         let rank = earlier.iter().filter(|other| (&other.guards, other.action) == wanted).count();
         let next = control.edges(edge.next).ok()?;
         let future: BTreeSet<_> = next.iter().map(|step| (&step.guards, step.action)).collect();
-        let similar = self.offers(counter).into_iter().filter(|triple| (&triple.guards, triple.action) == wanted);
+        let similar =
+            self.offers(counter).into_iter().filter(|triple| (&triple.guards, triple.action) == wanted);
         let best = similar.enumerate().min_by_key(|(position, triple)| {
             let offers = self.offers(&self.after(counter, triple));
-            (future != offers.iter().map(|offer| (&offer.guards, offer.action)).collect(), position.abs_diff(rank))
+            (
+                future != offers.iter().map(|offer| (&offer.guards, offer.action)).collect(),
+                position.abs_diff(rank),
+            )
         });
         best.map(|(_, triple)| triple)
     }
 
     fn edge_key(&self, counter: &Counter, triple: &Triple) -> Option<String> {
         let component = triple.component;
-        let (from, to) = (self.state(component, counter[component])?, self.state(component, target(triple, component)?)?);
+        let (from, to) =
+            (self.state(component, counter[component])?, self.state(component, target(triple, component)?)?);
         Some(key::edge(self.first + component.index(), from, to))
     }
 
@@ -156,7 +189,8 @@ impl Program<'_> {
 
     fn offers(&self, counter: &Counter) -> Vec<&Triple> {
         let Structure { components, triples, .. } = self.structure;
-        let offers = self.running(counter).into_iter().flat_map(|id| &components[id].locations[counter[id]].offers);
+        let offers =
+            self.running(counter).into_iter().flat_map(|id| &components[id].locations[counter[id]].offers);
         offers.map(|&id| &triples[id]).collect()
     }
 

@@ -28,7 +28,7 @@ struct Location {
 
 impl Atlas {
     /// Builds the atlas. If the system is too large to draw, it has no keys.
-    pub fn new(system: &System, interpreter: &mut Interpreter<'_>) -> Self {
+    pub(in crate::process) fn new(system: &System, interpreter: &mut Interpreter<'_>) -> Self {
         let (_, parts) = build(system, interpreter).unwrap_or_default();
         let position = |first: &BehaviourId| parts.iter().position(|parts| parts[0].states[0] == *first);
         Atlas { agents: interpreter.initial().iter().map(position).collect(), parts }
@@ -39,7 +39,11 @@ impl Atlas {
     }
 
     /// The keys of the states that the agents are in.
-    pub fn locations(&self, interpreter: &mut Interpreter<'_>, state: &[BehaviourId]) -> Vec<String> {
+    pub(in crate::process) fn locations(
+        &self,
+        interpreter: &mut Interpreter<'_>,
+        state: &[BehaviourId],
+    ) -> Vec<String> {
         let mut keys = Vec::new();
         for (agent, &behavior) in state.iter().enumerate() {
             let Some(parts) = self.parts(agent) else { continue };
@@ -50,25 +54,45 @@ impl Atlas {
     }
 
     /// The keys of the arrows that a step takes.
-    pub fn edges(&self, system: &System, interpreter: &mut Interpreter<'_>, from: &[BehaviourId], step: &Step) -> Vec<String> {
+    pub(in crate::process) fn edges(
+        &self,
+        system: &System,
+        interpreter: &mut Interpreter<'_>,
+        from: &[BehaviourId],
+        step: &Step,
+    ) -> Vec<String> {
         let action = edge_label(show::label(system, step.via.unwrap_or(step.label)));
         let mut keys = Vec::new();
         for &(agent, target) in &step.changes {
             let (Some(parts), source) = (self.parts(agent as usize), from[agent as usize]) else { continue };
-            let [before, after] = [source, target].map(|behavior| locate(interpreter, parts, 0, behavior).unwrap_or_default());
+            let [before, after] =
+                [source, target].map(|behavior| locate(interpreter, parts, 0, behavior).unwrap_or_default());
             let outgoing = before.iter().flat_map(|&Location { part, state }| {
-                let own = parts[part].transitions.iter().filter(move |edge| edge.from == state && edge.label != JOIN);
+                let own = parts[part]
+                    .transitions
+                    .iter()
+                    .filter(move |edge| edge.from == state && edge.label != JOIN);
                 own.map(move |edge| (part, edge))
             });
             // The label is the weakest evidence, because it may have been relabeled. The last operand to terminate
             // ends its composition, so its target state is not among the new locations.
             let best = outgoing.max_set_by_key(|&(part, edge)| {
                 let arrives = after.contains(&Location { part, state: edge.to });
-                let fits = if source == target { arrives } else { interpreter.is_terminated(&[parts[part].states[edge.to]]) };
+                let fits = if source == target {
+                    arrives
+                } else {
+                    interpreter.is_terminated(&[parts[part].states[edge.to]])
+                };
                 let moves = arrives && edge.from != edge.to;
-                (moves, moves || fits, moves || edge.label.trim_start_matches('\'') == action.trim_start_matches('\''))
+                (
+                    moves,
+                    moves || fits,
+                    moves || edge.label.trim_start_matches('\'') == action.trim_start_matches('\''),
+                )
             });
-            keys.extend(best.iter().map(|(part, edge)| key::edge(parts[*part].automaton, edge.from, edge.to)));
+            keys.extend(
+                best.iter().map(|(part, edge)| key::edge(parts[*part].automaton, edge.from, edge.to)),
+            );
         }
         keys.into_iter().unique().collect()
     }
@@ -76,18 +100,31 @@ impl Atlas {
 
 /// The location of a behavior in the part `index`, and in the operands that are running. The parts form a small tree,
 /// which bounds the recursion.
-fn locate(interpreter: &mut Interpreter<'_>, parts: &[Part], index: usize, behavior: BehaviourId) -> Option<Vec<Location>> {
+fn locate(
+    interpreter: &mut Interpreter<'_>,
+    parts: &[Part],
+    index: usize,
+    behavior: BehaviourId,
+) -> Option<Vec<Location>> {
     let part = &parts[index];
     let mut exact = part.states.iter().position(|&state| state == behavior);
     if interpreter.is_terminated(&[behavior]) {
         exact = exact.or_else(|| part.states.iter().position(|&state| interpreter.is_terminated(&[state])));
     } else if let Inner::Parallel { operands, after, .. } = interpreter.inner(behavior) {
         for fork in &part.forks {
-            let joins = part.transitions.iter().any(|edge| edge.from == fork.state && part.states[edge.to] == after);
-            if !joins || fork.operands.len() != operands.len() || exact.is_some_and(|state| state != fork.state) {
+            let joins =
+                part.transitions.iter().any(|edge| edge.from == fork.state && part.states[edge.to] == after);
+            if !joins
+                || fork.operands.len() != operands.len()
+                || exact.is_some_and(|state| state != fork.state)
+            {
                 continue;
             }
-            let below = fork.operands.clone().zip(&operands).map(|(index, &operand)| locate(interpreter, parts, index, operand));
+            let below = fork
+                .operands
+                .clone()
+                .zip(&operands)
+                .map(|(index, &operand)| locate(interpreter, parts, index, operand));
             if let Some(below) = below.collect::<Option<Vec<_>>>() {
                 return Some([vec![Location { part: index, state: fork.state }], below.concat()].concat());
             }

@@ -28,8 +28,7 @@ pub(super) use diagram::links;
 pub(super) use table::participant_label;
 
 /// The advice for an instance that is too large to draw.
-pub(super) const HELP: &str =
-    "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
+pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
 const COMPONENTS: Bound = Bound { things: "components", max: MAX_COMPONENTS, help: HELP };
 const LINE_ENDS: Bound = Bound { things: "ends of lines", max: 300, help: HELP };
 
@@ -57,7 +56,8 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     draw_state_legend(&mut canvas, scene);
     draw_frame_legend(&mut canvas, &view.legend);
     if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
-        canvas.note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);
+        canvas
+            .note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);
     }
     canvas.caption(&view.caption, !view.marked.is_empty());
     let size = plural(scene.net.components().len(), "component");
@@ -108,7 +108,8 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
     let Placement { areas, junctions } = placement;
     let mut labels = Labels::default();
     for (index, area) in areas.iter().enumerate() {
-        let is_marked = diagram.boxes.get(index).is_some_and(|item| diagram.view.marked.contains(&item.component));
+        let is_marked =
+            diagram.boxes.get(index).is_some_and(|item| diagram.view.marked.contains(&item.component));
         labels.avoid(area.grown(if is_marked { 6.0 } else { 1.0 }));
     }
     let lines = route(diagram, placement);
@@ -132,7 +133,11 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
             }
             canvas.line(curve, width, INK);
             for (end, curve) in [(from, curve), (to, curve.reversed())] {
-                let ports = wire.ends.iter().zip(&wire.ports).find(|(other, ports)| **other == end && !ports.is_empty());
+                let ports = wire
+                    .ends
+                    .iter()
+                    .zip(&wire.ports)
+                    .find(|(other, ports)| **other == end && !ports.is_empty());
                 let Some((_, ports)) = ports else { continue };
                 if wire.ends.len() == 1 {
                     labels.beyond(areas[to].center, curve.direction(1.0), ports);
@@ -169,7 +174,12 @@ fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) 
                 (x, y) = (start, y + 17.0);
             }
             let swatch = Area::new(point(x + 6.0, y - 4.0), point(12.0, 12.0));
-            canvas.rectangle(swatch, corner_radius(id.index(), swatch).min(6.0) / 2.0, palette::state(number), 0.8);
+            canvas.rectangle(
+                swatch,
+                corner_radius(id.index(), swatch).min(6.0) / 2.0,
+                palette::state(number),
+                0.8,
+            );
             canvas.name(&state.name, point(x + 16.0, y), Anchor::Start, Font::NOTE);
             x += width + 6.0;
         }

@@ -25,7 +25,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 
 use super::{Chip, Scene, View, architecture};
-use crate::rewriting::{Evidence, explain};
+use crate::rewriting::Evidence;
 
 /// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
 /// evaluate.
@@ -50,12 +50,14 @@ pub(in crate::rewriting) fn witnesses(
         ErrorFormula::Count(count)
             if matches!(count.comparison, Comparison::AtLeast | Comparison::Greater | Comparison::Equal) =>
         {
-            let counted = |id| count.weights.iter().any(|weight| (weight.0, weight.1) == (type_of(id), marking[id]));
+            let counted =
+                |id| count.weights.iter().any(|weight| (weight.0, weight.1) == (type_of(id), marking[id]));
             components.filter(|&id| counted(id)).collect()
         }
         ErrorFormula::Pattern(group) => {
             let patterns = net.patterns().iter().filter(|pattern| {
-                pattern.group == *group && pattern.conditions.iter().all(|(id, states)| states.contains(&marking[*id]))
+                pattern.group == *group
+                    && pattern.conditions.iter().all(|(id, states)| states.contains(&marking[*id]))
             });
             patterns.flat_map(|pattern| &pattern.conditions).map(|condition| condition.0).collect()
         }
@@ -83,7 +85,8 @@ pub(super) fn highlight_error(scene: Scene<'_>, error: &NamedError, view: &mut V
 
 /// Draws every component if that is legible, and otherwise omits repetitions.
 fn draw_generously(scene: Scene<'_>, view: View) -> Result<String, TooLarge> {
-    architecture::draw(scene, &View { is_full: true, ..view.clone() }).or_else(|_| architecture::draw(scene, &view))
+    architecture::draw(scene, &View { is_full: true, ..view.clone() })
+        .or_else(|_| architecture::draw(scene, &view))
 }
 
 /// Draws a state with the witnesses of an error.
@@ -98,7 +101,8 @@ pub(in crate::rewriting) fn invariant(scene: Scene<'_>, weights: &[Vec<i64>]) ->
     let legend = vec!["the states of the invariant; bold ones are initial".to_owned()];
     let mut view = View { legend, ..View::default() };
     for (component, weights) in scene.net.components().indices().zip(weights) {
-        let states = scene.type_of(component).states.indices().zip(weights).filter(|(_, weight)| **weight != 0);
+        let states =
+            scene.type_of(component).states.indices().zip(weights).filter(|(_, weight)| **weight != 0);
         view.chips.extend(states.map(|(state, _)| Chip { component, state, color: 0 }));
     }
     draw_generously(scene, view)
@@ -118,7 +122,8 @@ pub(in crate::rewriting) fn limit(
         view.chips.extend(states.iter().map(|&state| Chip { component, state, color: 0 }));
     }
     if !view.chips.is_empty() {
-        view.legend.push("states that are visited infinitely often; the other components do not move".to_owned());
+        view.legend
+            .push("states that are visited infinitely often; the other components do not move".to_owned());
     }
     view.caption.extend(limit.waiting.map(|id| format!("{} starves", net.components()[id].name)));
     view.caption.push(format!("potential counterexample to {} ({})", live.name, live.text));
@@ -133,7 +138,9 @@ pub(in crate::rewriting) fn limit(
 }
 
 fn answer<'a>(about: &About<'a>) -> Result<&'a Answer, Failure> {
-    about.answer.ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
+    about
+        .answer
+        .ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
 }
 
 /// Draws the picture `limit`.
@@ -174,7 +181,7 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let Explained { explanation, mut tree, mut net, .. } = explain::explained(system, verdict, tree, budget)?;
+    let Explained { explanation, mut tree, mut net, .. } = explained(system, verdict, tree, budget)?;
     let families = &explanation.reason.sets;
     let member = |number: usize, nth: usize| {
         let family = families.get(number - 1)?;
@@ -195,7 +202,10 @@ pub(super) fn draw_proof(
     let (number, nth) = numbers;
     let Some(family) = families.get(number - 1) else {
         let count = plural(families.len(), "invariant");
-        return Err(undrawable(format!("there is no invariant {number}: the proof of `{name}` has {count}"), HELP));
+        return Err(undrawable(
+            format!("there is no invariant {number}: the proof of `{name}` has {count}"),
+            HELP,
+        ));
     };
     let term = family.elsewhere.as_ref().map_or(&explanation.instance, |elsewhere| &elsewhere.instance);
     if family.elsewhere.is_some() {
@@ -248,8 +258,24 @@ fn draw_members(
         view.legend.push(entry);
     }
     view.caption = match members {
-        [only] => vec![format!("{}:", only.family.says), "the framed states; bold ones are initial".to_owned()],
+        [only] => {
+            vec![format!("{}:", only.family.says), "the framed states; bold ones are initial".to_owned()]
+        }
         _ => vec!["each color of frames is one invariant; bold states are initial".to_owned()],
     };
     Ok(architecture::draw(scene, &view)?)
+}
+
+fn explained(
+    system: &System,
+    verdict: &paramcheck_verdict::Verdict,
+    tree: Option<&RewritingTree>,
+    budget: &Budget,
+) -> Result<Explained, Failure> {
+    let Status::Proved(paramcheck_verdict::Proved { certificate: Some(certificate), .. }) = &verdict.status
+    else {
+        return Err(undrawable("the proof has no certificate", "use `--engine direct`"));
+    };
+    paramcheck_explanation::explain(system, &verdict.error, certificate, tree, budget)
+        .map_err(|reason| undrawable(reason.to_string(), "try another instance"))
 }

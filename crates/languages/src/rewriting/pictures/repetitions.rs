@@ -23,9 +23,11 @@ pub(super) fn omitted(tree: &RewritingTree, signature: impl Fn(usize) -> Vec<usi
     for (index, node) in nodes.iter().enumerate().rev() {
         let children = || node.children.iter().copied();
         sizes[index] += children().map(|child| sizes[child]).sum::<usize>();
-        next[index] = children().filter(|&child| nodes[child].rule == node.rule).max_by_key(|&child| sizes[child]);
+        next[index] =
+            children().filter(|&child| nodes[child].rule == node.rule).max_by_key(|&child| sizes[child]);
         let mut number = |ignored: Option<usize>| {
-            let below: Vec<_> = children().map(|child| (Some(child) != ignored).then(|| subtrees[child])).collect();
+            let below: Vec<_> =
+                children().map(|child| (Some(child) != ignored).then(|| subtrees[child])).collect();
             let fresh = numbers.len();
             *numbers.entry((node.rule, signature(index), below)).or_insert(fresh)
         };

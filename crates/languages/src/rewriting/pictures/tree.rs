@@ -46,7 +46,8 @@ pub(super) fn draw(scene: Scene<'_>, is_full: bool) -> Result<String, TooLarge> 
     let mut canvas = Canvas::default();
     for (node, area) in boxes.iter().zip(&areas) {
         for child in node.children.iter().map(|&child| areas[child]) {
-            let line = Curve::straight(point(area.center.x, area.bottom()), point(child.center.x, child.top()));
+            let line =
+                Curve::straight(point(area.center.x, area.bottom()), point(child.center.x, child.top()));
             canvas.line(line, 1.2, INK);
         }
     }
@@ -61,7 +62,9 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
     let groups = if is_full || tree.nodes.len() <= MAX_UNABRIDGED {
         vec![None; tree.nodes.len()]
     } else {
-        repetitions::omitted(tree, |node| tree.nodes[node].initial.iter().map(|state| state.index()).collect())
+        repetitions::omitted(tree, |node| {
+            tree.nodes[node].initial.iter().map(|state| state.index()).collect()
+        })
     };
     let (boxes, box_of) = repetitions::into_boxes(groups.into_iter());
     let node_box = |(index, nodes): (usize, Vec<usize>)| {
@@ -74,7 +77,11 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
             let state = &scene.type_of(id).states[component.initial].name;
             let names = [&component.name, &rule.variables[atom.variable].name, state];
             let text = |[name, variable, state]: [String; 3]| format!("{name}({variable}): {state}");
-            Some(Row { id, shown: text(names.map(|name| font::shortened(name))), full: text(names.map(String::clone)) })
+            Some(Row {
+                id,
+                shown: text(names.map(|name| font::shortened(name))),
+                full: text(names.map(String::clone)),
+            })
         });
         NodeBox {
             rule: &rule.label,
@@ -89,7 +96,10 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
 /// Positions the boxes. The boxes of one level are aligned at their tops.
 fn areas(boxes: &[NodeBox<'_>]) -> Vec<Area> {
     let sizes: Vec<Point> = boxes.iter().map(NodeBox::size).collect();
-    let nodes = boxes.iter().zip(&sizes).map(|(node, size)| TreeNode { width: size.x, children: node.children.clone() });
+    let nodes = boxes
+        .iter()
+        .zip(&sizes)
+        .map(|(node, size)| TreeNode { width: size.x, children: node.children.clone() });
     let positions = layout::tree(&nodes.collect::<Vec<_>>(), 22.0, 1.0);
     let level = |position: &Point| position.y.round() as usize;
     let mut heights = vec![0.0_f64; boxes.len()];
@@ -97,7 +107,11 @@ fn areas(boxes: &[NodeBox<'_>]) -> Vec<Area> {
         heights[level(position)] = size.y.max(heights[level(position)]);
     }
     let top = |position: &Point| heights[..level(position)].iter().map(|height| height + 30.0).sum::<f64>();
-    positions.iter().zip(sizes).map(|(at, size)| Area::new(point(at.x, top(at) + size.y / 2.0), size)).collect()
+    positions
+        .iter()
+        .zip(sizes)
+        .map(|(at, size)| Area::new(point(at.x, top(at) + size.y / 2.0), size))
+        .collect()
 }
 
 impl NodeBox<'_> {
@@ -118,7 +132,12 @@ impl NodeBox<'_> {
         if self.nodes.len() > 1 {
             canvas.begin_keyed("left-out", &keys.join(" "), self.rule);
             canvas.framed(area, 12.0, WHITE, 1.0, FAINT);
-            canvas.text(&ellipsis(self.nodes.len()), area.center - point(0.0, 3.0), Anchor::Middle, Font::HEADING);
+            canvas.text(
+                &ellipsis(self.nodes.len()),
+                area.center - point(0.0, 3.0),
+                Anchor::Middle,
+                Font::HEADING,
+            );
             canvas.name(self.rule, area.center + point(0.0, 12.5), Anchor::Middle, NAME.colored(FAINT));
         } else {
             canvas.begin_keyed("node", &keys.join(" "), self.rule);

@@ -21,17 +21,19 @@ const SMALL_LINE: f64 = 13.0;
 const CHIP_GAP: f64 = 4.0;
 
 impl Diagram<'_> {
-    pub fn box_size(&self, item: &ComponentBox) -> Point {
+    pub(super) fn box_size(&self, item: &ComponentBox) -> Point {
         if !item.omitted.is_empty() {
             let heading = Font::HEADING.width(&ellipsis(item.omitted.len()));
             return point(heading.max(SMALL.width(&self.omitted_states(item))) + 18.0, HEIGHT);
         }
         // A box is wide enough for every state, so that the layout does not depend on the state.
-        let states = self.scene.type_of(item.component).states.iter().map(|state| self.state_text(&state.name));
+        let states =
+            self.scene.type_of(item.component).states.iter().map(|state| self.state_text(&state.name));
         let chips = self.chips_width(item.component);
         let name = Font::HEADING.name_width(&self.scene.net.components()[item.component].name);
         let width = name.max(STATE.max_width(states)).max(SMALL.max_width(&item.shared_labels)).max(chips);
-        let height = HEIGHT + SMALL_LINE * item.shared_labels.len() as f64 + if chips > 0.0 { 19.0 } else { 0.0 };
+        let height =
+            HEIGHT + SMALL_LINE * item.shared_labels.len() as f64 + if chips > 0.0 { 19.0 } else { 0.0 };
         point((width + 18.0).max(56.0), height)
     }
 
@@ -42,8 +44,12 @@ impl Diagram<'_> {
 
     /// The types and states that occur among omitted components.
     fn omitted_states(&self, item: &ComponentBox) -> String {
-        let pairs = item.omitted.iter().map(|&id| (self.scene.type_of(id).name.as_str(), self.scene.state_name(id)));
-        pairs.unique().map(|(name, state)| format!("{}: {}", font::shortened(name), font::shortened(state))).join(", ")
+        let pairs =
+            item.omitted.iter().map(|&id| (self.scene.type_of(id).name.as_str(), self.scene.state_name(id)));
+        pairs
+            .unique()
+            .map(|(name, state)| format!("{}: {}", font::shortened(name), font::shortened(state)))
+            .join(", ")
     }
 
     /// The chips of a component, each with its width.
@@ -57,13 +63,19 @@ impl Diagram<'_> {
         self.chips(component).map(|(_, width)| width + CHIP_GAP).sum()
     }
 
-    pub fn draw_box(&self, canvas: &mut Canvas, item: &ComponentBox, area: Area) {
+    pub(super) fn draw_box(&self, canvas: &mut Canvas, item: &ComponentBox, area: Area) {
         let (scene, id) = (self.scene, item.component);
-        let describe = |&id: &ComponentId| format!("{}: {}", scene.net.components()[id].name, scene.state_name(id));
+        let describe =
+            |&id: &ComponentId| format!("{}: {}", scene.net.components()[id].name, scene.state_name(id));
         if !item.omitted.is_empty() {
             canvas.begin("left-out", &item.omitted.iter().map(describe).join("\n"));
             canvas.framed(area, 12.0, WHITE, 1.0, FAINT);
-            canvas.text(&ellipsis(item.omitted.len()), area.center - point(0.0, 3.0), Anchor::Middle, Font::HEADING);
+            canvas.text(
+                &ellipsis(item.omitted.len()),
+                area.center - point(0.0, 3.0),
+                Anchor::Middle,
+                Font::HEADING,
+            );
             let states = self.omitted_states(item);
             canvas.text(&states, area.center + point(0.0, 11.5), Anchor::Middle, SMALL.colored(FAINT));
             return canvas.end();
@@ -91,7 +103,13 @@ impl Diagram<'_> {
             let (name, is_current) = (&scene.type_of(id).states[state].name, state == scene.marking[id]);
             let chip = Area::new(at + point(width / 2.0, 0.0), point(width, 14.0));
             canvas.begin("place", name);
-            canvas.framed(chip, 4.0, palette::state(state.index()), if is_current { 2.4 } else { 1.2 }, FRAMES[color]);
+            canvas.framed(
+                chip,
+                4.0,
+                palette::state(state.index()),
+                if is_current { 2.4 } else { 1.2 },
+                FRAMES[color],
+            );
             let font = Font { is_bold: is_current, ..SMALL };
             canvas.text(&font::shortened(name), chip.center + point(0.0, 3.7), Anchor::Middle, font);
             canvas.end();

@@ -37,7 +37,9 @@ pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
     let Scene { system, net, marking, .. } = scene;
     let mut positions: FxHashMap<Vec<ComponentId>, usize> = FxHashMap::default();
     let mut links: Vec<Link<'_>> = Vec::new();
-    for (id, transition) in net.transitions().enumerate().filter(|(_, transition)| transition.interaction.is_some()) {
+    for (id, transition) in
+        net.transitions().enumerate().filter(|(_, transition)| transition.interaction.is_some())
+    {
         let ends = transition.moves.iter().map(|part| {
             let port = scene.type_of(part.component).transitions[part.transition].port;
             (part.component, port.map_or("", |port| system.ports[port].as_str()))
@@ -90,11 +92,12 @@ pub(super) struct Diagram<'a> {
 }
 
 impl<'a> Diagram<'a> {
-    pub fn new(scene: Scene<'a>, view: &'a View) -> Self {
+    pub(super) fn new(scene: Scene<'a>, view: &'a View) -> Self {
         let Scene { tree, net, marking, .. } = scene;
         let mut groups = vec![None; tree.nodes.len()];
         if !view.is_full && net.components().len() > MAX_UNABRIDGED {
-            let annotated: FxHashSet<_> = view.chips.iter().map(|chip| &chip.component).chain(&view.marked).collect();
+            let annotated: FxHashSet<_> =
+                view.chips.iter().map(|chip| &chip.component).chain(&view.marked).collect();
             groups = repetitions::omitted(tree, |node| {
                 let own = (0..tree.nodes[node].initial.len()).filter_map(|atom| net.component_at(node, atom));
                 // An annotated component differs from all others, so it is never omitted.
@@ -127,7 +130,13 @@ impl<'a> Diagram<'a> {
                     ports.take(count).map(font::shortened).collect()
                 };
                 let (ports, tooltip) = ((0..ends.len()).map(label).collect(), link.descriptions.join("\n"));
-                self.wires.push(Wire { ends, ports, tooltip, is_enabled: link.is_enabled, is_summary: false });
+                self.wires.push(Wire {
+                    ends,
+                    ports,
+                    tooltip,
+                    is_enabled: link.is_enabled,
+                    is_summary: false,
+                });
                 continue;
             }
             let ends = ends.into_iter().sorted().dedup().collect_vec();

@@ -22,14 +22,14 @@ fn label_width(wire: &Wire) -> f64 {
 }
 
 impl Placement {
-    pub fn new(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
+    pub(super) fn new(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
         // In `boxes`, a wire is a clique. In `whole`, it is a star around its junction.
         let mut boxes = Graph { sizes, edges: Vec::new() };
         let mut whole = boxes.clone();
         let mut junctions = Vec::new();
         for wire in &diagram.wires {
             let (ends, gap) = (&wire.ends, GAP + label_width(wire));
-            boxes.edges.extend(ends.iter().tuple_combinations().map(|(&to, &from)| Edge { from, to, gap }));
+            boxes.edges.extend(ends.iter().array_combinations().map(|[&to, &from]| Edge { from, to, gap }));
             if let [from, to] = ends[..] {
                 whole.edges.push(Edge { from, to, gap });
                 junctions.push(None);
@@ -94,7 +94,8 @@ fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Poi
     let mut nodes = vec![TreeNode::default(); count + 1];
     for (index, neighbors) in boxes.neighbors().iter().enumerate() {
         let mut ancestors = std::iter::successors(Some(tree_node(index)), |&node| tree_parents[node]);
-        let parent = ancestors.find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
+        let parent = ancestors
+            .find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
         nodes[index + 1].width = boxes.sizes[index].x;
         nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
     }
@@ -114,7 +115,8 @@ fn rows_by_type(diagram: &Diagram<'_>, boxes: &Graph, room: f64) -> Option<Vec<P
     for (row, component_type) in types.enumerate() {
         let members = (0..positions.len()).filter(|&index| type_of(index) == component_type).collect_vec();
         let step = members.iter().map(|&index| boxes.sizes[index].x).fold(0.0, f64::max) + room;
-        let (middle, y) = ((members.len() as f64 - 1.0) / 2.0, (boxes.max_size().y + room * 2.0) * row as f64);
+        let (middle, y) =
+            ((members.len() as f64 - 1.0) / 2.0, (boxes.max_size().y + room * 2.0) * row as f64);
         for (column, index) in members.into_iter().enumerate() {
             positions[index] = point(step * (column as f64 - middle), y);
         }

@@ -60,13 +60,16 @@ struct Band {
 }
 
 /// A participant of a quantified interaction, as in `write` or `all kill`.
-pub(in crate::rewriting::pictures) fn participant_label(quantifier: Option<Quantifier>, port: &str) -> String {
+pub(in crate::rewriting::pictures) fn participant_label(
+    quantifier: Option<Quantifier>,
+    port: &str,
+) -> String {
     quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
 }
 
 impl Table {
     /// The table of a diagram, unless its instance has no quantified interactions.
-    pub fn new(diagram: &Diagram<'_>) -> Result<Option<Table>, TooLarge> {
+    pub(super) fn new(diagram: &Diagram<'_>) -> Result<Option<Table>, TooLarge> {
         let Diagram { scene: Scene { system, net, marking, .. }, view, boxes, box_of, .. } = diagram;
         if net.roles().is_empty() {
             return Ok(None);
@@ -85,7 +88,11 @@ impl Table {
             collective.named.iter().all(|member| boxes[box_of(member)].omitted.is_empty()).then(|| Row {
                 key: quantified_key(roles.node, roles.interaction),
                 rule: rule.label.clone(),
-                tooltip: format!("{}: {}", rule.label, print_interaction(system, rule, &rule.interactions[roles.interaction])),
+                tooltip: format!(
+                    "{}: {}",
+                    rule.label,
+                    print_interaction(system, rule, &rule.interactions[roles.interaction])
+                ),
                 is_enabled: !view.is_animated && roles.enabled(marking).count() > 0,
                 lines: lines(system, collective, |member| columns[box_of(member)]),
             })
@@ -99,14 +106,24 @@ impl Table {
         let headings = headings.collect_vec();
         let labels = rows.iter().flat_map(|row| row.lines.iter().flatten()).map(|band| &band.label);
         let column_width = TEXT.bold().max_width(labels.chain(&headings)) + 3.0 * GAP;
-        Ok(Some(Table { columns, headings, column_width, omitted_rows: net.roles().len() - rows.len(), rows }))
+        Ok(Some(Table {
+            columns,
+            headings,
+            column_width,
+            omitted_rows: net.roles().len() - rows.len(),
+            rows,
+        }))
     }
 
     /// Removes the headings, and returns the areas at which boxes of these sizes take their place.
-    pub fn replace_headings(&mut self, sizes: &[Point]) -> Vec<Area> {
+    pub(super) fn replace_headings(&mut self, sizes: &[Point]) -> Vec<Area> {
         self.headings.clear();
         self.column_width = sizes.iter().map(|size| size.x + 3.0 * GAP).fold(self.column_width, f64::max);
-        self.columns.iter().zip(sizes).map(|(&column, &size)| Area::new(point(self.middle(column), 0.0), size)).collect()
+        self.columns
+            .iter()
+            .zip(sizes)
+            .map(|(&column, &size)| Area::new(point(self.middle(column), 0.0), size))
+            .collect()
     }
 
     fn middle(&self, column: usize) -> f64 {
@@ -114,7 +131,7 @@ impl Table {
     }
 
     /// Draws the table below the picture.
-    pub fn draw(&self, canvas: &mut Canvas) {
+    pub(super) fn draw(&self, canvas: &mut Canvas) {
         let (above, width) = (canvas.bounds(), self.column_width * self.columns.len() as f64);
         let mut corner = point(0.0, above.bottom() + 2.0 * GAP);
         if !self.headings.is_empty() {
@@ -163,7 +180,11 @@ fn lines(system: &System, collective: &Collective, column: impl Fn(&Menu) -> usi
         let label = participant_label(quantifier, &font::shortened(&system.ports[port]));
         let columns = members.iter().map(&column).sorted().dedup().collect_vec();
         let intervals = columns.chunk_by(|column, next| column + 1 == *next);
-        let bands = intervals.map(|run| Band { columns: run[0]..=run[run.len() - 1], label: label.clone(), quantifier });
+        let bands = intervals.map(|run| Band {
+            columns: run[0]..=run[run.len() - 1],
+            label: label.clone(),
+            quantifier,
+        });
         let is_disjoint = |band: &Band| columns.iter().all(|column| !band.columns.contains(column));
         match lines.iter_mut().find(|line| line.iter().all(is_disjoint)) {
             Some(line) => line.extend(bands),
