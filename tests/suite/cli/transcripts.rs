@@ -1,31 +1,37 @@
-//! What the documents show: the console blocks of all pages against the program, and the models of
-//! `docs/modelling.md` and `docs/unknown.md` against the files under `examples/`.
+//! Transcripts: the console blocks of the documents and of `tests/transcripts` are run and compared.
 //!
-//! A console block is a transcript: `$ COMMAND`, then what it prints. It is run by a shell in a folder of its
-//! own, in which the folders of the repository are seen. Times, amounts of memory and the widths of
-//! columns may differ; a line `…` or `...` stands for any lines, and `…` at the end of a line for its rest.
+//! A console block has lines `$ COMMAND`, each followed by its output. A shell runs it in a scratch folder that links
+//! to the repository's folders. Times, amounts of memory and column widths may differ. A line `…` or `...` matches
+//! any lines, and `…` at the end of a line matches its rest. In `tests/transcripts`, a last line `[exit N]` gives an
+//! exit code other than 0.
+//!
+//! `PARAMCHECK_UPDATE=FILE` rewrites the output in that file wherever it differs, and `PARAMCHECK_ONLY=FILE` checks
+//! one file. The other tests here compare the models shown in the documents with their files.
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::ops::Range;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::folder;
 
+const TRANSCRIPTS: &str = "tests/transcripts";
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The pages for users, by their path below the root.
+/// The files with console blocks, by their path below the root.
 fn pages() -> Vec<String> {
-    let docs = fs::read_dir(root().join("docs")).unwrap().map(|entry| entry.unwrap().file_name());
-    let mut pages: Vec<String> = docs
-        .map(|name| name.into_string().unwrap())
-        .filter(|name| name.ends_with(".md"))
-        .map(|name| format!("docs/{name}"))
-        .chain(["README.md".to_owned(), "examples/README.md".to_owned()])
-        .collect();
+    let mut pages = vec!["README.md".to_owned(), "examples/README.md".to_owned()];
+    for folder in ["docs", TRANSCRIPTS] {
+        let names = fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().file_name());
+        pages.extend(
+            names.map(|name| format!("{folder}/{}", name.display())).filter(|name| name.ends_with(".md")),
+        );
+    }
     pages.sort();
     pages
 }
@@ -53,26 +59,36 @@ fn blocks(page: &str) -> Vec<Block> {
     blocks
 }
 
-/// The commands of a transcript, each with the lines that it prints.
-fn transcript(block: &Block) -> Vec<(String, Vec<String>)> {
-    let mut commands: Vec<(String, Vec<String>)> = Vec::new();
-    for line in &block.lines {
-        match (line.strip_prefix("$ "), commands.last_mut()) {
-            (Some(command), _) => commands.push((command.to_owned(), Vec::new())),
-            (None, Some((command, printed))) if printed.is_empty() && command.ends_with('\\') => {
-                *command += &format!("\n{line}");
-            }
-            (None, Some((_, printed))) => printed.push(line.clone()),
-            // A block that shows messages only.
-            (None, None) => return Vec::new(),
-        }
-    }
-    commands
+/// A command of a console block.
+struct Call {
+    command: String,
+    /// The lines of the page that show its output.
+    output: Range<usize>,
 }
 
-/// Whether a command needs only this program and a shell, not another verifier or a compiler.
+fn calls(lines: &[String]) -> Vec<Call> {
+    let (mut calls, mut is_console, mut is_open) = (Vec::<Call>::new(), false, false);
+    for (number, line) in lines.iter().enumerate() {
+        let next = number + 1;
+        match (line.strip_prefix("$ "), calls.last_mut()) {
+            _ if line.starts_with("```") => (is_console, is_open) = (line == "```console", false),
+            (Some(command), _) if is_console => {
+                calls.push(Call { command: command.to_owned(), output: next..next });
+                is_open = true;
+            }
+            (None, Some(call)) if is_open && call.output.is_empty() && call.command.ends_with('\\') => {
+                *call = Call { command: format!("{}\n{line}", call.command), output: next..next };
+            }
+            (None, Some(call)) if is_open => call.output.end = next,
+            _ => {}
+        }
+    }
+    calls
+}
+
+/// Whether a command in a document needs only this program and a shell, not another verifier or a compiler.
 fn is_ours(command: &str) -> bool {
-    let others = ["--backend all", "--engine", "man -l", "| fdp", "paramcheck-certify"];
+    let others = ["--engine", "man -l", "| fdp", "paramcheck-certify"];
     let words = ["paramcheck ", "printf ", "sed "];
     words.iter().any(|word| command.starts_with(word)) && !others.iter().any(|other| command.contains(other))
 }
@@ -119,35 +135,53 @@ fn workplace(name: &str) -> PathBuf {
     place
 }
 
-#[test]
-fn console_blocks_are_what_the_program_prints() {
+/// The lines that a command prints on both streams.
+fn execute(command: &str, place: &Path, with_exit_code: bool) -> Vec<String> {
     let program = Path::new(env!("CARGO_BIN_EXE_paramcheck")).parent().unwrap();
     let path = format!("{}:{}", program.display(), std::env::var("PATH").unwrap());
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &format!("{{ {command}\n}} 2>&1")]).env("PATH", &path).current_dir(place);
+    for variable in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS"] {
+        shell.env_remove(variable);
+    }
+    let output = shell.stdin(Stdio::null()).output().unwrap();
+    let mut lines: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
+    if with_exit_code && !output.status.success() {
+        lines.push(format!("[exit {}]", output.status.code().unwrap()));
+    }
+    lines
+}
+
+#[test]
+fn console_blocks_are_what_the_program_prints() {
+    let update = std::env::var("PARAMCHECK_UPDATE").ok().filter(|page| page.ends_with(".md"));
+    let only = update.clone().or_else(|| std::env::var("PARAMCHECK_ONLY").ok());
     let (mut compared, mut wrong) = (0, Vec::new());
-    for page in pages() {
-        let place = workplace(&format!("documents-{}", page.replace('/', "-")));
-        for block in blocks(&page).iter().filter(|block| block.word == "console") {
-            for (command, shown) in transcript(block) {
-                if !is_ours(&command) {
-                    continue;
-                }
-                let mut shell = Command::new("sh");
-                shell.args(["-c", &format!("{{ {command}\n}} 2>&1")]).env("PATH", &path).current_dir(&place);
-                for variable in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS"] {
-                    shell.env_remove(variable);
-                }
-                let output = shell.stdin(Stdio::null()).output().unwrap();
-                let output = String::from_utf8(output.stdout).unwrap();
-                let printed: Vec<_> = output.lines().map(str::to_owned).collect();
-                compared += 1;
-                if !agrees(&shown, &printed) {
-                    wrong.push(format!("{page}\n$ {command}\n{output}"));
-                }
+    for page in only.clone().map_or_else(pages, |page| vec![page]) {
+        let (place, is_test) = (workplace(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
+        let mut lines: Vec<_> =
+            fs::read_to_string(root().join(&page)).unwrap().lines().map(str::to_owned).collect();
+        let mut differences = Vec::new();
+        for call in calls(&lines).into_iter().filter(|call| is_test || is_ours(&call.command)) {
+            let printed = execute(&call.command, &place, is_test);
+            compared += 1;
+            if !agrees(&lines[call.output.clone()], &printed) {
+                wrong.push(format!(
+                    "{page}:{}\n$ {}\n{}\n",
+                    call.output.start,
+                    call.command,
+                    printed.join("\n")
+                ));
+                differences.push((call.output, printed));
             }
         }
+        if update.is_some() {
+            differences.into_iter().rev().for_each(|(shown, printed)| drop(lines.splice(shown, printed)));
+            fs::write(root().join(&page), lines.join("\n") + "\n").unwrap();
+        }
     }
-    assert!(compared > 50, "{compared}");
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(compared > 50 || only.is_some(), "{compared}");
+    assert!(wrong.is_empty() || update.is_some(), "{}", wrong.join("\n"));
 }
 
 #[test]
