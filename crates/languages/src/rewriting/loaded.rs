@@ -17,6 +17,8 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::live::granted;
 
+use super::instance::Target;
+
 /// A system, its text, its settings and its properties. Clones share the system.
 #[derive(Clone, Debug)]
 pub(super) struct Core {
@@ -36,6 +38,8 @@ pub(super) enum Goal {
     Live(NamedLive),
     /// Decided for instances only.
     Ltl(LtlProperty),
+    /// Exists only in the model of a single instance.
+    Marking(Target),
 }
 
 /// A goal with its warnings, or its errors.
@@ -86,6 +90,7 @@ impl Core {
             Goal::Error(error) => (&error.name, Kind::Error, print_formula(&self.system, &error.formula)),
             Goal::Live(live) => (&live.name, Kind::Liveness, live.text.clone()),
             Goal::Ltl(ltl) => (&ltl.name, Kind::Ltl, ltl.text.clone()),
+            Goal::Marking(target) => (&target.name, Kind::Error, target.text.clone()),
         };
         let (name, group) = (name.clone(), self.properties.len());
         self.properties.push(Property {

@@ -38,6 +38,11 @@ impl<'a> LiveInstance<'a> {
         Ok(recheck(self.system, self.net, live, fairness, lasso, budget)?
             .map_or_else(Outcome::Stopped, |()| outcome))
     }
+
+    /// The number of states that have been found so far.
+    pub fn states(&self) -> usize {
+        self.graph.states()
+    }
 }
 
 /// Checks a lasso that the search found, also a moment after the budget has ended.

@@ -1,0 +1,207 @@
+//! Instances of a rewriting system: the model of one instance, or of all instances of some sizes.
+
+mod check;
+mod crosscheck;
+mod emit;
+mod explore;
+mod foreign;
+mod grow;
+mod list;
+mod marking;
+mod record;
+mod rules;
+mod select;
+mod semantics;
+
+use std::borrow::Cow;
+
+use paramcheck_driver::Walk;
+use paramcheck_interface::{
+    About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, Simulator,
+    StateSpace, Summary,
+};
+use paramcheck_model::property::Property as LtlProperty;
+use paramcheck_model::system::System;
+use paramcheck_nets::explore::runs::{NoComponent, Runs};
+use paramcheck_nets::instance::net::Net;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::verifiers::{EXPLICIT, Verifier, engine_names};
+
+use super::loaded::{Core, Goal};
+use super::pictures::{self, Scene};
+use select::Selected;
+use semantics::Reference;
+
+pub(super) use crosscheck::crosscheck;
+pub(super) use emit::FORMATS;
+pub(super) use explore::REDUCTIONS;
+pub(super) use grow::grow;
+pub(super) use list::list;
+pub(super) use marking::Target;
+pub(super) use record::{Recorder, components, extent, starvation};
+pub(super) use select::{Instance, sizes};
+
+/// The model of some instances.
+struct InstanceModel {
+    core: Core,
+    selected: Selected,
+}
+
+/// Implements [`paramcheck_interface::Family::select`].
+pub(super) fn select(
+    core: &Core,
+    which: &Selection,
+    marking: Option<&str>,
+    budget: &Budget,
+) -> Result<Box<dyn Model>, Failure> {
+    let mut core = core.clone();
+    let mut selected = Selected::new(&core.system, which, budget)?;
+    if let Some(text) = marking {
+        let mut instance = selected.one(&core.system, budget)?.into_owned();
+        let mut name = "marking".to_owned();
+        while core.find(&name).is_some() {
+            name.push('_');
+        }
+        let target = Target::parse(&core.system, &instance.net, &name, text)?;
+        instance.marking = Some(target.marking.clone());
+        core.add(Goal::Marking(target));
+        selected = Selected::One(Box::new(instance));
+    }
+    let mut model = InstanceModel { core, selected };
+    model.merge_groups();
+    Ok(Box::new(model))
+}
+
+impl InstanceModel {
+    /// Puts all properties into one group, because one pass over the instances decides them all.
+    fn merge_groups(&mut self) {
+        self.core.properties.iter_mut().for_each(|property| property.group = 0);
+    }
+
+    fn one(&self, budget: &Budget) -> Result<Cow<'_, Instance>, Failure> {
+        self.selected.one(&self.core.system, budget)
+    }
+
+    fn scope(&self) -> Scope {
+        Scope::new(self.selected.extent(&self.core.system), &self.core.settings)
+    }
+
+    /// Defines `name = Phil#1=eat, …`, the error condition that holds in one state.
+    fn define_marking(&mut self, text: &str) -> Option<Defined> {
+        let Selected::One(instance) = &self.selected else { return None };
+        let (name, states) = text.split_once('=')?;
+        let name = name.trim();
+        if name.is_empty() || name.contains(char::is_whitespace) || states.trim().is_empty() {
+            return None;
+        }
+        let target = Target::parse(&self.core.system, &instance.net, name, states).ok()?;
+        let id = match self.core.find(name) {
+            Some(id) => matches!(self.core.get(id), Ok((_, Goal::Marking(known))) if *known == target)
+                .then_some(id)?,
+            None => self.core.add(Goal::Marking(target)),
+        };
+        Some(Defined { property: Some(id), diagnostics: Vec::new() })
+    }
+
+    /// Defines a property as the model of all sizes does, unless it names a component that the instance lacks.
+    fn define_property(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let mut core = self.core.clone();
+        let defined = core.define(text, kind);
+        if let Some(Ok((_, Goal::Ltl(ltl)))) = defined.property.map(|id| core.get(id))
+            && let Selected::One(instance) = &self.selected
+            && let Some(missing) = missing_component(&core.system, &instance.net, ltl)
+        {
+            return Defined { property: None, diagnostics: vec![missing] };
+        }
+        self.core = core;
+        defined
+    }
+}
+
+impl Model for InstanceModel {
+    fn summary(&self) -> Summary {
+        let system = &self.core.system;
+        let title = format!("{}, {}", system.name(), self.selected.describe(system));
+        Summary { title, scope: self.scope(), details: Vec::new() }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.core.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let defined = self.define_marking(&text.text).unwrap_or_else(|| self.define_property(text, kind));
+        self.merge_groups();
+        defined
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        if options.invariants.is_some() {
+            let message = "--invariants applies to proofs for all sizes, but instances are selected";
+            return Err(Failure::invalid(message, "leave out --invariants, or the selection"));
+        }
+        Ok(match engine {
+            EXPLICIT => Box::new(check::Explicit { model: self, options: *options }),
+            _ => Box::new(foreign::Foreign { model: self, verifier: Verifier::new(engine, options)? }),
+        })
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        explore::explore(self, options, budget, each);
+        Ok(())
+    }
+
+    fn simulate(
+        &self,
+        budget: &Budget,
+        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
+    ) -> Result<(), Failure> {
+        let instance = self.one(budget)?;
+        with(&mut Walk::new(Reference::new(&self.core, &instance), budget)?);
+        Ok(())
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        emit::emit(&self.core, &*self.one(budget)?, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        let (system, instance) = (&self.core.system, self.one(budget)?);
+        let Instance { tree, net, marking } = &*instance;
+        let marking = &marking.clone().unwrap_or_else(|| net.initial());
+        let error = match about.properties.first().map(|&id| self.core.get(id)).transpose()? {
+            Some((_, Goal::Error(error))) => Some(error),
+            _ => None,
+        };
+        pictures::draw(picture, system, Some(Scene { system, tree, net, marking }), error, about, budget)
+    }
+}
+
+/// The error for the first component that an LTL property names and the instance lacks. Its label refers to the
+/// property's declaration.
+fn missing_component(system: &System, net: &Net, property: &LtlProperty) -> Option<Diagnostic> {
+    let NoComponent { component, .. } = Runs::new(system, net, property).err()?;
+    let name = &system.types[component.component_type].name;
+    let message = format!(
+        "the instance with {} has no component `{name}#{}`",
+        components(system, net),
+        component.number
+    );
+    let diagnostic = Diagnostic::new(&NO_COMPONENT, message, component.span, "unknown component");
+    Some(
+        diagnostic
+            .help("the components of each type are numbered from 1; select a larger instance with --size"),
+    )
+}

@@ -1,0 +1,355 @@
+//! The engine `explicit`: an exhaustive search of each selected instance, the smallest first.
+//!
+//! One pass decides all properties, and ends when none is open. Error conditions share one search per instance,
+//! which can be reduced and distributed. Liveness properties share the instance's state graph. Every counterexample
+//! is rechecked; a proof is the explorer's word.
+
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{
+    Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
+    Scope, Status, Trace, Unknown,
+};
+use paramcheck_model::error::{ErrorFormula, NamedError};
+use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::property::{Atom, Property as LtlProperty};
+use paramcheck_nets::explore::Reach;
+use paramcheck_nets::explore::engine::{End, SearchOptions};
+use paramcheck_nets::explore::fair::Outcome;
+use paramcheck_nets::explore::search::{explore_net_on, find_marking};
+use paramcheck_nets::explore::trace::replay;
+use paramcheck_nets::instance::structure::Signature;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::{self, Budget, Phase};
+use paramcheck_verdict::instance::check_ltl;
+use paramcheck_verdict::live::{LiveInstance, below, level, strongest};
+use paramcheck_verdict::{Status as Found, recheck};
+
+use super::explore::{job, limit, reduction, search_options, undecided, withdraw};
+use super::select::Selected;
+use super::{Instance, InstanceModel, Target, missing_component, starvation};
+use crate::rewriting::loaded::Goal;
+
+/// The default limit for liveness and LTL properties, whose searches store every state with its transitions.
+const DEFAULT_GRAPH_STATES: usize = 5_000_000;
+
+/// The built-in engine for instances.
+pub(super) struct Explicit<'a> {
+    pub model: &'a InstanceModel,
+    pub options: Options<'a>,
+}
+
+/// The progress on one property.
+struct Task<'a> {
+    property: &'a Property,
+    goal: &'a Goal,
+    /// The weaker fairness levels under which a liveness property has held so far, the weakest first.
+    weaker: Vec<Fairness>,
+    /// The number of instances in which the property holds, and of their states.
+    instances: usize,
+    states: usize,
+    /// The first reason why an instance was not decided.
+    doubt: Option<Unknown>,
+    remarks: Vec<String>,
+    /// The result, once larger instances cannot change it.
+    result: Option<Decided>,
+}
+
+/// The result for one property in one instance.
+enum Finding {
+    Holds { states: usize },
+    Violated(Box<Trace>),
+    Unknown(Unknown),
+}
+
+impl Checker for Explicit<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let mut tasks = properties.iter().map(|&id| self.task(id)).collect::<Result<Vec<_>, _>>()?;
+        let signature = Signature::of(tasks.iter().flat_map(|task| conditions(task.goal)));
+        let mut instances = self.model.selected.all(&self.model.core.system, signature);
+        while tasks.iter().any(Task::is_open) {
+            match instances.next(budget) {
+                Ok(Some(instance)) => self.check_instance(&mut tasks, &instance, budget)?,
+                Ok(None) => break,
+                Err(limit) => {
+                    if tasks.iter().any(|task| task.is_open() && matches!(task.goal, Goal::Error(_))) {
+                        withdraw(&self.options, &limit, budget);
+                    }
+                    for task in tasks.iter_mut().filter(|task| task.is_open()) {
+                        self.give_up(task, limit.clone(), instances.size);
+                    }
+                }
+            }
+        }
+        Ok(tasks.into_iter().map(|task| self.conclude(task, budget)).collect())
+    }
+}
+
+impl Task<'_> {
+    fn is_open(&self) -> bool {
+        self.result.is_none()
+    }
+}
+
+impl<'a> Explicit<'a> {
+    fn task(&self, id: PropertyId) -> Result<Task<'a>, Bug> {
+        let core = &self.model.core;
+        let (property, goal) = core.get(id)?;
+        let weaker = match goal {
+            Goal::Live(live) if !live.form.is_possibility() => {
+                below(core.settings.fairness, &core.system.fairness)
+            }
+            _ => Vec::new(),
+        };
+        let mut remarks = Vec::new();
+        if self.options.cluster.is_some() && matches!(goal, Goal::Live(_) | Goal::Ltl(_)) {
+            remarks
+                .push("each process of the cluster checks this property alone, in its own memory".to_owned());
+        }
+        Ok(Task { property, goal, weaker, instances: 0, states: 0, doubt: None, remarks, result: None })
+    }
+
+    fn check_instance(
+        &self,
+        tasks: &mut [Task<'_>],
+        instance: &Instance,
+        budget: &Budget,
+    ) -> Result<(), Failure> {
+        budget.progress.enter(Phase::Exploring);
+        self.check_errors(tasks, instance, budget);
+        // Searches that the cluster shares come first, so that no process waits for another's own work.
+        for task in tasks.iter_mut().filter(|task| task.is_open()) {
+            if let Goal::Marking(target) = task.goal {
+                let finding = self.check_marking(task.property, target, instance, budget);
+                self.note(task, instance, finding, budget);
+            }
+        }
+        let system = &self.model.core.system;
+        let mut graph = None;
+        for task in tasks.iter_mut().filter(|task| task.is_open()) {
+            let finding = match task.goal {
+                Goal::Error(_) | Goal::Marking(_) => continue,
+                Goal::Live(live) => {
+                    let graph = graph
+                        .get_or_insert_with(|| LiveInstance::new(system, &instance.net, self.graph_limit()));
+                    self.check_liveness(task, live, instance, graph, budget)
+                }
+                Goal::Ltl(ltl) => match missing_component(system, &instance.net, ltl) {
+                    Some(missing) => return Err(Diagnostic { labels: Vec::new(), ..missing }.into()),
+                    None => self.check_ltl(task.property, ltl, instance, budget),
+                },
+            };
+            self.note(task, instance, finding, budget);
+        }
+        Ok(())
+    }
+
+    fn check_errors<'t>(&self, tasks: &mut [Task<'t>], instance: &Instance, budget: &Budget) {
+        let (core, net) = (&self.model.core, &instance.net);
+        let error_of = |task: &Task<'t>| -> Option<&'t NamedError> {
+            if let (Goal::Error(error), true) = (task.goal, task.is_open()) { Some(error) } else { None }
+        };
+        let open: Vec<_> = tasks.iter_mut().filter_map(|task| Some((error_of(task)?, task))).collect();
+        if open.is_empty() {
+            return;
+        }
+        let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
+        let (job, wanted) = (job(&self.options, instance), reduction(&self.options));
+        let search = |stops_at_goals| {
+            let options = SearchOptions { stops_at_goals, ..search_options(&self.options) };
+            explore_net_on(job, &core.system, net, &formulas, wanted, &options, budget)
+        };
+        let mut found = search(true);
+        // A condition that cannot be evaluated in one state has ended the search for all of them.
+        if found.end == End::Undecided {
+            found = search(false);
+        }
+        for (position, ((error, task), reach)) in open.into_iter().zip(&found.errors).enumerate() {
+            if wanted.stubborn && !wanted.sound_for(&[&error.formula]).stubborn {
+                remark(task, "stubborn sets were not used: they preserve only deadlocks");
+            }
+            if wanted.symmetry && Signature::of([&error.formula]).has_order() {
+                remark(task, "symmetry was not used: the error condition depends on the order of components");
+            }
+            let finding = match (&reach.trace, found.reach(position)) {
+                (Some(sequence), _) => {
+                    if found.reduction.stubborn {
+                        remark(task, "with stubborn sets, the counterexample may not be a shortest one");
+                    }
+                    recheck(&core.system, net, error, sequence)
+                        .map_err(|why| Bug::new(format!("the trace to `{}` {why}", error.name)))
+                        .and_then(|()| instance.recorder(core).error(task.property, &error.formula, sequence))
+                        .map(violated)
+                }
+                (None, _) if reach.count > 0 && !matches!(found.end, End::Stopped(_)) => {
+                    Err(Bug::new(format!("`{}` is reached without a trace", error.name)))
+                }
+                (None, Reach::Unreached) => Ok(Finding::Holds { states: found.states }),
+                (None, _) => Ok(Finding::Unknown(
+                    limit(found.end, self.options.state_limit()).unwrap_or_else(undecided),
+                )),
+            };
+            self.note(task, instance, finding, budget);
+        }
+    }
+
+    fn check_marking(
+        &self,
+        property: &Property,
+        target: &Target,
+        instance: &Instance,
+        budget: &Budget,
+    ) -> Result<Finding, Bug> {
+        let (job, options) = (job(&self.options, instance), search_options(&self.options));
+        match find_marking(job, &instance.net, &target.marking, &options, budget) {
+            (_, Some(sequence)) if replay(&instance.net, &sequence).as_ref() == Ok(&target.marking) => {
+                instance.recorder(&self.model.core).run(property, &sequence, None).map(violated)
+            }
+            (_, Some(_)) => Err(Bug::new(format!("the trace to `{}` does not reach it", target.name))),
+            (Reach::Unreached, None) => Ok(Finding::Holds { states: 0 }),
+            (_, None) => {
+                let limit =
+                    budget.check().map_or_else(Unknown::from, |()| Unknown::state_limit(options.max_states));
+                Ok(Finding::Unknown(limit))
+            }
+        }
+    }
+
+    /// Searches under the weakest fairness that has sufficed so far, because a property that holds under less
+    /// fairness also holds under more.
+    fn check_liveness(
+        &self,
+        task: &mut Task<'_>,
+        live: &NamedLive,
+        instance: &Instance,
+        graph: &mut LiveInstance<'_>,
+        budget: &Budget,
+    ) -> Result<Finding, Bug> {
+        let (core, granted) = (&self.model.core, self.model.core.fairness());
+        loop {
+            match graph.search(live, task.weaker.first().unwrap_or(&granted), budget).map_err(Bug::new)? {
+                Outcome::Violated(lasso) if task.weaker.is_empty() => {
+                    task.remarks.push(starvation(live, &instance.net, &lasso));
+                    return instance.recorder(core).lasso(task.property, &lasso).map(violated);
+                }
+                Outcome::Violated(_) => drop(task.weaker.remove(0)),
+                Outcome::Holds => return Ok(Finding::Holds { states: graph.states() }),
+                Outcome::StateLimit => return Ok(Finding::Unknown(Unknown::state_limit(self.graph_limit()))),
+                Outcome::Stopped(stop) => return Ok(Finding::Unknown(stop.into())),
+            }
+        }
+    }
+
+    fn check_ltl(
+        &self,
+        property: &Property,
+        ltl: &LtlProperty,
+        instance: &Instance,
+        budget: &Budget,
+    ) -> Result<Finding, Bug> {
+        let core = &self.model.core;
+        let options = Options { max_states: Some(self.graph_limit()), ..self.options };
+        let fairness = core.settings.fairness.unwrap_or_default();
+        match check_ltl(&core.system, &instance.net, ltl, fairness, &options, budget)? {
+            Found::Proved(states) => Ok(Finding::Holds { states }),
+            Found::Violated(run) => {
+                instance.recorder(core).run(property, &run.trace, run.loop_start).map(violated)
+            }
+            Found::Unknown(unknown) => Ok(Finding::Unknown(unknown)),
+        }
+    }
+
+    fn graph_limit(&self) -> usize {
+        self.options.max_states.unwrap_or(DEFAULT_GRAPH_STATES)
+    }
+
+    /// Adds the result for one instance to a task.
+    fn note(&self, task: &mut Task<'_>, instance: &Instance, finding: Result<Finding, Bug>, budget: &Budget) {
+        match finding {
+            Ok(Finding::Holds { states }) => {
+                task.instances += 1;
+                task.states += states;
+            }
+            Ok(Finding::Violated(trace)) => {
+                budget.progress.record(&task.property.name, limits::Outcome::Violated);
+                let scope = instance.scope(&self.model.core);
+                task.result = Some(Ok(self.answer(task, scope, Status::Violated { trace })));
+            }
+            // Another instance may still have a counterexample.
+            Ok(Finding::Unknown(unknown)) if unknown.reason == Reason::Inconclusive => {
+                task.doubt.get_or_insert(unknown);
+            }
+            Ok(Finding::Unknown(limit)) => self.give_up(task, limit, instance.tree.size()),
+            Err(bug) => task.result = Some(Err(bug)),
+        }
+    }
+
+    /// Ends a task because of a limit that was reached in an instance with `size` components.
+    fn give_up(&self, task: &mut Task<'_>, mut limit: Unknown, size: usize) {
+        let has_smaller = matches!(&self.model.selected, Selected::Sizes(sizes) if *sizes.start() < size);
+        let covered = (has_smaller && task.doubt.is_none()).then(|| size - 1);
+        if let Some(covered) = covered {
+            limit.text += &format!("; no counterexample with up to {}", plural(covered, "component"));
+        }
+        let mut answer = self.answer(task, self.model.scope(), limit.into());
+        answer.details.extend(
+            covered.map(|size| Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)),
+        );
+        task.result = Some(Ok(answer));
+    }
+
+    /// The result of a task after the last instance.
+    fn conclude(&self, mut task: Task<'_>, budget: &Budget) -> Decided {
+        if let Some(result) = task.result.take() {
+            return result;
+        }
+        if let Some(doubt) = task.doubt.take() {
+            return Ok(self.answer(&task, self.model.scope(), doubt.into()));
+        }
+        let method = match (task.instances, task.states) {
+            (0, _) => return Err(Bug::new("no instance of the selected sizes was enumerated")),
+            (_, 0) => "exhaustive search".to_owned(),
+            (1, states) => plural(states, "state"),
+            (instances, states) => format!("{}, {}", plural(instances, "instance"), plural(states, "state")),
+        };
+        budget.progress.record(&task.property.name, limits::Outcome::Proved);
+        Ok(self.answer(&task, self.model.scope(), Proof::new(method, CheckedBy::Nobody).into()))
+    }
+
+    /// Builds a result whose scope has the fairness that applies to the task's property.
+    fn answer(&self, task: &Task<'_>, mut scope: Scope, status: Status) -> Answer {
+        let core = &self.model.core;
+        scope.settings.fairness = match task.goal {
+            Goal::Live(live) if !live.form.is_possibility() => {
+                let needed = task.weaker.first().filter(|_| matches!(status, Status::Proved { .. }));
+                Some(level(strongest(needed.unwrap_or(&core.fairness()))))
+            }
+            Goal::Ltl(_) => core.settings.fairness,
+            Goal::Error(_) | Goal::Marking(_) | Goal::Live(_) => None,
+        };
+        Answer { remarks: task.remarks.clone(), ..Answer::new(task.property.clone(), scope, status) }
+    }
+}
+
+fn violated(trace: Trace) -> Finding {
+    Finding::Violated(Box::new(trace))
+}
+
+fn remark(task: &mut Task<'_>, text: &str) {
+    if task.remarks.iter().all(|known| known != text) {
+        task.remarks.push(text.to_owned());
+    }
+}
+
+/// The error conditions in a property. They can distinguish rewriting trees that have the same net.
+fn conditions(goal: &Goal) -> Vec<&ErrorFormula> {
+    match goal {
+        Goal::Error(error) => vec![&error.formula],
+        Goal::Ltl(ltl) => {
+            let atoms = ltl.formula.atoms().into_iter();
+            atoms
+                .filter_map(|atom| if let Atom::Error(formula) = atom { Some(formula) } else { None })
+                .collect()
+        }
+        Goal::Live(_) | Goal::Marking(_) => Vec::new(),
+    }
+}

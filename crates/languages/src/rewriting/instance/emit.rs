@@ -1,0 +1,139 @@
+//! An instance in the formats of other programs.
+
+use paramcheck_driver::text::plural;
+use paramcheck_emulation::emit::{self, MAX_EXPANDED, NotEmitted};
+use paramcheck_emulation::evolution::Evolution;
+use paramcheck_emulation::instance::encode;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::question::Question;
+use paramcheck_emulation::states;
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_model::collective::print::print_interaction;
+use paramcheck_model::error::NamedError;
+use paramcheck_process::semantics::check::Schedule;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::export;
+
+use super::Instance;
+use super::select::too_large;
+use crate::rewriting::loaded::{Core, Goal};
+
+/// The maximum number of transitions of an instance that is written: no tool would read a larger one.
+const MAX_WRITTEN: usize = 1_000_000;
+/// The default limit on the states of a transition system that is written.
+const DEFAULT_LTS_STATES: usize = 1_000_000;
+
+/// The formats of an instance.
+pub(in crate::rewriting) const FORMATS: [Output; 13] = [
+    Output { name: "pnml", help: "The Petri net, in PNML", extensions: &["pnml"], needs: Needs::Instance },
+    Output { name: "dot", help: "The Petri net, for Graphviz", extensions: &["dot"], needs: Needs::Instance },
+    Output { help: "A model for Spin, with the error conditions", ..export::PROMELA },
+    Output { help: "A model for NuSMV, with the error conditions", ..export::SMV },
+    export::C,
+    export::C_STANDALONE,
+    export::CHC,
+    export::TRIPLES,
+    Output { extensions: &[], ..export::TRIPLES_DOT },
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+];
+
+/// Implements [`paramcheck_interface::Model::emit`] for one instance.
+pub(super) fn emit(
+    core: &Core,
+    instance: &Instance,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    if FORMATS.iter().all(|output| output.name != format) {
+        let message = format!("`--as {format}` is not a format of instances");
+        return Err(Failure::unsupported(message, "leave out --size and --tree"));
+    }
+    let (system, model, Instance { tree, net, .. }) = (&*core.system, core.source.name.as_str(), instance);
+    if net.transition_count() > MAX_WRITTEN {
+        return Err(too_large(MAX_WRITTEN));
+    }
+    if !about.properties.is_empty() && !export::is_program(format) {
+        return Err(Failure::invalid(format!("`--as {format}` contains no properties"), "select none"));
+    }
+    let errors = &errors(core, about)?;
+    let subject = emit::Instance { model, system, tree, net, errors };
+    let explain = |reason| not_emitted(&subject, reason);
+    let structure = || encode(system, net).map_err(export::not_encoded);
+    match format {
+        "pnml" => emit::pnml(&subject).map_err(explain),
+        "dot" => emit::dot(&subject).map_err(explain),
+        "promela" => emit::promela(&subject).map_err(explain),
+        "smv" => emit::smv(&subject).map_err(explain),
+        _ if export::is_program(format) => {
+            let question = match &errors[..] {
+                _ if format == export::C_STANDALONE.name && about.properties.is_empty() => {
+                    export::no_question()
+                }
+                [error] => Question::of_error(system, net, error).map_err(export::not_writable)?,
+                _ => {
+                    let names = itertools::join(errors.iter().map(|error| format!("`{}`", error.name)), ", ");
+                    let message = format!("`--as {format}` needs exactly one property");
+                    return Err(Failure::invalid(message, format!("select one of {names} with --property")));
+                }
+            };
+            let program =
+                Program { model, structure: &structure()?, question: &question, schedule: Schedule::Any };
+            export::program(format, &program, Shape::Loop, about.engine, budget)
+        }
+        _ if export::is_lts(format) => {
+            let structure = structure()?;
+            let evolution = Evolution::new(&structure);
+            let initial =
+                evolution.initial().pop().ok_or_else(|| Bug::new("the triples have no initial state"))?;
+            let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
+            export::lts(format, &states::explore(&evolution, initial, max_states, budget).lts, budget)
+        }
+        _ => export::triples(format, &structure()?, model, budget),
+    }
+}
+
+/// The selected error conditions, or all if no property is selected.
+fn errors(core: &Core, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
+    let error_of = |goal: &Goal| if let Goal::Error(error) = goal { Some(error.clone()) } else { None };
+    if about.properties.is_empty() {
+        return Ok(core.goals.iter().filter_map(error_of).collect());
+    }
+    let selected = about.properties.iter().map(|&id| {
+        let (property, goal) = core.get(id)?;
+        let message = format!("`{}` cannot be written: only error conditions can", property.name);
+        error_of(goal).ok_or_else(|| Failure::input(&NOT_WRITABLE, message, "select one with --error"))
+    });
+    selected.collect()
+}
+
+fn not_emitted(subject: &emit::Instance<'_>, reason: NotEmitted) -> Failure {
+    match reason {
+        NotEmitted::Error(position, reason) => {
+            let name = subject.errors.get(position).map_or("", |error| error.name.as_str());
+            let help = "select other properties, or a smaller instance";
+            Failure::input(&NOT_WRITABLE, format!("`{name}` cannot be written: {reason}"), help)
+        }
+        NotEmitted::Choices(rule, interaction) => {
+            let rule = &subject.system.rules[rule];
+            let message = format!(
+                "the quantified interactions expand to more than {}; the largest is `{}` of {}",
+                plural(MAX_EXPANDED, "transition"),
+                print_interaction(subject.system, rule, &rule.interactions[interaction]),
+                rule.label
+            );
+            Failure::input(
+                &NOT_WRITABLE,
+                message,
+                "select a smaller instance, or use `--as promela` or `--as smv`",
+            )
+        }
+        NotEmitted::Triples(reason) => export::not_encoded(reason),
+        NotEmitted::Program(reason) => export::not_writable(reason),
+    }
+}

@@ -1,0 +1,139 @@
+//! The state spaces of instances, and the translation between the explorer's options and results and ours.
+
+use std::time::Instant;
+
+use itertools::Itertools;
+use paramcheck_interface::cluster::Job;
+use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
+use paramcheck_nets::explore::engine::{End, SearchOptions};
+use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net_on};
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::structure::Signature;
+use paramcheck_nets::instance::unfold::NotUnfolded;
+use paramcheck_text::limits::{Budget, Phase};
+
+use super::select::not_enumerated;
+use super::{Instance, InstanceModel};
+
+/// The values of `--reduction`.
+pub(in crate::rewriting) const REDUCTIONS: &[Choice] = &[
+    Choice { name: "none", help: "visit every reachable state" },
+    Choice { name: "stubborn", help: "partial-order reduction by stubborn sets; preserves deadlocks only" },
+    Choice { name: "symmetry", help: "identify states that differ by a permutation of symmetric components" },
+    Choice { name: "all", help: "every reduction that is sound for the properties" },
+];
+
+/// Reports the state space of each selected instance, until one is incomplete.
+pub(super) fn explore(
+    model: &InstanceModel,
+    options: &Options<'_>,
+    budget: &Budget,
+    each: &mut dyn FnMut(StateSpace),
+) {
+    let (core, system) = (&model.core, &model.core.system);
+    let mut instances = model.selected.all(system, Signature::default());
+    loop {
+        let start = Instant::now();
+        let instance = match instances.next(budget) {
+            Ok(Some(instance)) => instance,
+            Ok(None) => return,
+            Err(limit) => {
+                withdraw(options, &limit, budget);
+                let extent = Extent::Sizes { min_size: instances.size, max_size: instances.size };
+                return each(StateSpace {
+                    scope: Scope::new(extent, &core.settings),
+                    states: "0".to_owned(),
+                    transitions: None,
+                    deadlocks: None,
+                    depth: None,
+                    incomplete: Some(limit),
+                    details: Vec::new(),
+                    elapsed: start.elapsed(),
+                });
+            }
+        };
+        budget.progress.enter(Phase::Exploring);
+        let (job, search) = (job(options, &instance), search_options(options));
+        let found = explore_net_on(job, system, &instance.net, &[], reduction(options), &search, budget);
+        each(StateSpace {
+            scope: instance.scope(core),
+            states: found.states.to_string(),
+            transitions: Some(found.transitions.to_string()),
+            deadlocks: Some(found.dead.saturating_sub(found.terminated).to_string()),
+            depth: Some(found.depth),
+            incomplete: limit(found.end, search.max_states),
+            details: details(&instance.net, &found),
+            elapsed: start.elapsed(),
+        });
+        if found.end != End::Exhausted {
+            return;
+        }
+    }
+}
+
+fn details(net: &Net, found: &NetExploration) -> Vec<Detail> {
+    let mut details = Vec::new();
+    if found.terminated > 0 {
+        let text = found.terminated.to_string();
+        details.push(Detail::new("terminated-states", text).with_value(found.terminated));
+    }
+    if found.reduction.stubborn {
+        details.push(
+            Detail::new("stubborn-sets", "all deadlocks are counted, but not all states").with_value(true),
+        );
+    }
+    if found.reduction.symmetry {
+        let names = |group: &Vec<_>| group.iter().map(|&id| net.components()[id].name.clone()).collect_vec();
+        let families = found.families.iter().map(|family| family.groups.iter().map(names).collect_vec());
+        details.push(
+            Detail::new("symmetry", "symmetric states are counted once").with_value(families.collect_vec()),
+        );
+    }
+    let bytes = found.peak_bytes as f64 / found.states.max(1) as f64;
+    details.push(Detail::verbose("bits-per-state", found.bits.to_string()).with_value(found.bits));
+    details.push(Detail::verbose("bytes-per-state", format!("{bytes:.1}")).with_value(bytes));
+    details
+}
+
+pub(super) fn search_options(options: &Options<'_>) -> SearchOptions {
+    SearchOptions {
+        threads: options.threads,
+        max_states: options.state_limit(),
+        memory: options.memory.and_then(|bytes| usize::try_from(bytes).ok()),
+        stops_at_goals: false,
+    }
+}
+
+pub(super) fn reduction(options: &Options<'_>) -> Reduction {
+    Reduction {
+        stubborn: matches!(options.reduction, Some("stubborn" | "all")),
+        symmetry: matches!(options.reduction, Some("symmetry" | "all")),
+    }
+}
+
+/// The cluster's job for the searches of one instance.
+pub(super) fn job<'a>(options: &Options<'a>, instance: &Instance) -> Option<Job<'a>> {
+    options.cluster.map(|cluster| Job::of(cluster).part(&instance.tree))
+}
+
+/// Informs the other processes of the cluster that this one will not join their next search.
+pub(super) fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
+    if let (Some(cluster), Some(stop)) = (options.cluster, limit.reason.stop()) {
+        Job::of(cluster).withdraw(stop, budget);
+    }
+}
+
+/// The reason why a search has not visited all states; absent if it has.
+pub(super) fn limit(end: End, max_states: usize) -> Option<Unknown> {
+    match end {
+        End::Exhausted => None,
+        End::Reached | End::Undecided => Some(undecided()),
+        End::StateLimit => Some(Unknown::state_limit(max_states)),
+        End::TooLarge => Some(not_enumerated(NotUnfolded::TooLarge)),
+        End::Stopped(stop) => Some(stop.into()),
+    }
+}
+
+pub(super) fn undecided() -> Unknown {
+    Unknown::new(Reason::Inconclusive, "the error condition is too expensive to evaluate in some states")
+}

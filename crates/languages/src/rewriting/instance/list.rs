@@ -1,0 +1,117 @@
+//! The list of a system's instances, and the description of a single one.
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{Detail, Failure, Instance as Listed, Instances, Selection, SizeCount, Unknown};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::census::{self, census};
+use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::instance::path::Paths;
+use paramcheck_nets::instance::select;
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_text::limits::{Budget, Phase};
+use serde_json::json;
+
+use super::select::{Selected, not_enumerated};
+use super::{Instance, components};
+use crate::rewriting::loaded::Core;
+
+/// Implements [`paramcheck_interface::Family::instances`]. Of a single instance, `limit` bounds each list of parts.
+pub(in crate::rewriting) fn list(
+    core: &Core,
+    which: &Selection,
+    limit: usize,
+    budget: &Budget,
+) -> Result<Instances, Failure> {
+    let system = &core.system;
+    let sizes = match Selected::new(system, which, budget)? {
+        Selected::Sizes(sizes) => sizes,
+        Selected::One(instance) => {
+            let mut listed = entry(system, &instance.tree, &instance.net, None);
+            listed.details.extend(parts(system, &instance, limit, budget));
+            let count = SizeCount { size: listed.size, instances: "1".to_owned(), states: None, nets: None };
+            let incomplete = budget.check().err().map(Unknown::from);
+            return Ok(Instances { counts: vec![count], listed: vec![listed], incomplete });
+        }
+    };
+    let mut listed = Vec::new();
+    let (counts, end) = census(system, &select::Selection::Sizes(sizes), budget, |tree, net, class| {
+        if listed.len() < limit {
+            listed.push(entry(system, tree, net, class));
+        }
+    });
+    Ok(Instances {
+        counts: counts.iter().map(count).collect(),
+        listed,
+        incomplete: end.err().map(not_enumerated),
+    })
+}
+
+fn count(count: &census::SizeCount) -> SizeCount {
+    let nets = (count.nets.start() == count.nets.end()).then(|| count.nets.start().to_string());
+    SizeCount { size: count.size, instances: count.trees.to_string(), states: None, nets }
+}
+
+/// An instance in a list. `class` numbers the nets of one size up to isomorphism.
+fn entry(system: &System, tree: &RewritingTree, net: &Net, class: Option<usize>) -> Listed {
+    let (places, transitions) = (net.place_count(), net.transition_count());
+    let mut text = format!("{}, {}", components(system, net), plural(transitions, "transition"));
+    text.extend(class.map(|class| format!(", isomorphism class {class}")));
+    let value = json!({ "places": places, "transitions": transitions, "class": class });
+    let details = vec![Detail::new("net", text).with_value(value)];
+    Listed { instance: print_term(system, tree), size: net.components().len(), details }
+}
+
+/// The components, transitions and error patterns of an instance, one per line.
+fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) -> Vec<Detail> {
+    budget.progress.enter(Phase::Listing);
+    let net = &instance.net;
+    let name = |id: ComponentId| &net.components()[id].name;
+    let state =
+        |id: ComponentId, state| &system.types[net.components()[id].component_type].states[state].name;
+    let paths = Paths::new(system, &instance.tree);
+    let mut components = net.components().enumerate().map(|(id, component)| {
+        format!("{} starts in {}, at {}", component.name, state(id, component.initial), paths.of(component))
+    });
+    let mut transitions = net.transitions().iter().map(|transition| {
+        let mut moves = transition.moves.iter().map(|taken| {
+            let id = taken.component;
+            format!("{} {} -> {}", name(id), state(id, taken.from), state(id, taken.to))
+        });
+        let (rule, label) = (&system.rules[transition.rule].label, net.step_name(system, transition));
+        format!("{rule}: {label}  ({})", moves.join(", "))
+    });
+    let mut quantified = net.collectives().iter().map(|collective| {
+        let mut participants = collective.participants(system).map(|(quantifier, port, members)| {
+            let quantifier =
+                quantifier.map_or_else(String::new, |quantifier| format!("{} ", quantifier.word()));
+            let members = members.iter().map(|menu| name(menu.component)).join(", ");
+            format!("{quantifier}{}({members})", system.ports[port])
+        });
+        format!("{}: {}", system.rules[collective.rule].label, participants.join(" "))
+    });
+    let mut patterns = net.patterns().iter().map(|pattern| {
+        let mut conditions = pattern.conditions.iter().map(|(id, states)| {
+            format!("{} in {}", name(*id), states.iter().map(|&local| state(*id, local)).join(" or "))
+        });
+        format!("{}: {}", system.pattern_groups[pattern.group], conditions.join(", "))
+    });
+    // In a deep tree, a single path is long enough to need a budget check.
+    let section = |key: &'static str, count: usize, lines: &mut dyn Iterator<Item = String>| {
+        let lines = lines.take(limit).take_while(|_| budget.check().is_ok()).collect_vec();
+        let mut text = count.to_string();
+        text.extend(lines.iter().map(|line| format!("\n  {line}")));
+        text.extend(
+            (count > lines.len()).then(|| format!("\n  … and {} more (--limit)", count - lines.len())),
+        );
+        (count > 0).then(|| Detail::new(key, text).with_value(lines))
+    };
+    let sections = [
+        section("components", net.components().len(), &mut components),
+        section("transitions", net.transitions().len(), &mut transitions),
+        section("quantified-interactions", net.collectives().len(), &mut quantified),
+        section("error-patterns", net.patterns().len(), &mut patterns),
+    ];
+    sections.into_iter().flatten().collect()
+}

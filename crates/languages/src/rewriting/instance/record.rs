@@ -1,0 +1,113 @@
+//! The conversion of an engine's firing sequences and lassos to traces.
+
+use itertools::Itertools;
+use paramcheck_interface::{Bug, End, Extent, Property, Run, Settings, Trace};
+use paramcheck_model::error::ErrorFormula;
+use paramcheck_model::live::{Live, NamedLive};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::explore::fair::Lasso;
+use paramcheck_nets::explore::trace::Trace as FiringSequence;
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_text::limits::Budget;
+
+use super::semantics::Reference;
+use crate::rewriting::pictures::witnesses;
+
+/// An instance whose counterexamples are recorded. They must have passed their recheck.
+#[derive(Clone, Copy)]
+pub(in crate::rewriting) struct Recorder<'a> {
+    pub system: &'a System,
+    pub settings: &'a Settings,
+    pub tree: &'a RewritingTree,
+    pub net: &'a Net,
+}
+
+impl Recorder<'_> {
+    /// The trace of a firing sequence that ends in an error.
+    pub(in crate::rewriting) fn error(
+        self,
+        property: &Property,
+        formula: &ErrorFormula,
+        sequence: &FiringSequence,
+    ) -> Result<Trace, Bug> {
+        let involved =
+            sequence.markings.last().and_then(|last| witnesses(self.system, self.net, formula, last));
+        let witnesses = self.names(involved.into_iter().flatten());
+        Ok(Trace { witnesses, ..self.run(property, sequence, None)? })
+    }
+
+    /// The trace of a counterexample to a liveness property.
+    pub(in crate::rewriting) fn lasso(self, property: &Property, lasso: &Lasso) -> Result<Trace, Bug> {
+        let witnesses = self.names(lasso.component);
+        Ok(Trace { witnesses, ..self.run(property, &lasso.trace, lasso.loop_from)? })
+    }
+
+    /// The trace of a run whose steps after the first `loop_from` repeat forever.
+    pub(super) fn run(
+        self,
+        property: &Property,
+        sequence: &FiringSequence,
+        loop_from: Option<usize>,
+    ) -> Result<Trace, Bug> {
+        let end = match (loop_from, sequence.markings.last().filter(|last| self.net.is_dead(last))) {
+            (Some(from), _) => End::Loop { from },
+            (None, Some(dead)) if self.is_final(dead) => End::Terminated,
+            (None, Some(_)) => End::Deadlock,
+            (None, None) => End::Open,
+        };
+        let run = Run { initial: self.net.initial(), steps: sequence.steps.clone(), end };
+        // This takes linear time, and a limit must not cost a counterexample that has been found.
+        paramcheck_driver::record(
+            &mut Reference::for_recording(self),
+            &run,
+            Some(property),
+            &Budget::unlimited(),
+        )
+        .map_err(|halt| Bug::new(format!("the counterexample to `{}` is no run: {halt}", property.name)))
+    }
+
+    /// Whether every component is in a final state.
+    pub(super) fn is_final(self, marking: &Marking) -> bool {
+        let mut states = self.net.components().iter().zip(marking);
+        states.all(|(component, &state)| self.system.types[component.component_type].states[state].is_final)
+    }
+
+    fn names(self, components: impl IntoIterator<Item = ComponentId>) -> Vec<String> {
+        components.into_iter().map(|id| self.net.components()[id].name.clone()).collect()
+    }
+}
+
+/// A sentence on how a lasso violates its property.
+pub(in crate::rewriting) fn starvation(live: &NamedLive, net: &Net, lasso: &Lasso) -> String {
+    let since = match lasso.waits_from {
+        0 => "from the start".to_owned(),
+        step => format!("after step {step}"),
+    };
+    let end = if lasso.loop_from.is_some() { "" } else { ", and the run can end here" };
+    match (&live.form, lasso.component.map(|id| &net.components()[id].name)) {
+        (Live::Terminates, _) => "the run never ends".to_owned(),
+        (form, Some(name)) if form.is_possibility() => format!("{name} cannot reach the goal {since}"),
+        (form, None) if form.is_possibility() => format!("no component can reach the goal {since}"),
+        (_, Some(name)) => format!("{name} starves {since}{end}"),
+        (_, None) => format!("no component reaches the goal {since}{end}"),
+    }
+}
+
+/// The extent of a result about one instance.
+pub(in crate::rewriting) fn extent(system: &System, tree: &RewritingTree, net: &Net) -> Extent {
+    let (instance, size) = (print_term(system, tree), net.components().len());
+    Extent::Instance { instance, size, components: components(system, net) }
+}
+
+/// The components of an instance by type, as in `3 Phil and 3 Fork`.
+pub(in crate::rewriting) fn components(system: &System, net: &Net) -> String {
+    let types = net.components().iter().map(|component| component.component_type).sorted().dedup_with_count();
+    let counts = types.map(|(count, id)| format!("{count} {}", system.types[id].name)).collect_vec();
+    match counts.split_last() {
+        Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
+        _ => counts.concat(),
+    }
+}

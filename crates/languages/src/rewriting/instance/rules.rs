@@ -1,0 +1,54 @@
+//! The rules of a rewriting system as they are written. A `System` has no positions, so the text is parsed again.
+
+use itertools::Itertools;
+use paramcheck_model::rule::{InteractionId, Rule};
+use paramcheck_model::syntax::ast::{Body, Item};
+use paramcheck_model::syntax::parse;
+use paramcheck_text::index::Idx;
+use paramcheck_text::line;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+/// The rules of a text, by label.
+pub(super) struct WrittenRules<'a> {
+    text: &'a str,
+    rules: FxHashMap<String, WrittenRule>,
+}
+
+struct WrittenRule {
+    head: String,
+    body: Body,
+}
+
+impl<'a> WrittenRules<'a> {
+    pub(super) fn new(text: &'a str) -> Self {
+        let mut counts: FxHashMap<String, usize> = FxHashMap::default();
+        let mut rules = FxHashMap::default();
+        for item in parse(text).model.items {
+            let Item::Rule(rule) = item else { continue };
+            let name = rule.head.text;
+            let head =
+                format!("{name}({})", rule.parameters.iter().map(|parameter| &parameter.text).join(", "));
+            let count = counts.entry(name.clone()).or_default();
+            for body in rule.bodies {
+                *count += 1;
+                rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body });
+            }
+        }
+        WrittenRules { text, rules }
+    }
+
+    /// A rule with its head, and with the line breaks of the source.
+    pub(super) fn text(&self, rule: &Rule) -> Option<String> {
+        let WrittenRule { head, body } = self.rules.get(&rule.label)?;
+        let body = self.text.get(body.span.start..body.span.end)?;
+        Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
+    }
+
+    /// The position of an interaction; that of its rule if links expand to several interactions.
+    pub(super) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
+        let body = &self.rules.get(&rule.label)?.body;
+        let is_plain = body.interactions.len() == rule.interactions.len();
+        Some(if is_plain { body.interactions.get(interaction.index())?.span } else { body.span })
+    }
+}

@@ -1,0 +1,273 @@
+//! The instances that a [`Selection`] denotes.
+
+use std::borrow::Cow;
+use std::ops::RangeInclusive;
+
+use paramcheck_driver::text::{grouped, plural};
+use paramcheck_interface::{Extent, Failure, Reason, Scope, Selection, Unknown};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::enumerate::{
+    NotEven, Trees, most_even, nearest_sizes, smallest_size, trees_within,
+};
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::select::MAX_TRANSITIONS;
+use paramcheck_nets::instance::structure::Signature;
+use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
+use paramcheck_text::limits::Budget;
+
+use super::{Recorder, components, extent};
+use crate::rewriting::loaded::Core;
+
+/// The largest size that can be selected. A larger instance can be selected by its tree.
+pub(super) const MAX_SIZE: usize = 1_000;
+/// The size from which a ring looks like a ring, and a tree like a tree.
+const TYPICAL_SIZE: usize = 5;
+/// The greatest distance at which other sizes are suggested.
+const MAX_DISTANCE: usize = 100;
+
+/// One instance of a system.
+#[derive(Clone, Debug)]
+pub(in crate::rewriting) struct Instance {
+    pub tree: RewritingTree,
+    pub net: Net,
+    /// The state that the user has selected, which need not be reachable.
+    pub marking: Option<Marking>,
+}
+
+impl Instance {
+    /// The selected instance; of several, the most balanced of the largest ones.
+    pub(in crate::rewriting) fn select(
+        system: &System,
+        which: &Selection,
+        budget: &Budget,
+    ) -> Result<Instance, Failure> {
+        Ok(Selected::new(system, which, budget)?.one(system, budget)?.into_owned())
+    }
+
+    pub(super) fn recorder<'a>(&'a self, core: &'a Core) -> Recorder<'a> {
+        Recorder { system: &core.system, settings: &core.settings, tree: &self.tree, net: &self.net }
+    }
+
+    /// The scope of a result about this instance alone.
+    pub(super) fn scope(&self, core: &Core) -> Scope {
+        Scope::new(extent(&core.system, &self.tree, &self.net), &core.settings)
+    }
+
+    fn unfold(system: &System, tree: RewritingTree, budget: &Budget) -> Result<Instance, NotUnfolded> {
+        let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget)?;
+        Ok(Instance { tree, net, marking: None })
+    }
+}
+
+/// A nonempty set of instances.
+#[derive(Clone, Debug)]
+pub(super) enum Selected {
+    One(Box<Instance>),
+    Sizes(RangeInclusive<usize>),
+}
+
+impl Selected {
+    pub(super) fn new(system: &System, which: &Selection, budget: &Budget) -> Result<Selected, Failure> {
+        let tree = match which {
+            Selection::Sizes(sizes) => {
+                largest_size(system, sizes, budget)?;
+                return Ok(Selected::Sizes(sizes.clone()));
+            }
+            Selection::Typical => balanced(system, typical_size(system, budget)?, budget)?,
+            Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,
+            Selection::Tree(term) => parse_term(system, term).map_err(|errors| bad_tree(term, errors))?,
+        };
+        Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
+    }
+
+    /// The most balanced of the largest instances.
+    pub(super) fn one(&self, system: &System, budget: &Budget) -> Result<Cow<'_, Instance>, Failure> {
+        match self {
+            Selected::One(instance) => Ok(Cow::Borrowed(instance)),
+            Selected::Sizes(sizes) => {
+                let tree = balanced(system, largest_size(system, sizes, budget)?, budget)?;
+                Instance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
+            }
+        }
+    }
+
+    /// All instances, the smallest first. Trees that only properties of this `signature` distinguish are included.
+    pub(super) fn all<'a>(&'a self, system: &'a System, signature: Signature) -> Enumeration<'a> {
+        let (single, sizes) = match self {
+            Selected::One(instance) => (Some(&**instance), None),
+            Selected::Sizes(sizes) => (None, Some(sizes.clone())),
+        };
+        Enumeration { system, signature, single, sizes, trees: None, size: 0 }
+    }
+
+    pub(super) fn extent(&self, system: &System) -> Extent {
+        match self {
+            Selected::One(instance) => extent(system, &instance.tree, &instance.net),
+            Selected::Sizes(sizes) => Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end() },
+        }
+    }
+
+    /// A phrase such as `3 Phil and 3 Fork` or `up to 8 components`.
+    pub(super) fn describe(&self, system: &System) -> String {
+        match self {
+            Selected::One(instance) => components(system, &instance.net),
+            Selected::Sizes(sizes) => describe_sizes(sizes),
+        }
+    }
+}
+
+/// The instances of a [`Selected`], unfolded one at a time.
+pub(super) struct Enumeration<'a> {
+    system: &'a System,
+    signature: Signature,
+    single: Option<&'a Instance>,
+    /// The sizes that have not been started.
+    sizes: Option<RangeInclusive<usize>>,
+    trees: Option<Trees<'a>>,
+    /// The current size. All selected instances that are smaller have been returned.
+    pub size: usize,
+}
+
+impl<'a> Enumeration<'a> {
+    pub(super) fn next(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Instance>>, Unknown> {
+        self.advance(budget).map_err(not_enumerated)
+    }
+
+    fn advance(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Instance>>, NotUnfolded> {
+        if let Some(instance) = self.single.take() {
+            self.size = instance.tree.size();
+            return Ok(Some(Cow::Borrowed(instance)));
+        }
+        loop {
+            if let Some(trees) = &mut self.trees
+                && let Some(tree) = trees.next_within(budget)?
+            {
+                return Ok(Some(Cow::Owned(Instance::unfold(self.system, tree, budget)?)));
+            }
+            let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
+            self.size = size;
+            budget.check()?;
+            self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
+        }
+    }
+}
+
+/// The sizes up to `max_size` that have an instance, in ascending order.
+pub(in crate::rewriting) fn sizes(
+    system: &System,
+    max_size: usize,
+    budget: &Budget,
+) -> Result<Vec<usize>, Failure> {
+    let (mut sizes, mut size) = (Vec::new(), 0);
+    while let (_, Some(next)) = nearest_sizes(system, size, max_size.min(MAX_SIZE) - size, budget)? {
+        sizes.push(next);
+        size = next;
+    }
+    Ok(sizes)
+}
+
+fn typical_size(system: &System, budget: &Budget) -> Result<usize, Failure> {
+    let (smaller, larger) = nearest_sizes(system, TYPICAL_SIZE - 1, MAX_DISTANCE, budget)?;
+    match larger {
+        Some(size) => Ok(size),
+        None if smaller.is_some() => largest_size(system, &(1..=TYPICAL_SIZE), budget),
+        None => {
+            let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+            largest_size(system, &(1..=smallest), budget)
+        }
+    }
+}
+
+/// The largest of `sizes` that has an instance.
+fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
+    let last = *sizes.end();
+    if last > MAX_SIZE {
+        let message = format!("sizes above {MAX_SIZE} cannot be selected");
+        return Err(Failure::invalid(message, "select a larger instance with --tree"));
+    }
+    let smaller = nearest_sizes(system, last + 1, last, budget)?.0;
+    if let Some(size) = smaller.filter(|size| sizes.contains(size)) {
+        return Ok(size);
+    }
+    let help = match (smaller, nearest_sizes(system, last, MAX_DISTANCE, budget)?.1) {
+        (Some(smaller), Some(larger)) => format!("the nearest sizes are {smaller} and {larger}"),
+        (Some(smaller), None) => format!("the nearest size is {smaller}"),
+        (None, _) => format!("the smallest instance has {} components", smallest_size(system)),
+    };
+    let message = format!("{} has no instance with {}", system.name(), describe_sizes(sizes));
+    Err(Failure::input(&NO_INSTANCE, message, help))
+}
+
+fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
+    let largest = plural(*sizes.end(), "component");
+    match *sizes.start() {
+        first if first == *sizes.end() => largest,
+        0 | 1 => format!("up to {largest}"),
+        first => format!("{first} to {largest}"),
+    }
+}
+
+/// The most balanced tree of a size, or the first one if finding that is too expensive.
+fn balanced(system: &System, size: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
+    match most_even(system, size, budget) {
+        Ok(Some(tree)) => Ok(tree),
+        Ok(None) | Err(NotEven::TooExpensive) => numbered(system, size, 1, budget),
+        Err(NotEven::Stopped(stop)) => Err(stop.into()),
+    }
+}
+
+/// The tree at position `number`, from 1, in the list of those of one size.
+fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
+    largest_size(system, &(size..=size), budget)?;
+    let mut trees = trees_within(system, size, budget)?;
+    let mut count = 0;
+    while count < number
+        && let Some(tree) = trees.next_within(budget)?
+    {
+        count += 1;
+        if count == number {
+            return Ok(tree);
+        }
+    }
+    let message =
+        format!("{} has no instance number {number} with {}", system.name(), plural(size, "component"));
+    let help = format!("`paramcheck instances FILE --size {size}` lists them, starting at 1");
+    Err(Failure::input(&NO_INSTANCE, message, help))
+}
+
+/// The first error in a term. A failure cannot have labels in that text, so the message quotes the position.
+fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
+    let Some(error) = errors.into_iter().next() else {
+        return Failure::input(&NO_SUCH_TREE, "invalid --tree", "`paramcheck instances` lists trees");
+    };
+    let before = error.labels.first().and_then(|label| term.get(..label.span.start)).unwrap_or_default();
+    let message = format!("--tree, column {}: {}", before.chars().count() + 1, error.message);
+    Diagnostic { message, labels: Vec::new(), ..error }.into()
+}
+
+pub(super) fn too_large(max_transitions: usize) -> Failure {
+    let message = format!("the instance has more than {} transitions", grouped(max_transitions));
+    Failure::input(&NO_INSTANCE, message, "select a smaller instance")
+}
+
+fn not_unfolded(reason: NotUnfolded) -> Failure {
+    match reason {
+        NotUnfolded::TooLarge => too_large(MAX_TRANSITIONS),
+        NotUnfolded::Stopped(stop) => stop.into(),
+    }
+}
+
+pub(super) fn not_enumerated(reason: NotUnfolded) -> Unknown {
+    match reason {
+        NotUnfolded::TooLarge => {
+            let text = format!("an instance has more than {} transitions", grouped(MAX_TRANSITIONS));
+            Unknown::new(Reason::StateLimit, text)
+        }
+        NotUnfolded::Stopped(stop) => stop.into(),
+    }
+}
