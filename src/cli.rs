@@ -1,222 +1,120 @@
-//! The command line: arguments, files, streams, signals, exit codes.
+//! The command line: arguments, files, streams, signals and exit codes, for any set of languages.
 //!
-//! Only this part of the program reads files, writes to standard output and error and ends the process; it
-//! decides nothing about models. A file per command, [`args`] for arguments, [`exit`] for exit codes,
-//! [`supervisor`] for limits and signals.
-//! Compiled into the binary alone.
+//! A command is one file with its arguments in it, and one line in `COMMANDS`. Its options come from the groups in
+//! `options`. It loads models through `model` and reports through a `Session`, which prints text or one JSON
+//! [`Document`](document::Document). The `supervisor` enforces limits and signals for every command.
 
-mod api;
-mod args;
-mod backend;
+mod answers;
 mod bug;
-mod candidate;
 mod certify;
 mod check;
-mod cluster;
 mod command;
 mod completions;
 mod console;
 mod crosscheck;
-mod draw;
+pub mod document;
 mod emit;
-mod emulate;
+mod error;
 mod exit;
-mod explain;
 mod explore;
 mod files;
-mod fmt;
 mod folders;
-mod gallery;
+mod host;
 mod instances;
-mod labs;
-mod list;
-mod live;
-#[cfg(feature = "lsp")]
-mod lsp;
 mod man;
-mod marking;
-mod merge;
 mod model;
-mod new;
-mod order;
+mod options;
 mod outputs;
-mod process;
-mod rcheck;
 mod replay;
-mod report;
-mod rerun;
-mod selected;
-#[cfg(feature = "serve")]
-mod serve;
 mod session;
 mod step;
 mod supervisor;
-mod test;
-mod verify;
-mod why;
+mod trace;
+mod watch;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
 
+use clap::FromArgMatches;
 use clap::error::ErrorKind;
-use clap::{CommandFactory, FromArgMatches};
+use paramcheck_interface::Language;
 
-use paramcheck_text::printable;
+use self::command::{Call, Command};
+use self::console::Console;
+use self::error::Error;
+use self::options::GlobalOptions;
+use self::session::Session;
 
-use args::{Arguments, Command};
-use console::Console;
-use exit::Exit;
+pub use self::command::definition;
+pub use self::exit::Exit;
 
-/// Why a command ended without an exit code of its own.
-#[derive(Debug)]
-enum Failure {
-    /// Standard output does not take more: it is closed (no failure at all), or its disk is full.
-    Output(io::Error),
-    /// The call is wrong in a way that only shows after parsing.
-    Usage(clap::Error),
-}
+/// The languages of a program. The first is the default for a file whose extension no language claims.
+pub type Languages = &'static [&'static dyn Language];
 
-impl Failure {
-    /// A wrong call, reported with the usage of the command that was called.
-    fn misuse(kind: ErrorKind, message: impl std::fmt::Display) -> Self {
-        Failure::Usage(clap::Error::raw(kind, message))
-    }
-}
+/// All commands, in the order of `--help`.
+const COMMANDS: &[Command] = &[
+    check::COMMAND,
+    explore::COMMAND,
+    crosscheck::COMMAND,
+    instances::COMMAND,
+    certify::COMMAND,
+    step::COMMAND,
+    replay::COMMAND,
+    // draw::COMMAND,
+    emit::COMMAND,
+    // fmt, new, test, explain
 
-impl From<io::Error> for Failure {
-    fn from(error: io::Error) -> Self {
-        Failure::Output(error)
-    }
-}
+    completions::COMMAND,
+    // serve, report, api
 
-/// Runs the program with these arguments, the program's name first.
-pub(crate) fn run(arguments: Vec<OsString>) -> Exit {
-    let color = args::color_of(&arguments);
-    let command = Arguments::command().color(color.for_clap());
-    let arguments = order::command_first(arguments, &command);
-    let mut called = None;
-    let parsed = parse(command, arguments).and_then(|matches| {
-        called = matches.subcommand_name().map(str::to_owned);
-        Arguments::from_arg_matches(&matches)
-    });
-    let mut console = Console::new(color);
-    if let Ok(arguments) = &parsed {
-        console.deny(arguments.deny.clone());
-    }
-    let result = parsed.map_err(Failure::Usage).and_then(|arguments| dispatch(arguments, &mut console));
-    let result = result.and_then(|exit| console.flush().map(|()| exit).map_err(Failure::from));
-    let result = result.map(|exit| denied(exit, &mut console));
-    let result = match result {
-        Err(Failure::Usage(error)) => print_usage(error, called.as_deref(), color),
+    man::COMMAND,
+    // lsp
+];
+
+/// Runs the command line. `arguments` starts with the program's name.
+///
+/// Call this once, from `main`: it installs signal handlers, and ends the process if a limit is overrun.
+pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
+    let color = options::color_of(&arguments);
+    let call = Call::new(languages, arguments);
+    let result = match call.parse(color).and_then(|matches| execute(&call, &matches)) {
+        Err(Error::Parser(error)) => print_parser_message(&error),
+        Err(Error::Usage(message)) => {
+            print_parser_message(&call.definition(color).error(ErrorKind::ValueValidation, message))
+        }
         other => other,
     };
-    let exit = finish(result, &mut console);
+    let exit = match result {
+        Ok(exit) => exit,
+        // The reader has seen enough, as `head` does.
+        Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::Success,
+        Err(Error::Output(error)) => {
+            Console::new(color).problem(&format!("cannot write to standard output: {}", files::reason(&error)));
+            Exit::InputError
+        }
+        // The session has reported it.
+        Err(_) => Exit::InputError,
+    };
     supervisor::finished(exit);
     exit
 }
 
-/// Parses the arguments. An error quotes them with their control characters escaped, since they may be file names.
-fn parse(mut command: clap::Command, arguments: Vec<OsString>) -> Result<clap::ArgMatches, clap::Error> {
-    command.try_get_matches_from_mut(&arguments).map_err(|error| {
-        let escaped = arguments.iter().map(|argument| printable::escape(&argument.to_string_lossy()));
-        command.try_get_matches_from(escaped).err().unwrap_or(error)
-    })
+/// Runs a command under the supervisor.
+fn execute(call: &Call, matches: &clap::ArgMatches) -> Result<Exit, Error> {
+    let GlobalOptions { deny, color } = GlobalOptions::from_arg_matches(matches)?;
+    supervisor::start()?;
+    let mut session = Session::new(call.languages, call.command.name, Console::new(color), deny);
+    let result = (call.command.run)(matches, &mut session);
+    session.recover(result)?;
+    session.finish()
 }
 
-/// Runs the command under the supervisor.
-fn dispatch(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let limits = arguments.limits();
-    supervisor::start(limits)?;
-    outputs::check_all(&arguments)?;
-    match arguments.command {
-        None => {
-            let check = &arguments.check;
-            rerun::run(check.watch, &check.files, limits, console, |console| check::run(check, console))
-        }
-        Some(Command::Fmt(fmt)) => {
-            rerun::run(fmt.watch, &fmt.files, limits, console, |console| fmt::run(&fmt, console))
-        }
-        Some(Command::Explain(arguments)) => explain::run(&arguments, console),
-        Some(Command::Why(arguments)) => why::run(&arguments, console),
-        Some(Command::Certify(arguments)) => certify::run(&arguments, console),
-        Some(Command::Replay(arguments)) => replay::run(&arguments, console),
-        Some(Command::Step(arguments)) => step::run(&arguments, console),
-        Some(Command::Draw(arguments)) => draw::run(&arguments, console),
-        Some(Command::Emit(arguments)) => emit::run(&arguments, console),
-        Some(Command::Explore(explore)) => {
-            let file = std::slice::from_ref(&explore.file);
-            rerun::run(explore.watch, file, limits, console, |console| {
-                cluster::Command::Explore(&explore).run(console)
-            })
-        }
-        Some(Command::Instances(arguments)) => instances::run(&arguments, console),
-        Some(Command::Verify(arguments)) => cluster::Command::Verify(&arguments).run(console),
-        Some(Command::Labs(arguments)) => labs::command::run(&arguments, console),
-        Some(Command::Emulate(arguments)) => emulate::run(&arguments, console),
-        Some(Command::Crosscheck(arguments)) => crosscheck::run(&arguments, console),
-        Some(Command::Merge(arguments)) => merge::run(&arguments, console),
-        Some(Command::Test(arguments)) => test::run(&arguments, console),
-        Some(Command::New(arguments)) => new::run(&arguments, console),
-        Some(Command::Completions(arguments)) => completions::run(&arguments, console),
-        #[cfg(feature = "lsp")]
-        Some(Command::Lsp(arguments)) => Ok(lsp::run(&arguments, console)),
-        #[cfg(feature = "lsp")]
-        Some(Command::LspJob(_)) => Ok(lsp::run_job(console)),
-        #[cfg(feature = "serve")]
-        Some(Command::Serve(arguments)) => serve::run(arguments, console),
-        Some(Command::Report(arguments)) => report::run(&arguments, console),
-        Some(Command::Api(arguments)) => Ok(api::run(&arguments)),
-        Some(Command::Man) => man::run(console),
+/// Prints a usage error, or the help or version, which the argument parser also delivers as errors.
+fn print_parser_message(message: &clap::Error) -> Result<Exit, Error> {
+    let printed = message.print().and_then(|()| io::stdout().flush());
+    if message.use_stderr() {
+        return Ok(Exit::InputError);
     }
-}
-
-/// The exit code, where `exit` is that without regard to warnings that the call denies.
-fn denied(exit: Exit, console: &mut Console) -> Exit {
-    if !console.has_denied() {
-        return exit;
-    }
-    match console.denied_count() {
-        // A document has them.
-        0 => {}
-        1 => console.problem("a warning is denied by --deny"),
-        count => console.problem(&format!("{count} warnings are denied by --deny")),
-    }
-    exit.max(Exit::InputError)
-}
-
-/// Prints the message of the argument parser, or ours about a wrong call of the command `called`; `None` is
-/// the main one.
-fn print_usage(error: clap::Error, called: Option<&str>, color: args::Color) -> Result<Exit, Failure> {
-    let mut program = Arguments::command().color(color.for_clap());
-    // So that a command knows what it is called in full.
-    program.build();
-    let error = command::with_meant(error);
-    let error = match called.and_then(|name| program.find_subcommand_mut(name)) {
-        Some(command) => error.format(command),
-        None => error.format(&mut program),
-    };
-    // Help and version come as errors too; those go to standard output.
-    let is_answer = !error.use_stderr();
-    // Else the last line would be written when the program ends, and a failure would not be reported.
-    let printed = error.print().and_then(|()| io::stdout().flush());
-    match printed {
-        Err(error) if is_answer => Err(Failure::Output(error)),
-        _ if is_answer => Ok(Exit::AllProved),
-        _ => Ok(Exit::InputError),
-    }
-}
-
-/// Turns what is left of a command into an exit code.
-fn finish(result: Result<Exit, Failure>, console: &mut Console) -> Exit {
-    match result {
-        Ok(exit) => exit,
-        // Reported before.
-        Err(Failure::Usage(_)) => Exit::InputError,
-        // Whoever reads has seen enough, as `head` does.
-        Err(Failure::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::AllProved,
-        Err(Failure::Output(error)) => {
-            console.problem(&format!("cannot write to standard output: {}", files::reason(&error)));
-            Exit::InputError
-        }
-    }
+    printed?;
+    Ok(Exit::Success)
 }

@@ -1,445 +1,206 @@
-//! The main command: answers every question about every file.
-//!
-//! Lines are printed as soon as an answer is there; a JSON document at the end ([`session`]).
+//! `paramcheck FILE...`, also `paramcheck check`: decides the properties of models.
 
-mod live;
-
-use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::sync::Arc;
 
-use clap::error::ErrorKind;
+use clap::{Args, ValueHint};
+use itertools::Itertools;
+use paramcheck_driver::text;
+use paramcheck_interface::{Advice, Answer, Explanation, Failure, Inclusion, Kind, Options, Verdict};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::{columns, printable};
 
-use paramcheck::report::candidate::CandidateDocument;
-use paramcheck::report::live::Checked;
-use paramcheck::report::text::{self, Detail, Style};
-use paramcheck::report::trace::TraceDocument;
-use paramcheck::report::why::{self, Why};
-use paramcheck::report::{Answer, Question, advice, build};
-use paramcheck_model::error::NamedError;
-use paramcheck_model::statistics::Statistics;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_text::columns;
-use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::advice::advise;
-use paramcheck_verdict::{
-    Decider, EngineChoice, InternalBug, InvariantChoice, MonaSetup, Options, Reason, Status, Verdict,
+use super::answers::Task;
+use super::command::{Command, Run};
+use super::error::Error;
+use super::model::{Input, Subject};
+use super::options::{
+    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, ScopeOptions, SearchOptions, Seed, TraceFile,
 };
-use paramcheck_wsks::mona::{self, MonaFailure};
+use super::outputs::Format;
+use super::session::Session;
+use super::{files, supervisor, trace, watch};
 
-use super::args::{CheckArguments, EngineArgument};
-use super::console::Console;
-use super::exit::Exit;
-use super::session::{self, Files, Session};
-use super::supervisor::{self, Watch};
-use super::why::instance as why_of;
-use super::{Failure, files, list};
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("check", "Decide the properties of models (the default command)");
 
-/// Runs the command.
-pub(super) fn run(arguments: &CheckArguments, console: &mut Console) -> Result<Exit, Failure> {
-    refuse_impossible(arguments)?;
-    if arguments.list {
-        let style = session::Style { command: "list", is_json: arguments.json, is_quiet: arguments.quiet };
-        return list::run(&arguments.files, None, style, console);
-    }
-    let engine = engine(arguments.engine)?;
-    let files = Files {
-        files: &arguments.files,
-        shard: None,
-        style: session::Style {
-            command: if arguments.why.is_some() { "why" } else { "check" },
-            is_json: arguments.json,
-            is_quiet: arguments.quiet,
-        },
-    };
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    session::each_file(&files, console, |session, watch, source| {
-        Call { arguments, engine: &engine, threads, watch, session }.file(source)
-    })
+#[derive(Args)]
+struct Arguments {
+    #[command(flatten)]
+    models: ModelOptions,
+    #[command(flatten)]
+    properties: PropertyOptions,
+    /// List the properties instead of checking them
+    #[arg(long, conflicts_with_all = ["certificate", "trace", "why"], help_heading = options::PROPERTIES)]
+    list: bool,
+    #[command(flatten)]
+    scope: ScopeOptions,
+    #[command(flatten)]
+    engines: EngineOptions,
+    /// Examine N random runs instead of the whole state space
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = options::ENGINE)]
+    simulate: Option<u64>,
+    #[command(flatten)]
+    seed: Seed,
+    #[command(flatten)]
+    limits: Limits,
+    #[command(flatten)]
+    search: SearchOptions,
+    #[command(flatten)]
+    presentation: Presentation,
+    /// Explain proofs for all sizes by their invariants, shown in the instance of --size or --tree
+    #[arg(long, conflicts_with_all = ["quiet", "marking"], help_heading = options::OUTPUT)]
+    why: bool,
+    #[command(flatten)]
+    full: Full,
+    #[command(flatten)]
+    trace: TraceFile,
+    /// Write the certificate of the proof to this file (for one model and one property)
+    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = options::OUTPUT)]
+    certificate: Option<PathBuf>,
+    /// Check again whenever a file changes, until Ctrl-C
+    #[arg(long, help_heading = options::OUTPUT)]
+    watch: bool,
 }
 
-/// Refuses what the argument parser can't see.
-fn refuse_impossible(arguments: &CheckArguments) -> Result<(), Failure> {
-    let usage = |kind, message: &str| Err(Failure::misuse(kind, message));
-    let is_one_question =
-        arguments.files.len() == 1 && arguments.errors.len() + arguments.live.lives.len() == 1;
-    let outputs = [
-        ("--certificate", "proof", &arguments.certificate),
-        ("--trace", "trace", &arguments.trace),
-        ("--candidate", "candidate", &arguments.candidate),
-    ];
-    for (option, evidence, output) in outputs {
-        let Some(output) = output else { continue };
-        if !is_one_question {
-            let message = format!(
-                "{option} writes the {evidence} of one question: give one FILE and one --error or --live"
-            );
-            return usage(ErrorKind::ArgumentConflict, &message);
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        if !self.watch {
+            return self.run_once(session);
         }
-        if files::is_stdin(output) {
-            let message =
-                format!("{option} writes a file: give its name, or `./-` for one that is called so");
-            return usage(ErrorKind::ValueValidation, &message);
-        }
-    }
-    refuse_engine(arguments.engine, arguments.invariants.as_ref())?;
-    if arguments.certificate.is_some() && arguments.engine == EngineArgument::Mona {
-        return usage(
-            ErrorKind::ArgumentConflict,
-            "--certificate: MONA gives none; use `--engine direct` or `--engine both`",
-        );
-    }
-    Ok(())
-}
-
-/// Refuses an engine that this program does not have, or that does not know what it is to use.
-pub(super) fn refuse_engine(
-    engine: EngineArgument,
-    invariants: Option<&InvariantChoice>,
-) -> Result<(), Failure> {
-    if engine != EngineArgument::Direct && !mona::IS_BUILT {
-        let message = format!("--engine: {}", mona::MonaFailure::NotBuilt);
-        return Err(Failure::misuse(ErrorKind::InvalidValue, message));
-    }
-    if engine == EngineArgument::Mona && invariants.is_some_and(|choice| choice.exclusive) {
-        let message = "--invariants: `pairs` has no formula; use `--engine direct` or `--engine both`";
-        return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
-    }
-    Ok(())
-}
-
-/// The engine wanted. MONA runs in a process of this same program.
-pub(super) fn engine(wanted: EngineArgument) -> Result<EngineChoice, Failure> {
-    let setup = || {
-        let memory = supervisor::memory_limit();
-        let program = std::env::current_exe()?;
-        Ok::<_, std::io::Error>(MonaSetup { worker: mona::Worker { program }, memory })
-    };
-    let not_found = |error: std::io::Error| {
-        let message = format!("--engine: this program can't find itself to run MONA: {error}");
-        Failure::misuse(ErrorKind::Io, message)
-    };
-    Ok(match wanted {
-        EngineArgument::Direct => EngineChoice::Direct,
-        EngineArgument::Mona => EngineChoice::Mona(setup().map_err(not_found)?),
-        EngineArgument::Both => EngineChoice::Both(setup().map_err(not_found)?),
-    })
-}
-
-/// How long what a search found may be looked through once the call must end.
-const MOST_EVIDENCE: Duration = Duration::from_millis(500);
-
-/// A call in progress.
-struct Call<'a, 'c> {
-    arguments: &'a CheckArguments,
-    engine: &'a EngineChoice,
-    threads: usize,
-    watch: &'a Watch,
-    session: &'a mut Session<'c, (), Checked>,
-}
-
-/// What the questions about one file have in common.
-struct Subject<'a> {
-    system: &'a System,
-    decider: Decider<'a>,
-    source: &'a SourceFile,
-    style: &'a Style,
-    /// The instance that proofs are spelled out in, if one was chosen.
-    shown: Option<&'a RewritingTree>,
-}
-
-/// What was found out about a question.
-type Found = Result<Verdict, InternalBug>;
-
-/// Whether there is no more to be done about a question than to report the answer.
-fn is_settled(verdict: &Found) -> bool {
-    !matches!(verdict.as_ref().map(|verdict| &verdict.status), Ok(Status::Unknown(_)))
-}
-
-/// Whether time ended the search for an answer.
-fn has_run_out(verdict: &Found) -> bool {
-    let stopped = |reason: &Reason| match reason {
-        Reason::Stopped(stop) => *stop == Stop::Time,
-        Reason::MonaFailed { what, .. } => *what == MonaFailure::Time,
-        _ => false,
-    };
-    match verdict.as_ref().map(|verdict| &verdict.status) {
-        Ok(Status::Unknown(unknown)) => stopped(&unknown.reason),
-        _ => false,
+        let paths = self.models.inputs(session.languages)?.into_iter().map(|input| input.path).dedup();
+        watch::run(&paths.collect_vec(), session, &|session| self.run_once(session))
     }
 }
 
-impl Call<'_, '_> {
-    /// Answers all questions about one file.
-    fn file(&mut self, source: &SourceFile) -> Result<(), Failure> {
-        let Some(system) = self.session.system(source) else { return Ok(()) };
-        let statistics = Statistics::of(&system);
-        let (questions, lives) =
-            self.session.all_questions(&system, &self.arguments.errors, &self.arguments.live.lives);
-        self.session.announce_all(&questions, &lives);
-        let names = questions.iter().map(|error| &error.name).chain(lives.iter().map(|live| &live.name));
-        let style = Style {
-            color: self.session.console.output_color(),
-            detail: self.arguments.detail(),
-            full: self.arguments.full,
-            name_width: columns::width(names.map(String::as_str), columns::NAMES),
-        };
-        if questions.len() + lives.len() > 0 && style.detail > Detail::Quiet {
-            self.session.lines(&text::header(&source.name, system.name(), &statistics, &style))?;
-        }
-        let wanted = self.arguments.why.as_ref().map(|wanted| {
-            self.watch.run(&source.name, |budget| why_of(&system, wanted, &budget, self.session))
-        });
-        let Ok(shown) = wanted.unwrap_or(Ok(None)) else { return Ok(()) };
-        let subject = Subject {
-            system: &system,
-            decider: Decider::new(&system),
-            source,
-            style: &style,
-            shown: shown.as_ref(),
-        };
-        let later_files = self.arguments.files.len().saturating_sub(self.session.file_count());
-        self.errors(&subject, &questions, lives.len() + later_files)?;
-        self.lives(&subject, &lives, later_files)
-    }
-
-    /// Answers the questions about errors, and keeps time for so many `later` questions and files.
-    fn errors(
-        &mut self,
-        subject: &Subject<'_>,
-        questions: &[NamedError],
-        later: usize,
-    ) -> Result<(), Failure> {
-        // Each question may take its share of the time; one that ran out of it is tried again when the others had
-        // theirs. What would help with open ones is looked for at the end. Answers are printed in the order of the
-        // questions, each as soon as those before it are there.
-        let mut verdicts: VecDeque<Found> = VecDeque::new();
-        let mut printed = 0;
-        for (position, error) in questions.iter().enumerate() {
-            let open = questions.len() - position + later;
-            let verdict = self.decide(subject, error, self.watch.share(open));
-            verdicts.push_back(verdict);
-            while verdicts.front().is_some_and(is_settled) {
-                let Some(verdict) = verdicts.pop_front() else { break };
-                let share = if open > 1 { self.watch.share(open) } else { None };
-                self.report(subject, &questions[printed], verdict, share)?;
-                printed += 1;
+impl Arguments {
+    fn run_once(&self, session: &mut Session) -> Result<(), Error> {
+        supervisor::enforce(self.limits)?;
+        session.present(self.presentation);
+        let inputs = self.models.inputs(session.languages)?;
+        for (option, path) in [("--trace", &self.trace.trace), ("--certificate", &self.certificate)] {
+            if path.as_deref().is_some_and(files::is_stdin) {
+                return Err(Error::usage(format!("{option} writes a file: give its name")));
             }
+            Format::JSON.check_option(option, path.as_deref(), session.languages)?;
         }
-        let mut open = verdicts.iter().filter(|verdict| has_run_out(verdict)).count() + later;
-        for (verdict, error) in verdicts.iter_mut().zip(&questions[printed..]) {
-            if questions.len() + later <= 1 || !has_run_out(verdict) {
-                continue;
-            }
-            let spent = verdict.as_ref().map_or(Duration::ZERO, |verdict| verdict.elapsed);
-            // In less time it would come no further than before.
-            if let Some(share) = self.watch.share(open).filter(|share| *share > spent) {
-                let again = self.decide(subject, error, Some(share));
-                if !has_run_out(&again) {
-                    *verdict = again;
-                }
-            }
-            open -= 1;
+        let PropertyOptions { properties, errors } = &self.properties;
+        if self.certificate.is_some() && (inputs.len() != 1 || properties.len() + errors.len() != 1) {
+            return Err(Error::usage("--certificate writes one proof: give one model, and one --property or --error"));
         }
-        let mut open = verdicts.iter().filter(|verdict| !is_settled(verdict)).count() + later;
-        for (verdict, error) in verdicts.into_iter().zip(&questions[printed..]) {
-            let share = if open > 1 { self.watch.share(open) } else { None };
-            open -= usize::from(!is_settled(&verdict));
-            self.report(subject, error, verdict, share)?;
+        let mut trace_path = self.trace.trace.as_deref();
+        session.each_input(&inputs, &mut |session, input| self.check(session, input, &mut trace_path))?;
+        if let Some(path) = trace_path {
+            session.note(&format!("no trace written to {}: no violation was found", files::name(path)));
         }
         Ok(())
     }
 
-    /// Answers one question, in at most `share`.
-    fn decide(&self, subject: &Subject<'_>, error: &NamedError, share: Option<Duration>) -> Found {
-        let title = format!("{}: {}", subject.source.name, error.name);
-        self.watch.run(&title, |budget| {
-            let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            let options = self.options(budget);
-            let found = subject.decider.decide(error, &options);
-            found.inspect(|verdict| verdict.status.record(&error.name, &options.budget))
-        })
-    }
-
-    /// How a question is answered, within `budget`.
-    fn options(&self, budget: Budget) -> Options {
-        let mut options = Options {
-            engine: self.engine.clone(),
-            max_states: self.arguments.max_states,
-            max_size: self.arguments.max_size,
-            sweep_states: self.arguments.budget,
-            threads: self.threads,
-            budget: Budget { most_evidence: Some(MOST_EVIDENCE), ..budget },
-            ..Options::default()
-        };
-        if let Some(choice) = &self.arguments.invariants {
-            options.invariants = choice.clone();
+    /// Checks one model. `trace_path` is taken by the first violation.
+    fn check(&self, session: &mut Session, input: &Input, trace_path: &mut Option<&Path>) -> Result<(), Error> {
+        let mut subject = Subject::load(session, input)?;
+        if self.why {
+            subject.family("--why")?;
+        } else {
+            subject.narrow(&self.scope)?;
         }
-        options
-    }
-
-    /// The limits of the call that are not the usual ones, as options.
-    fn given_limits(&self) -> String {
-        let CheckArguments { max_states, max_size, budget, .. } = *self.arguments;
-        let states = (max_states != Options::default().max_states).then_some(("max-states", max_states));
-        let others = [max_size.map(|size| ("max-size", size)), budget.map(|states| ("budget", states))];
-        let given = states.into_iter().chain(others.into_iter().flatten());
-        given.map(|(name, value)| format!(" --{name} {value}")).collect()
-    }
-
-    /// Adds to the report of a question that is open, or violated, what can be done about it, found in at most
-    /// `share`.
-    fn advise(
-        &self,
-        subject: &Subject<'_>,
-        verdict: &Verdict,
-        question: &mut Question,
-        share: Option<Duration>,
-    ) {
-        if self.arguments.quiet && !self.arguments.json {
-            return;
+        let properties = subject.select(session, &self.properties)?;
+        if self.list {
+            return list(session, &subject);
         }
-        let Subject { system, source, .. } = *subject;
-        let written = |path: &Option<PathBuf>| path.as_deref().map(files::name);
-        let (candidate, trace) = (written(&self.arguments.candidate), written(&self.arguments.trace));
-        let options = self.given_limits();
-        let call = advice::Call {
-            file: self.file_word(source),
-            candidate: candidate.as_deref(),
-            trace: trace.as_deref(),
-            options: &options,
+        if self.certificate.is_some() && subject.model.family().is_none() {
+            let help = "check a parameterized model, without --size, --max-size or --tree";
+            return Err(Failure::unsupported("only a proof for all sizes has a certificate", help).into());
+        }
+        session.header(&subject)?;
+        if properties.is_empty() {
+            session.note("the model declares no property; select one with --property, or try --error deadlock");
+        }
+        let options = Options { simulate: self.simulate, seed: self.seed.seed, ..self.search.options(Some(&self.engines)) };
+        let task = Task {
+            subject: &subject,
+            properties: &properties,
+            engines: &self.engines.engine,
+            options,
+            with_advice: !self.presentation.quiet || self.presentation.json,
+            // Each later model counts as one property.
+            share: properties.len() as f64 / (properties.len() + session.later_inputs()).max(1) as f64,
         };
-        let unknown = match &verdict.status {
-            Status::Unknown(unknown) => unknown,
-            Status::Violated(_) => return advice::violated::add(question, system, &call),
-            Status::Proved(_) => return,
-        };
-        let title = format!("{}: {}, what would help", source.name, question.error);
-        let found = self.watch.run(&title, |budget| {
-            let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            advise(system, &verdict.error, unknown, &self.options(budget))
-        });
-        advice::add(question, system, unknown, &found, &call);
-    }
-
-    /// Reports an answer, or a bug; what is said beside it (why it is proved, what would help) is
-    /// found in at most `share`.
-    fn report(
-        &mut self,
-        subject: &Subject<'_>,
-        error: &NamedError,
-        verdict: Found,
-        share: Option<Duration>,
-    ) -> Result<(), Failure> {
-        let Subject { system, source, style, .. } = *subject;
-        let verdict = match verdict {
-            Ok(verdict) => verdict,
-            Err(bug) => {
-                self.session.bug((system, source), error, &bug, "");
-                return Ok(());
+        task.run(session, &mut |session, mut answer, budget| {
+            session.raise(answer.verdict().into());
+            answer.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
+            let written = self.write_certificate(session, &subject, &answer);
+            session.recover(written)?;
+            if answer.verdict() == Verdict::Violated && let Some(path) = trace_path.take() {
+                let written = write_trace(path, &mut answer);
+                session.recover(written)?;
             }
-        };
-        let mut question = build::question(system, &verdict);
-        if style.detail < Detail::Verbose {
-            // Long lists: with `--verbose` only.
-            let formulas = question.engines.iter_mut().flat_map(|engine| &mut engine.formulas);
-            formulas.for_each(|formula| formula.automata.clear());
-        }
-        if style.detail >= Detail::Verbose {
-            question.why = self.why(subject, &verdict, share);
-        }
-        self.write_certificate(&verdict, &mut question);
-        self.write_trace(system, &question);
-        self.write_candidate(system, &question);
-        self.advise(subject, &verdict, &mut question, share);
-        self.raise(question.verdict);
-        let text = text::question(&question, &self.prefix(subject), style);
-        self.session.report(&error.name, &text, Checked::Error(Box::new(question)))
-    }
-
-    /// Lets the exit code tell of an answer.
-    fn raise(&mut self, answer: Answer) {
-        self.session.raise(match answer {
-            Answer::Proved => Exit::AllProved,
-            Answer::Violated => Exit::Violated,
-            Answer::Unknown => Exit::Unknown,
-        });
-    }
-
-    /// What stands before a verdict.
-    fn prefix(&self, Subject { source, style, .. }: &Subject<'_>) -> String {
-        let is_alone = self.arguments.files.len() == 1;
-        match style.detail {
-            Detail::Quiet if is_alone => String::new(),
-            Detail::Quiet => format!("{}: ", source.name),
-            _ => "  ".to_owned(),
-        }
-    }
-
-    /// The model as a word of a command.
-    fn file_word<'s>(&self, source: &'s SourceFile) -> &'s str {
-        if self.arguments.files.iter().all(|file| files::is_stdin(file)) { "-" } else { &source.name }
-    }
-
-    /// Why it is proved, if it is.
-    fn why(&self, subject: &Subject<'_>, verdict: &Verdict, share: Option<Duration>) -> Option<Why> {
-        let title = format!("{}: {}", subject.source.name, verdict.error.name);
-        self.watch.run(&title, |budget| {
-            let budget = share.map_or_else(|| budget.clone(), |share| budget.within(share));
-            let is_free = self.arguments.invariants.is_none();
-            why::of(subject.system, verdict, subject.shown, is_free, &budget).map(Why::from)
+            let explanation = self.explain(session, &subject, &answer, budget)?;
+            let mut lines = text::answer(&answer, &session.style(self.full.full), &|command| input.spell(command));
+            lines.extend(explanation.as_ref().map(text::explanation));
+            session.report(&lines, answer, explanation)
         })
     }
 
-    /// Writes the certificate, if one is wanted and there is one.
-    fn write_certificate(&mut self, verdict: &Verdict, question: &mut Question) {
-        let Some(path) = &self.arguments.certificate else { return };
-        let (certificate, why) = match &verdict.status {
-            Status::Proved(proved) => (proved.certificate.as_ref(), "only MONA proved the error"),
-            Status::Violated(_) | Status::Unknown(_) => (None, "the error is not proved"),
-        };
-        let text = certificate.map(|certificate| Ok(serde_json::to_string_pretty(certificate)? + "\n"));
-        question.certificate = self.write("certificate", path, text, why);
-    }
-
-    /// Writes the trace, if one is wanted and there is one.
-    fn write_trace(&mut self, system: &System, question: &Question) {
-        let Some(path) = &self.arguments.trace else { return };
-        let document = TraceDocument::of(system.name(), question).map(|document| document.to_text());
-        self.write("trace", path, document, "the error is not violated");
-    }
-
-    /// Writes the candidate, if one is wanted and there is one.
-    fn write_candidate(&mut self, system: &System, question: &Question) {
-        let Some(path) = &self.arguments.candidate else { return };
-        let document = CandidateDocument::of(system.name(), question).map(|document| document.to_text());
-        let why = match question.verdict {
-            Answer::Unknown => "the answer is unknown without one",
-            Answer::Proved | Answer::Violated => "the answer is not unknown",
-        };
-        self.write("candidate", path, document, why);
-    }
-
-    /// Writes the text of a document to a file, or a note why there is none; the name of what was written.
-    fn write(
-        &mut self,
-        what: &str,
-        path: &Path,
-        text: Option<serde_json::Result<String>>,
-        why: &str,
-    ) -> Option<String> {
-        let name = files::name(path);
-        let Some(text) = text else {
-            self.session.console.note(&format!("no {what} written to {name}: {why}"));
-            return None;
-        };
-        let written = text.map_err(std::io::Error::from).and_then(|text| files::replace(path, &text));
-        if let Err(error) = written {
-            self.session.diagnostic(&files::unwritable(&format!("the {what} to `{name}`"), &error), None);
-            return None;
+    fn explain(&self, session: &mut Session, subject: &Subject, answer: &Answer, budget: &Budget) -> Result<Option<Explanation>, Error> {
+        if !self.why || answer.verdict() == Verdict::Violated {
+            return Ok(None);
         }
-        Some(name)
+        let shown = self.scope.selection()?.unwrap_or_default();
+        match subject.family("--why")?.explain(answer, &shown, false, budget) {
+            Ok(explanation) => Ok(Some(explanation)),
+            // The verdict stands without its explanation.
+            Err(Failure::Stopped(stop)) => Ok(Some(Explanation { remarks: vec![format!("no explanation: {stop}")], ..Explanation::default() })),
+            Err(failure) => session.recover(Err(failure.into())).map(|()| None),
+        }
     }
+
+    fn write_certificate(&self, session: &Session, subject: &Subject, answer: &Answer) -> Result<(), Error> {
+        let Some(path) = &self.certificate else { return Ok(()) };
+        let name = files::name(path);
+        let Some(text) = subject.family("--certificate")?.certificate(answer) else {
+            if answer.verdict() == Verdict::Proved {
+                let message = format!("no certificate written to {name}: this engine gives none");
+                return Err(Failure::unsupported(message, "use the default engine").into());
+            }
+            session.note(&format!("no certificate written to {name}: the property is not proved"));
+            return Ok(());
+        };
+        files::replace(path, &text).map_err(|error| files::unwritable(&format!("the certificate to `{name}`"), &error).into())
+    }
+}
+
+/// Writes the counterexample, and makes stepping through it the first suggestion.
+fn write_trace(path: &Path, answer: &mut Arc<Answer>) -> Result<(), Error> {
+    answer.trace().map(|found| trace::write(path, found)).transpose()?;
+    let option = match path.to_string_lossy() {
+        name if name.starts_with('-') => format!("./{name}"),
+        name => name.into_owned(),
+    };
+    let text = format!("the trace was written to {}; to step through it:", files::name(path));
+    Arc::make_mut(answer).advice.insert(0, Advice { text, command: vec!["step".into(), "--trace".into(), option] });
+    Ok(())
+}
+
+fn list(session: &Session, subject: &Subject) -> Result<(), Error> {
+    let properties = subject.model.properties();
+    session.describe(|file| file.properties = Some(properties.to_vec()));
+    session.header(subject)?;
+    let width = columns::width(properties.iter().map(|property| property.name.as_str()), columns::NAMES);
+    for property in properties {
+        let kind = match property.kind {
+            Kind::Error => "error",
+            Kind::Invariant => "invariant",
+            Kind::Liveness => "liveness",
+            Kind::Ltl => "ltl",
+        };
+        let note = match property.inclusion {
+            Inclusion::Default => "",
+            Inclusion::OnRequest => "  (only on request)",
+            Inclusion::IfViolated => "  (reported if violated)",
+        };
+        let line = format!("{:width$}  {kind:9}  {}{note}", property.name, property.formula);
+        session.print_result(&(printable::escape(&line) + "\n"))?;
+    }
+    Ok(())
 }

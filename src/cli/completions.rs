@@ -1,17 +1,26 @@
-//! `paramcheck completions`: a script that teaches a shell our options.
+//! `paramcheck completions`: a completion script for a shell.
 
-use clap::CommandFactory;
+use clap::Args;
 
-use super::Failure;
-use super::args::{Arguments, CompletionsArguments};
-use super::console::Console;
-use super::exit::Exit;
+use super::command::{self, Command, Run};
+use super::error::Error;
+use super::session::Session;
 
-/// Runs the command.
-pub(super) fn run(arguments: &CompletionsArguments, console: &mut Console) -> Result<Exit, Failure> {
-    let mut script = Vec::new();
-    // Into memory first: the generator panics where a stream is closed.
-    clap_complete::generate(arguments.shell, &mut Arguments::command(), "paramcheck", &mut script);
-    console.print(&String::from_utf8_lossy(&script))?;
-    Ok(Exit::AllProved)
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("completions", "Print a completion script for a shell").hidden();
+
+#[derive(Args)]
+struct Arguments {
+    /// The shell
+    #[arg(value_name = "SHELL", ignore_case = true)]
+    shell: clap_complete::Shell,
+}
+
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        // The generator panics if its stream is closed, so it writes to memory.
+        let mut script = Vec::new();
+        clap_complete::generate(self.shell, &mut command::definition(session.languages), "paramcheck", &mut script);
+        session.print(&String::from_utf8_lossy(&script))
+    }
 }

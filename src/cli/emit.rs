@@ -1,96 +1,120 @@
-//! `paramcheck emit`: a question, or an instance, in the language of another program, or for people.
-//!
-//! Text about one question (an error and invariants) comes from `paramcheck_wsks`, text about one instance
-//! from `paramcheck_emulation::emit`; here is what belongs to which, and where it goes.
+//! `paramcheck emit`: writes a model, a property or a trace for another program.
 
-use clap::error::ErrorKind;
+use clap::Args;
+use itertools::Itertools;
+use paramcheck_driver::{self as driver, Plan};
+use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_text::nearest::nearest;
 
-use paramcheck::report::written::Written;
-use paramcheck_model::system::System;
-use paramcheck_text::source::SourceFile;
+use super::command::{Command, Run};
+use super::error::Error;
+use super::instances::table;
+use super::model::{Input, Subject};
+use super::options::{
+    Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, ScopeOptions, SearchOptions, TraceFile,
+};
+use super::outputs::{self, Format};
+use super::session::Session;
+use super::supervisor;
+use super::trace::Traced;
 
-use super::args::EmitArguments;
-use super::console::Console;
-use super::exit::Exit;
-use super::rcheck::is_rcheck;
-use super::session::{Session, Style};
-use super::{Failure, process};
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("emit", "Write a model, a property or a trace for another program");
 
-mod instance;
-mod question;
-mod rcheck;
+#[derive(Args)]
+#[command(after_help = "Without --as, the formats of the model's language are listed. --engine names the verifier \
+that will read the output.
 
-/// What is to be written, and of what.
-struct Subject<'a> {
-    arguments: &'a EmitArguments,
-    source: &'a SourceFile,
-    system: &'a System,
+Examples:
+  paramcheck emit ring.rs
+  paramcheck emit ring.rs --as promela --size 4 -o ring.pml")]
+struct Arguments {
+    #[command(flatten)]
+    model: ModelOptions,
+    #[command(flatten)]
+    properties: PropertyOptions,
+    #[command(flatten)]
+    scope: ScopeOptions,
+    #[command(flatten)]
+    engines: EngineOptions,
+    #[command(flatten)]
+    limits: Limits,
+    #[command(flatten)]
+    search: SearchOptions,
+    #[command(flatten)]
+    destination: Destination,
+    #[command(flatten)]
+    trace: TraceFile,
 }
 
-/// Runs the command.
-pub(super) fn run(arguments: &EmitArguments, console: &mut Console) -> Result<Exit, Failure> {
-    // Nothing is kept that is found before the end: Ctrl-C ends it at once, with its exit code.
-    super::rcheck::check_option(arguments.as_rcheck, &arguments.file)?;
-    let is_rcheck = is_rcheck(&arguments.file);
-    if let Some(message) = rcheck::misfit(arguments).filter(|_| is_rcheck) {
-        return Err(Failure::misuse(ErrorKind::ArgumentConflict, message));
-    }
-    // For another kind of file that is the message, not what else the call lacks.
-    if process::language_of(&arguments.file).is_none() && !is_rcheck {
-        refuse(arguments)?;
-    }
-    let style = Style { command: "emit", is_json: arguments.json, is_quiet: false };
-    let mut session: Session<'_, (), Written> = Session::about(&arguments.file, style, console);
-    let text = if is_rcheck {
-        rcheck::text(arguments, &mut session)
-    } else {
-        let instead = process::Instead::Emit(arguments.format);
-        session.model(&arguments.file, instead).and_then(|(source, system)| {
-            let subject = Subject { arguments, source: &source, system: &system };
-            if arguments.format.is_of_instance() {
-                instance::text(&subject, session.console)
-            } else {
-                question::text(&subject, session.console)
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        supervisor::enforce(self.limits)?;
+        let input = self.model.single(session)?;
+        let Destination { format, output } = &self.destination;
+        let format = match (format, output) {
+            (Some(name), _) => find(session, &input, name)?,
+            (None, Some(_)) => return Err(Error::usage("give --as FORMAT; `paramcheck emit FILE` lists the formats")),
+            (None, None) => {
+                let rows = input.language.info().formats.iter().map(|format| vec![format.name.into(), format.help.into()]);
+                return session.print(&format!("formats for --as:\n{}", table(&rows.collect_vec(), 0)));
             }
-        })
-    };
-    match text {
-        Some(text) => {
-            let format = arguments.format.name();
-            session.deliver(arguments.output.as_deref(), format, text, |written| written)?;
-        }
-        None => session.raise(Exit::InputError),
+        };
+        self.trace.trace.iter().for_each(|path| outputs::protect(path));
+        let Output { name, extensions, needs, .. } = *format;
+        Format { name, extensions }.check_option("--output", output.as_deref(), session.languages)?;
+        let engine = self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
+        let (mut properties, mut trace) = (Vec::new(), None);
+        let subject = match (&self.trace.trace, needs) {
+            (Some(path), Needs::Trace) => {
+                let traced = Traced::replayed(session, &input, path, &self.properties, &self.scope)?;
+                trace = Some(traced.trace);
+                traced.subject
+            }
+            (None, Needs::Trace) => return Err(Error::usage(format!("`--as {name}` writes a trace: give --trace"))),
+            (Some(_), _) => return Err(Error::usage(format!("`--as {name}` writes no trace: leave out --trace"))),
+            (None, _) => {
+                let mut subject = Subject::load(session, &input)?;
+                subject.narrow(&self.scope)?;
+                if self.properties.is_given() {
+                    properties = subject.select(session, &self.properties)?;
+                }
+                subject
+            }
+        };
+        let options = self.search.options(Some(&self.engines));
+        driver::validate(session.languages, subject.info, &options)?;
+        let budget = supervisor::budget();
+        let answer = match (needs, &properties[..]) {
+            (Needs::Answer, [_]) => driver::check_all(&*subject.model, &properties, &Plan::default(), &options, &budget)?.into_iter().next().transpose()?,
+            (Needs::Answer, _) => return Err(Error::usage(format!("`--as {name}` needs one --property"))),
+            _ => None,
+        };
+        let about = About {
+            properties: &properties,
+            trace: trace.as_ref(),
+            answer: answer.as_ref(),
+            engine: engine.map(String::as_str),
+            options,
+            ..About::default()
+        };
+        outputs::deliver(session, output.as_deref(), &subject.model.emit(name, &about, &budget)?)
     }
-    session.finish()
 }
 
-/// Refuses options that the format has no use for, and calls that lack some.
-fn refuse(arguments: &EmitArguments) -> Result<(), Failure> {
-    let usage = |kind, message: String| Err(Failure::misuse(kind, message));
-    let (format, name) = (arguments.format, arguments.format.name());
-    if !format.is_of_instance() {
-        if arguments.which.is_given() {
-            let message =
-                format!("`--as {name}` is about all instances at once: leave --size and --tree out");
-            return usage(ErrorKind::ArgumentConflict, message);
-        }
-        if arguments.errors.len() > 1 {
-            let message = format!("`--as {name}` writes one question: give one --error");
-            return usage(ErrorKind::TooManyValues, message);
-        }
-        return Ok(());
+fn find(session: &Session, input: &Input, name: &str) -> Result<&'static Output, Failure> {
+    let info = input.language.info();
+    if let Some(format) = info.formats.iter().find(|format| format.name == name) {
+        return Ok(format);
     }
-    if arguments.invariants.is_some() {
-        let message = format!("`--as {name}` is about one instance, which needs no --invariants");
-        return usage(ErrorKind::ArgumentConflict, message);
+    let names = || info.formats.iter().map(|format| format.name);
+    let has = |info: &paramcheck_interface::Info| info.formats.iter().any(|format| format.name == name);
+    if session.languages.iter().any(|language| has(language.info())) {
+        driver::require(session.languages, info, &format!("`--as {name}`"), &has)?;
     }
-    if !format.has_errors() && !arguments.errors.is_empty() {
-        let message = format!("`--as {name}` writes the net alone, without errors: leave --error out");
-        return usage(ErrorKind::ArgumentConflict, message);
-    }
-    if arguments.which.max_size.is_some() || !arguments.which.is_given() {
-        let message = format!("`--as {name}` is about one instance: give --size N or --tree TERM");
-        return usage(ErrorKind::MissingRequiredArgument, message);
-    }
-    Ok(())
+    let help = match nearest(name, names()) {
+        Some(near) => format!("did you mean `{near}`?"),
+        None => format!("the formats are {}", names().join(", ")),
+    };
+    Err(Failure::invalid(format!("there is no format `{name}`"), help))
 }

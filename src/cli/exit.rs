@@ -1,50 +1,54 @@
-//! Exit codes: what the program answers to scripts.
+//! Exit codes.
 
 use std::process::ExitCode;
 
-/// How the program ended. Of several, the greatest is reported: the order is that of urgency.
-///
-/// The numbers are part of the interface and never change. 1 is kept for "no": an error reached, a
-/// certificate refused, a file not formatted. 2 is also what the argument parser uses.
+use paramcheck_interface::Verdict;
+use paramcheck_text::limits::Stop;
+
+/// The outcome of a call. If several apply, the greatest is reported. The numbers never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exit {
-    /// The code that SLiVER would have, for `labs --sliver-exit`.
-    OfSliver(u8),
-    /// 0: every question was answered *proved*; the command did its work.
-    AllProved,
-    /// 3: nothing is violated, but some question is open.
+    /// 0: every property is proved, or the command did its work.
+    Success,
+    /// 3: nothing is violated, but some result is unknown.
     Unknown,
-    /// 1: some error is reached by some instance; `certify`: the certificate is refused;
-    /// `fmt --check`: some file is not in canonical form.
+    /// 1: a property is violated, evidence is rejected, or a comparison has failed.
     Violated,
     /// 2: the call or an input file is wrong.
     InputError,
-    /// 130: Ctrl-C, SIGTERM or SIGHUP.
+    /// 130: SIGINT, SIGTERM or SIGHUP was received.
     Interrupted,
-    /// 101: the program refutes itself: a certificate that its checker refuses, a trace that can't be
-    /// replayed. Also the code of a panic.
+    /// 101: the program contradicts itself. This is also the code of a panic.
     Bug,
 }
 
 impl Exit {
-    /// The one of our own that has this number.
-    pub fn of_code(code: u8) -> Option<Exit> {
-        let all =
-            [Exit::AllProved, Exit::Unknown, Exit::Violated, Exit::InputError, Exit::Interrupted, Exit::Bug];
-        all.into_iter().find(|exit| exit.code() == code)
-    }
-
-    /// The number that the system sees.
+    /// The number that the operating system sees.
     pub fn code(self) -> u8 {
         match self {
-            Exit::OfSliver(code) => code,
-            Exit::AllProved => 0,
+            Exit::Success => 0,
             Exit::Violated => 1,
             Exit::InputError => 2,
             Exit::Unknown => 3,
             Exit::Bug => 101,
             Exit::Interrupted => 130,
         }
+    }
+}
+
+impl From<Verdict> for Exit {
+    fn from(verdict: Verdict) -> Self {
+        match verdict {
+            Verdict::Proved => Exit::Success,
+            Verdict::Violated => Exit::Violated,
+            Verdict::Unknown => Exit::Unknown,
+        }
+    }
+}
+
+impl From<Stop> for Exit {
+    fn from(stop: Stop) -> Self {
+        if stop == Stop::Interrupted { Exit::Interrupted } else { Exit::Unknown }
     }
 }
 

@@ -4,86 +4,75 @@ use std::fs;
 use std::io::{self, Read};
 use std::path::Path;
 
-use clap::error::ErrorKind;
-
-pub(super) use paramcheck::report::reading::plain;
 use paramcheck_files::{IsInput, Mode};
 use paramcheck_text::diagnostic::codes::input as codes;
-use paramcheck_text::diagnostic::{Diagnostic, Label};
+use paramcheck_text::diagnostic::{Code, Diagnostic, Label};
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::Failure;
-use super::command::{self, Meant};
+use super::command::nearest_command;
+use super::error::{Error, Rejected};
 
 #[cfg(test)]
 mod tests;
 
-/// Larger models are refused: none is near, and a device may never end.
+/// The size limit for models. It also ends the reading of a device.
 pub(super) const MODEL_BYTES: u64 = 16 << 20;
-/// Larger certificates are refused.
+/// The size limit for certificates.
 pub(super) const CERTIFICATE_BYTES: u64 = 1 << 30;
-/// Larger traces are refused.
+/// The size limit for traces.
 pub(super) const TRACE_BYTES: u64 = 1 << 28;
 
-/// What stands for "this is UTF-8" at the beginning of a text.
+/// The byte order mark.
 pub(super) const MARK: char = '\u{feff}';
 
-/// Why a text was refused, and the text where there is one.
-pub(super) type Refused = Box<(Diagnostic, Option<SourceFile>)>;
+/// A diagnostic without a position.
+pub(super) fn plain(code: Code, message: String) -> Diagnostic {
+    Diagnostic { code, message, labels: Vec::new(), help: None }
+}
 
 /// Whether `path` means standard input.
 pub(super) fn is_stdin(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-/// What to call `path` in messages.
+/// The name of `path` in messages.
 pub(super) fn name(path: &Path) -> String {
     if is_stdin(path) { "<stdin>".to_owned() } else { printable::escape(&path.display().to_string()) }
 }
 
 /// Reads a text of at most `limit` bytes; `-` is standard input.
-///
-/// # Errors
-/// The diagnostic that gives the reason.
-pub(super) fn read(path: &Path, limit: u64) -> Result<SourceFile, Refused> {
+pub(super) fn read(path: &Path, limit: u64) -> Result<SourceFile, Box<Rejected>> {
     read_marked(path, limit).map(|(source, _)| source)
 }
 
-/// As [`read`], with whether the text began with a mark that stands for "this is UTF-8", as some editors
-/// write it. It is left out.
-///
-/// # Errors
-/// The diagnostic that gives the reason.
-pub(super) fn read_marked(path: &Path, limit: u64) -> Result<(SourceFile, bool), Refused> {
+/// Like [`read`], but also returns whether a byte order mark was removed from the text.
+pub(super) fn read_marked(path: &Path, limit: u64) -> Result<(SourceFile, bool), Box<Rejected>> {
     text(path, limit, bytes(path, limit))
 }
 
 /// Like [`read`], but follows no symbolic link out of `folder`, and reads only regular files.
-///
-/// # Errors
-/// The diagnostic that gives the reason.
-pub(super) fn read_within(folder: &Path, path: &Path, limit: u64) -> Result<SourceFile, Refused> {
+pub(super) fn read_within(folder: &Path, path: &Path, limit: u64) -> Result<SourceFile, Box<Rejected>> {
     let bytes = paramcheck_files::open_within(folder, path).and_then(|file| take(file, limit));
     text(path, limit, bytes).map(|(source, _)| source)
 }
 
 /// Decodes the result of reading `path`.
-fn text(path: &Path, limit: u64, bytes: io::Result<Vec<u8>>) -> Result<(SourceFile, bool), Refused> {
+fn text(path: &Path, limit: u64, bytes: io::Result<Vec<u8>>) -> Result<(SourceFile, bool), Box<Rejected>> {
     let name = name(path);
     match bytes {
-        Err(error) => Err(Box::new((unreadable(path, &name, &error), None))),
+        Err(error) => Err(Box::new(Rejected { diagnostic: unreadable(path, &name, &error), source: None })),
         Ok(bytes) if bytes.len() as u64 > limit => {
             let message = format!("`{name}` is larger than {} MiB", limit >> 20);
             let help = "is this the right file?";
-            Err(Box::new((plain(&codes::TOO_LARGE, message).help(help), None)))
+            Err(Box::new(Rejected { diagnostic: plain(&codes::TOO_LARGE, message).help(help), source: None }))
         }
         Ok(bytes) => decode(name, bytes),
     }
 }
 
-/// What there is to read, but no more than one byte above `limit`.
+/// Reads at most one byte more than `limit`.
 fn bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     if is_stdin(path) {
         paramcheck_files::protect_stdin();
@@ -98,53 +87,45 @@ fn take(reader: impl Read, limit: u64) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Refuses a call that reads standard input for several things.
-///
-/// # Errors
-/// The wrong call.
-pub(super) fn refuse_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) -> Result<(), Failure> {
+/// Rejects a call that reads standard input more than once.
+pub(super) fn reject_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) -> Result<(), Error> {
     if paths.into_iter().filter(|path| is_stdin(path)).count() <= 1 {
         return Ok(());
     }
-    Err(Failure::misuse(ErrorKind::ValueValidation, "standard input (`-`) can be read only once"))
+    Err(Error::usage("standard input (`-`) can be read only once"))
 }
 
 fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         io::ErrorKind::NotFound => missing(path, name),
         io::ErrorKind::IsADirectory => "it is a folder: name the files in it".to_owned(),
-        io::ErrorKind::NotADirectory => "what stands before a `/` has to be a folder".to_owned(),
+        io::ErrorKind::NotADirectory => "each name before a `/` must be a folder".to_owned(),
         io::ErrorKind::PermissionDenied => "change its permissions, or read a copy of your own".to_owned(),
         _ => "try it with a copy in another folder".to_owned(),
     };
     plain(&codes::UNREADABLE, format!("cannot read `{name}`: {}", reason(error))).help(help)
 }
 
-/// What helps where there is no file of this name: a command, or another file.
+/// The help for a file that does not exist: a command or a file with a similar name.
 fn missing(path: &Path, name: &str) -> String {
-    // No command has an ending.
-    let word = path.to_str().filter(|_| path.extension().is_none());
-    match word.and_then(command::meant) {
-        Some(Meant::Checking) => return command::CHECKING_HELP.to_owned(),
-        Some(Meant::Command(command)) if name == command => {
-            return format!("a command comes first, its options after: `paramcheck {command} …`");
-        }
-        Some(Meant::Command(command)) => return format!("did you mean the command `paramcheck {command}`?"),
+    match path.to_str().filter(|_| path.extension().is_none()).and_then(nearest_command) {
+        Some(command) if name == command => return format!("a command comes first: `paramcheck {command} …`"),
+        Some(command) => return format!("did you mean the command `paramcheck {command}`?"),
         None => {}
     }
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     if !folder.is_dir() {
         return format!("there is no folder `{}` either", self::name(folder));
     }
-    match neighbour(path, folder) {
+    match neighbor(path, folder) {
         Some(near) => format!("did you mean `{}`?", self::name(&path.with_file_name(near))),
-        None => "is the name right? It is looked for from the folder that you call paramcheck in".to_owned(),
+        None => "check the name; it is relative to the current folder".to_owned(),
     }
 }
 
-/// The name of a file in `folder` that `path` is probably a misspelling of, with the same ending.
-fn neighbour(path: &Path, folder: &Path) -> Option<String> {
-    /// The most files of a folder that are compared.
+/// The name of a file in `folder` that `path` is probably a misspelling of, with the same extension.
+fn neighbor(path: &Path, folder: &Path) -> Option<String> {
+    /// The maximum number of files that are compared.
     const MAX_ATTEMPTS: usize = 10_000;
     let mut names: Vec<String> = fs::read_dir(folder)
         .ok()?
@@ -161,11 +142,11 @@ fn neighbour(path: &Path, folder: &Path) -> Option<String> {
     names.into_iter().find(|name| stem(name).as_deref() == Some(near))
 }
 
-/// The diagnostic that `what`, with its name, can't be written.
+/// The diagnostic for a failed write. `what` describes the file and includes its name.
 pub(super) fn unwritable(what: &str, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
-        io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "the folder has to be there: make it first",
+        io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "create the folder first",
         io::ErrorKind::IsADirectory => "it is a folder: name a file in it",
         io::ErrorKind::StorageFull => "make room on the disk, or write to another one",
         _ => "choose a file in a folder that you may write to",
@@ -173,7 +154,7 @@ pub(super) fn unwritable(what: &str, error: &io::Error) -> Diagnostic {
     plain(&codes::UNWRITABLE, format!("cannot write {what}: {}", reason(error))).help(help)
 }
 
-fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Refused> {
+fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Rejected>> {
     match String::from_utf8(bytes) {
         Ok(text) => {
             let rest = text.strip_prefix(MARK).map(str::to_owned);
@@ -195,12 +176,12 @@ fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Refused> {
                 labels: vec![Label { span, text: "here".to_owned() }],
                 ..plain(&codes::NOT_UTF8, message)
             };
-            Err(Box::new((diagnostic.help(help), Some(SourceFile { name, text }))))
+            Err(Box::new(Rejected { diagnostic: diagnostic.help(help), source: Some(SourceFile { name, text }) }))
         }
     }
 }
 
-/// The reason of an error in words, without the system's number.
+/// The message of an error, without the system's error number.
 pub(super) fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     match text.find(" (os error") {
@@ -217,7 +198,7 @@ pub(super) fn write(path: &Path, mode: Mode, contents: &str) -> io::Result<()> {
     paramcheck_files::write(path, mode, |file| file.write_all(contents.as_bytes()))
 }
 
-/// Calls [`write()`] for a path that the user named as an output.
+/// Writes a file that the user has named as an output.
 pub(super) fn replace(path: &Path, contents: &str) -> io::Result<()> {
     write(path, Mode::Replace, contents)
 }

@@ -6,15 +6,15 @@ use std::path::{Path, PathBuf};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input as codes;
 
-use super::{files, labs, process, rcheck};
+use super::{Languages, files};
 
-/// So many folders are looked through.
+/// The maximum number of folders that are searched.
 const MAX_FOLDERS: usize = 10_000;
 
 /// `top` and the folders below it that are not hidden, in order.
 ///
 /// # Errors
-/// It can't be read, or there are too many.
+/// `top` cannot be read, or there are too many folders.
 pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     let mut found = Vec::new();
     let mut open = vec![top.to_owned()];
@@ -27,7 +27,7 @@ pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
         }
         let entries = match fs::read_dir(&folder) {
             Ok(entries) => entries,
-            // What can't be looked into further down is no folder of ours.
+            // An unreadable subfolder is skipped.
             Err(_) if folder != top => continue,
             Err(error) => {
                 let message =
@@ -52,19 +52,17 @@ pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
 }
 
 /// The names of the models in a folder, in order.
-pub(super) fn models(folder: &Path) -> Vec<String> {
+pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
     let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     let names = files.filter_map(|entry| entry.file_name().into_string().ok());
-    let mut models: Vec<String> = names.filter(|name| is_model(Path::new(name))).collect();
+    let mut models: Vec<String> = names.filter(|name| is_model(languages, Path::new(name))).collect();
     models.sort();
     models
 }
 
-/// Whether a file is a model, by its name.
-pub(super) fn is_model(path: &Path) -> bool {
-    process::language_of(path).is_some()
-        || process::is_rewriting_system(path)
-        || labs::is_labs(path)
-        || rcheck::is_rcheck(path)
+/// Whether a file has the extension of a language.
+pub(super) fn is_model(languages: Languages, path: &Path) -> bool {
+    let mut extensions = languages.iter().flat_map(|language| language.info().extensions);
+    extensions.any(|extension| path.extension().is_some_and(|own| own == *extension))
 }

@@ -1,248 +1,235 @@
-//! From a file to a system and its questions, with everything that is wrong on the way.
+//! From the arguments of a call to a loaded model, its instances and its properties.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use paramcheck_model::error::NamedError;
-use paramcheck_model::lower::{self, Lowered};
-use paramcheck_model::property::Property;
-use paramcheck_model::syntax::parser;
-use paramcheck_model::system::System;
-use paramcheck_nets::explore::runs::{NoComponent, Runs};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::input as codes;
-use paramcheck_text::diagnostic::codes::model::errors::DUPLICATE_DEFINITION;
-use paramcheck_text::nearest::nearest;
-use paramcheck_text::source::{SourceFile, Span};
+use itertools::Itertools;
+use paramcheck_driver::{self as driver, Request};
+use paramcheck_interface::{Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Schedule, Selection, Settings};
+use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
+use paramcheck_text::source::SourceFile;
 
-use super::console::Console;
-use super::process::{self, Instead};
-use super::{files, labs, rcheck};
+use super::error::Error;
+use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions};
+use super::session::Session;
+use super::{Languages, files, folders, outputs, supervisor};
 
-/// The text of a rewriting system.
-///
-/// # Errors
-/// Why the file can't be read, or is none by its name.
-pub(super) fn read_text(path: &Path) -> Result<SourceFile, files::Refused> {
-    match process::language_of(path) {
-        _ if labs::is_labs(path) => Err(Box::new((labs::other_model(path), None))),
-        _ if rcheck::is_rcheck(path) => Err(Box::new((rcheck::one_instance(path), None))),
-        Some(_) => Err(Box::new((process::no_rewriting_system(path, Instead::Verify), None))),
-        None => process::text(path),
+/// The maximum number of combinations of parameter values.
+const MAX_COMBINATIONS: usize = 10_000;
+
+/// A model's file, with one value for each of its parameters.
+#[derive(Clone)]
+pub(super) struct Input {
+    /// The file.
+    pub path: PathBuf,
+    /// Its language.
+    pub language: &'static dyn Language,
+    /// Whether `--language` or the extension determines the language. If not, it is the default one.
+    pub is_language_known: bool,
+    /// The settings.
+    pub settings: Settings,
+}
+
+impl ModelOptions {
+    /// Each file with each combination of parameter values. The files are protected from being overwritten.
+    pub(super) fn inputs(&self, languages: Languages) -> Result<Vec<Input>, Error> {
+        self.settings.inputs(&self.words, languages)
+    }
+
+    /// The only input. The session's report about it is begun.
+    pub(super) fn single(&self, session: &mut Session) -> Result<Input, Error> {
+        self.settings.single(&self.words, session)
     }
 }
 
-/// The system in the file `path`, with its text; what is wrong with it is printed, of a process what there is
-/// `instead`.
-pub(super) fn read(path: &Path, instead: Instead, console: &mut Console) -> Option<(SourceFile, System)> {
-    if labs::is_labs(path) {
-        console.diagnostic(&labs::other_model(path), None);
-        return None;
-    }
-    if rcheck::is_rcheck(path) {
-        console.diagnostic(&rcheck::one_instance(path), None);
-        return None;
-    }
-    if process::language_of(path).is_some() {
-        console.diagnostic(&process::no_rewriting_system(path, instead), None);
-        return None;
-    }
-    let source = console.accept(process::text(path))?;
-    let system = system(&source, console)?;
-    Some((source, system))
-}
-
-/// The system of `source`; what is wrong with it is printed.
-pub(super) fn system(source: &SourceFile, console: &mut Console) -> Option<System> {
-    let Lowered { system, diagnostics } = lower::load(&source.text);
-    console.diagnostics(&diagnostics, source);
-    system
-}
-
-/// What was found in an error named or defined on the command line, and the text it stands in.
-pub(super) struct Found {
-    /// The argument as a text of its own.
-    pub source: SourceFile,
-    /// What is wrong with it, or what to beware of.
-    pub diagnostics: Vec<Diagnostic>,
-}
-
-/// The errors that a call asks about.
-pub(super) struct Questions {
-    /// Those that have a meaning.
-    pub errors: Vec<NamedError>,
-    /// What was found in the others, and warnings of those defined in the call.
-    pub found: Vec<Found>,
-}
-
-impl Questions {
-    /// Whether one of them has no meaning.
-    pub(super) fn is_bad(&self) -> bool {
-        has_errors(&self.found)
-    }
-}
-
-fn has_errors(found: &[Found]) -> bool {
-    found.iter().flat_map(|found| &found.diagnostics).any(Diagnostic::is_error)
-}
-
-/// The errors to ask about: all of the system, or those that `--error` names or defines.
-pub(super) fn questions(system: &System, wanted: &[String]) -> Questions {
-    if wanted.is_empty() {
-        let named = system.errors.iter().cloned();
-        let errors = std::iter::once(System::deadlock()).chain(named).collect();
-        return Questions { errors, found: Vec::new() };
-    }
-    let mut questions = Questions { errors: Vec::new(), found: Vec::new() };
-    for text in wanted {
-        match question(system, text) {
-            // The same question twice has one answer.
-            Ok((error, _)) if questions.errors.contains(&error) => {}
-            Ok((error, _)) if questions.errors.iter().any(|known| known.name == error.name) => {
-                questions.found.push(defined_twice("--error", text, &error.name));
-            }
-            Ok((error, found)) => {
-                questions.errors.push(error);
-                questions.found.push(found);
-            }
-            Err(found) => questions.found.push(found),
+impl SettingOptions {
+    fn inputs(&self, words: &[PathBuf], languages: Languages) -> Result<Vec<Input>, Error> {
+        let (assignments, paths): (Vec<_>, Vec<_>) = words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
+        files::reject_stdin_twice(paths.iter().copied())?;
+        let combinations = combinations(&assignments)?;
+        let explicit = self.language.name.as_deref();
+        let language_of = |path: &&Path| driver::language_of(languages, &path.to_string_lossy(), explicit);
+        let used: Vec<&dyn Language> = paths.iter().map(language_of).try_collect()?;
+        if used.is_empty() {
+            return Err(Error::usage("name a model, as in `paramcheck FILE n=3`"));
         }
+        let infos = used.iter().map(|language| language.info()).unique_by(|info| info.name).collect_vec();
+        let mut inputs = Vec::new();
+        for (path, &language) in paths.into_iter().zip(&used) {
+            outputs::protect(path);
+            // A setting is meant for the files that support it. If there is none, the driver rejects it.
+            let applies = |has: &dyn Fn(&Info) -> bool| has(language.info()) || !infos.iter().any(|info| has(info));
+            let mut options = self.options.0.clone();
+            options.retain(|name, _| applies(&|info| info.options.iter().any(|option| option.name == name)));
+            let schedule = self.schedule.filter(|schedule| applies(&|info| info.schedules.contains(schedule)));
+            let fairness = self.fairness.and_then(|fairness| fairness.0);
+            let settings = Settings { schedule: schedule.unwrap_or_default(), fairness, options, ..Settings::default() };
+            let is_language_known = explicit.is_some() || folders::is_model(languages, path);
+            let input = Input { path: path.to_owned(), language, is_language_known, settings };
+            if !applies(&|info| info.has_parameters) {
+                inputs.push(input);
+                continue;
+            }
+            for values in &combinations {
+                let mut input = input.clone();
+                input.settings.parameters.extend(values.iter().cloned());
+                inputs.push(input);
+            }
+        }
+        Ok(inputs)
     }
-    questions
+
+    /// Like [`ModelOptions::single`], for a command with positional arguments of its own.
+    pub(super) fn single(&self, words: &[PathBuf], session: &mut Session) -> Result<Input, Error> {
+        let input = self.inputs(words, session.languages)?.into_iter().exactly_one();
+        let input = input.map_err(|_| Error::usage("this command takes one model, and one value per parameter"))?;
+        session.begin(&input);
+        Ok(input)
+    }
 }
 
-/// The error that one `--error` names or defines, with warnings of it.
-///
-/// # Errors
-/// What is wrong with it.
-pub(super) fn question(system: &System, text: &str) -> Result<(NamedError, Found), Found> {
-    let source = SourceFile::new("--error", text);
-    if !text.contains('=') {
-        let name = text.trim();
-        return match system.error_named(name) {
-            Some(error) => Ok((error, Found { source, diagnostics: Vec::new() })),
-            None => Err(Found { diagnostics: vec![no_such_error(system, text, name)], source }),
+/// Whether a word has the form `name=…`, and is not the name of a file that is meant instead.
+fn is_assignment(word: &Path) -> bool {
+    let Some(text) = word.to_str() else { return false };
+    let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
+    text.split_once('=').is_some_and(|(name, _)| is_name(name)) && (driver::parse_parameter(text).is_some() || !word.exists())
+}
+
+/// All combinations of values, in lexicographic order.
+fn combinations(assignments: &[&Path]) -> Result<Vec<Vec<(String, i64)>>, Error> {
+    let mut all = vec![Vec::new()];
+    for word in assignments {
+        let Some((name, values)) = word.to_str().and_then(driver::parse_parameter) else {
+            let word = files::name(word);
+            return Err(Error::usage(format!("`{word}`: give an integer, as in n=3, or a range, as in n=2..5")));
         };
-    }
-    let (definition, mut diagnostics) = parser::parse_error_definition(text);
-    if let Some(definition) = definition {
-        match lower::lower_error(system, &definition) {
-            Ok((error, warnings)) if diagnostics.is_empty() => {
-                return Ok((error, Found { source, diagnostics: warnings }));
-            }
-            Ok(_) => {}
-            Err(more) => diagnostics.extend(more),
+        if all.first().into_iter().flatten().any(|(other, _)| *other == name) {
+            return Err(Error::usage(format!("the parameter `{name}` is given twice")));
+        }
+        let extended = all.iter().cartesian_product(values).map(|(others, value)| [others, &[(name.clone(), value)][..]].concat());
+        all = extended.take(MAX_COMBINATIONS + 1).collect();
+        if all.len() > MAX_COMBINATIONS {
+            return Err(Error::usage(format!("the ranges have more than {MAX_COMBINATIONS} combinations of values")));
         }
     }
-    Err(Found { source, diagnostics })
+    Ok(all)
 }
 
-/// The properties of runs that a call asks about.
-pub(super) struct Properties {
-    /// Those that have a meaning.
-    pub properties: Vec<Property>,
-    /// What was found in the others, and warnings.
-    pub found: Vec<Found>,
+/// A loaded model.
+pub(super) struct Subject {
+    /// The capabilities of its language.
+    pub info: &'static Info,
+    /// Its text.
+    pub source: Arc<SourceFile>,
+    /// The model; after [`Subject::narrow`], that of the selected instances.
+    pub model: Box<dyn Model>,
 }
 
-impl Properties {
-    /// Whether one of them has no meaning.
-    pub(super) fn is_bad(&self) -> bool {
-        has_errors(&self.found)
-    }
-}
-
-/// The properties that `--ltl` defines.
-pub(super) fn properties(system: &System, wanted: &[String]) -> Properties {
-    let mut asked = Properties { properties: Vec::new(), found: Vec::new() };
-    for text in wanted {
-        match property(system, text) {
-            Ok((property, _)) if asked.properties.iter().any(|known| known.name == property.name) => {
-                asked.found.push(defined_twice(PROPERTY, text, &property.name));
-            }
-            Ok((property, found)) => {
-                asked.properties.push(property);
-                asked.found.push(found);
-            }
-            Err(found) => asked.found.push(found),
-        }
-    }
-    asked
-}
-
-/// The option that defines properties, as what its text is called.
-const PROPERTY: &str = "--ltl";
-
-/// The property that `text` defines, with warnings of it.
-///
-/// # Errors
-/// What is wrong with it.
-pub(super) fn property(system: &System, text: &str) -> Result<(Property, Found), Found> {
-    let source = SourceFile::new(PROPERTY, text);
-    let (definition, mut diagnostics) = parser::parse_property(text);
-    if let Some(definition) = definition {
-        match lower::lower_property(system, &definition) {
-            Ok((property, warnings)) if diagnostics.is_empty() => {
-                return Ok((property, Found { source, diagnostics: warnings }));
-            }
-            Ok(_) => {}
-            Err(more) => diagnostics.extend(more),
-        }
-    }
-    Err(Found { source, diagnostics })
-}
-
-/// What is said of components that properties name and the instance does not have; `texts` are where the
-/// properties stand.
-pub(super) fn missing_components(
-    system: &System,
-    net: &Net,
-    texts: &[String],
-    properties: &[Property],
-) -> Vec<Found> {
-    let missing = |(text, property): (&String, &Property)| {
-        let NoComponent { component, count } = Runs::new(system, net, property).err()?;
-        let name = &system.types[component.component_type].name;
-        let message = format!("the instance has no component `{name}#{}`", component.number);
-        let help = match count {
-            0 => format!("it has no component of type `{name}`"),
-            1 => format!("it has `{name}#1` alone"),
-            _ => format!("it has `{name}#1` to `{name}#{count}`"),
+impl Subject {
+    /// Reads and loads a model, and reports its diagnostics.
+    pub(super) fn load(session: &mut Session, input: &Input) -> Result<Subject, Error> {
+        // The values of a range share one text, which may have come from a pipe.
+        let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
+        let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
+        let source = match previous.filter(|_| is_repeated) {
+            Some(source) => source,
+            None => Arc::new(files::read(&input.path, files::MODEL_BYTES)?),
         };
-        let diagnostic = Diagnostic::new(&codes::NO_COMPONENT, message, component.span, "unknown").help(help);
-        Some(Found { source: SourceFile::new(PROPERTY, text.as_str()), diagnostics: vec![diagnostic] })
-    };
-    texts.iter().zip(properties).filter_map(missing).collect()
+        session.source = Some(Arc::clone(&source));
+        let budget = supervisor::budget();
+        let loaded = driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget);
+        if loaded.model.is_none() && is_json(&source.text) {
+            let message = format!("`{}` is a JSON document, not a model", source.name);
+            let help = "the model comes first, as in `paramcheck replay MODEL TRACE`";
+            return Err(Failure::input(&OTHER_KIND_OF_FILE, message, help).into());
+        }
+        loaded.diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
+        let Some(model) = loaded.model else {
+            if loaded.diagnostics.iter().any(|diagnostic| diagnostic.is_error()) {
+                return Err(Error::Reported);
+            }
+            budget.check()?;
+            return Err(Bug::new("loading has failed without a reason").into());
+        };
+        let (info, title) = (input.language.info(), model.summary().title);
+        session.describe(|file| (file.language, file.title) = (Some(info.name), Some(title)));
+        Ok(Subject { info, source, model })
+    }
+
+    /// The instances of a parameterized model. Fails for another model, naming the `feature` that needs them.
+    pub(super) fn family(&self, feature: &str) -> Result<&dyn Family, Failure> {
+        self.model.family().ok_or_else(|| {
+            let message = format!("{feature} needs a parameterized model, but `{}` is one system", self.source.name);
+            let help = match self.info.has_parameters {
+                true => "its size is set by its parameters, as in n=3 or n=2..5",
+                false => "`paramcheck FILE` checks this system, and `paramcheck explore FILE` counts its states",
+            };
+            Failure::unsupported(message, help)
+        })
+    }
+
+    /// Restricts the model to the instances that the call selects, if it selects any. Call this before
+    /// [`Subject::select`], because an instance may have properties of its own.
+    pub(super) fn narrow(&mut self, scope: &ScopeOptions) -> Result<(), Error> {
+        let marking = scope.marking.as_deref();
+        let selection = match scope.selection()? {
+            Some(selection) => selection,
+            None if marking.is_some() => Selection::Typical,
+            None => return Ok(()),
+        };
+        self.model = self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
+        Ok(())
+    }
+
+    /// The properties that the call names or declares, or else the default ones.
+    pub(super) fn select(&mut self, session: &mut Session, options: &PropertyOptions) -> Result<Vec<PropertyId>, Error> {
+        let errors = options.errors.iter().map(|text| Request { text: text.clone(), kind: Some(Kind::Error) });
+        let others = options.properties.iter().map(|text| Request { text: text.clone(), kind: None });
+        let selected = driver::select(&mut *self.model, &errors.chain(others).collect_vec());
+        selected.problems.iter().for_each(|problem| session.diagnostic(&problem.diagnostic, Some(&problem.source)));
+        if selected.has_errors() { Err(Error::Reported) } else { Ok(selected.properties) }
+    }
 }
 
-/// The `--error` that is about the error of a document: its name, or its definition where the model does not
-/// have it.
-pub(super) fn evidence(system: &System, name: &str, formula: &str) -> String {
-    if system.error_named(name).is_some() { name.to_owned() } else { format!("{name} = {formula}") }
+fn is_json(text: &str) -> bool {
+    text.trim_start().starts_with('{') && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
 }
 
-pub(super) fn defined_twice(option: &str, text: &str, name: &str) -> Found {
-    let message = format!("`{name}` is defined twice in this call");
-    let diagnostic = Diagnostic::new(&DUPLICATE_DEFINITION, message, place(text, name), "the second time")
-        .help("give each definition a name of its own");
-    Found { source: SourceFile::new(option, text), diagnostics: vec![diagnostic] }
+impl Input {
+    /// The call of a command about this model, for a POSIX shell. `command` is its name, followed by its options.
+    pub(super) fn spell(&self, command: &[String]) -> String {
+        let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
+        let path = self.path.to_string_lossy();
+        let is_ambiguous = path.starts_with('-') && path != "-" || !path.contains(['.', '/']) && path != "-";
+        let file = if is_ambiguous { format!("./{path}") } else { path.into_owned() };
+        let mut words = ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
+        words.push(file);
+        let Settings { parameters, schedule, fairness, options: own } = &self.settings;
+        words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
+        let info = self.language.info();
+        let is_implied = !self.is_language_known || self.path.extension().is_some_and(|own| info.extensions.iter().any(|it| own == *it));
+        let common = [
+            ("language", (!is_implied).then_some(info.name)),
+            ("schedule", (*schedule != Schedule::Any).then(|| schedule.name())),
+            ("fairness", fairness.map(|fairness| fairness.name())),
+        ];
+        let settings = common.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        for (name, value) in settings.chain(own.iter().map(|(name, value)| (name.as_str(), value.as_str()))) {
+            let option = format!("--{name}");
+            if !options.contains(&option) {
+                words.push(option);
+                words.extend((value != "true").then(|| value.to_owned()));
+            }
+        }
+        words.iter().chain(options).map(|word| quoted(word)).join(" ")
+    }
 }
 
-/// Where `name` first stands in `text`.
-pub(super) fn place(text: &str, name: &str) -> Span {
-    let start = text.find(name).unwrap_or(0);
-    Span::new(start, start + name.len())
-}
-
-fn no_such_error(system: &System, text: &str, name: &str) -> Diagnostic {
-    let mut known = vec!["deadlock"];
-    known.extend(system.errors.iter().map(|error| error.name.as_str()));
-    let list = itertools::join(known.iter().map(|name| format!("`{name}`")), ", ");
-    let help = match nearest(name, known) {
-        _ if system.live_named(name).is_some() => format!("it is a live property: ask with `--live {name}`"),
-        Some(near) => format!("did you mean `{near}`? The errors of this model are {list}"),
-        None => format!("the errors of this model are {list}; 'NAME = #state >= 2' defines another"),
-    };
-    let message = format!("the model has no error `{name}`");
-    Diagnostic::new(&codes::NO_SUCH_ERROR, message, place(text, name), "no error of this name").help(help)
+/// A text as one word for a POSIX shell.
+pub(super) fn quoted(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@%".contains(c);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', "'\\''"))
 }

@@ -1,128 +1,89 @@
-//! Checks of output paths that run before a command starts its work.
+//! Output files. A command checks their paths before it starts its work.
 //!
 //! An output must not be an input, and its extension must not contradict its format. The crate *files* repeats
-//! the first check at every write, so a command that is missing here still cannot replace a file it has read.
+//! the first check at every write, so a command that forgets it still cannot replace a file that it has read.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use clap::error::ErrorKind;
+use super::error::Error;
+use super::session::Session;
+use super::{Languages, files};
 
-use super::args::{Arguments, Command};
-use super::{Failure, files, folders};
-
-/// The extensions of each format, the usual one first. Formats are named as in `--as`; those without an entry
-/// have no extension of their own.
-const EXTENSIONS: [(&str, &[&str]); 15] = [
-    ("c", &["c", "h"]),
-    ("chc", &["smt2", "smt"]),
-    ("dot", &["dot", "gv"]),
-    ("html", &["html", "htm"]),
-    ("json", &["json"]),
-    ("lnt", &["lnt"]),
-    ("lts", &["aut"]),
-    ("lts-dot", &["dot", "gv"]),
-    ("markdown", &["md", "markdown"]),
-    ("mcl", &["mcl"]),
-    ("mona", &["mona"]),
-    ("pnml", &["pnml", "xml"]),
-    ("promela", &["pml", "prom", "promela"]),
-    ("smv", &["smv"]),
-    ("svg", &["svg", "xml"]),
+/// Well-known extensions, besides those of the languages and their formats.
+const KNOWN: [&str; 39] = [
+    "avif", "bcg", "bmp", "css", "csv", "doc", "docx", "dot", "eps", "gif", "gv", "gz", "htm", "html", "ico",
+    "jpeg", "jpg", "js", "json", "markdown", "md", "odt", "pdf", "png", "pptx", "ps", "py", "svg", "svgz", "tex",
+    "tif", "tiff", "tla", "toml", "webp", "xml", "yaml", "yml", "zip",
 ];
 
-/// Well-known extensions of formats that no command writes.
-const FOREIGN: [&str; 30] = [
-    "avif", "bcg", "bmp", "css", "csv", "doc", "docx", "eps", "gif", "gz", "ico", "jpeg", "jpg", "js", "odt",
-    "pdf", "png", "pptx", "ps", "py", "svgz", "tex", "tif", "tiff", "tla", "toml", "webp", "yaml", "yml",
-    "zip",
-];
-
-/// Records the inputs that the command line names, and checks its outputs.
-///
-/// # Errors
-/// The first output that [`check`] rejects.
-pub(super) fn check_all(arguments: &Arguments) -> Result<(), Failure> {
-    let (inputs, outputs): (Vec<&PathBuf>, _) = match &arguments.command {
-        None => {
-            let check = &arguments.check;
-            let outputs = vec![
-                ("--certificate", &check.certificate, "json"),
-                ("--trace", &check.trace, "json"),
-                ("--candidate", &check.candidate, "json"),
-            ];
-            (check.files.iter().collect(), outputs)
-        }
-        Some(Command::Draw(draw)) => (
-            [&draw.file].into_iter().chain(&draw.instance.trace).chain(&draw.instance.candidate).collect(),
-            vec![("--output", &draw.output, draw.format.name())],
-        ),
-        Some(Command::Emit(emit)) => (vec![&emit.file], vec![("--output", &emit.output, emit.format.name())]),
-        Some(Command::Emulate(emulate)) => {
-            (vec![&emulate.file], vec![("--output", &emulate.output, emulate.format.name())])
-        }
-        Some(Command::Verify(verify)) => (
-            [&verify.file].into_iter().chain(&verify.cluster.hosts).collect(),
-            vec![("--trace", &verify.trace, "json")],
-        ),
-        Some(Command::Report(report)) => {
-            (report.files.iter().collect(), vec![("--output", &report.output, report.format().name())])
-        }
-        Some(_) => return Ok(()),
-    };
-    for input in inputs {
-        match files::is_stdin(input) {
-            true => paramcheck_files::protect_stdin(),
-            false => paramcheck_files::protect(input),
-        }
-    }
-    for (option, path, format) in outputs {
-        if let Some(path) = path.as_deref().filter(|path| !files::is_stdin(path)) {
-            check_option(option, path, format)?;
-        }
-    }
-    Ok(())
+/// The format of an output file.
+#[derive(Clone, Copy)]
+pub(super) struct Format {
+    /// The name, as in `--as`.
+    pub name: &'static str,
+    /// The extensions, the usual one first; empty for plain text.
+    pub extensions: &'static [&'static str],
 }
 
-/// Like [`check`], but returns a usage error that names `option`.
-pub(super) fn check_option(option: &str, path: &Path, format: &str) -> Result<(), Failure> {
-    check(path, format)
-        .map_err(|reason| Failure::misuse(ErrorKind::ValueValidation, format!("{option}: {reason}")))
-}
+impl Format {
+    /// The format of traces and certificates.
+    pub(super) const JSON: Format = Format { name: "json", extensions: &["json"] };
 
-/// Checks that output in `format` may be written to `path`.
-///
-/// # Errors
-/// A message with a hint, if `path` is an input or has the extension of another format.
-pub(super) fn check(path: &Path, format: &str) -> Result<(), String> {
-    let name = files::name(path);
-    if let Err(error) = paramcheck_files::check_output(path) {
-        let input = files::name(&error.input);
-        let alias = if input == name { String::new() } else { format!(" (the same file as `{input}`)") };
-        return Err(format!("`{name}` is an input of this command{alias}; choose another file"));
+    /// Whether `path` has one of the extensions.
+    pub(super) fn matches(self, path: &Path) -> bool {
+        extension(path).is_some_and(|extension| self.extensions.contains(&&*extension))
     }
-    let Some(extension) = extension(path).filter(|_| !path.is_dir()) else { return Ok(()) };
-    let is_known = folders::is_model(&path.with_extension(&extension))
-        || FOREIGN.contains(&&*extension)
-        || EXTENSIONS.iter().any(|(_, extensions)| extensions.contains(&&*extension));
-    if !is_known || has_extension_of(path, format) {
-        return Ok(());
+
+    /// Checks that output in this format may be written to `path`.
+    ///
+    /// # Errors
+    /// A message with a hint, if `path` is an input or has the extension of another format.
+    pub(super) fn check(self, path: &Path, languages: Languages) -> Result<(), String> {
+        let name = files::name(path);
+        if let Err(error) = paramcheck_files::check_output(path) {
+            let input = files::name(&error.input);
+            let alias = if input == name { String::new() } else { format!(" (the same file as `{input}`)") };
+            return Err(format!("`{name}` is an input of this command{alias}; choose another file"));
+        }
+        let Some(extension) = extension(path).filter(|_| !path.is_dir()) else { return Ok(()) };
+        let mut known = languages.iter().map(|language| language.info()).flat_map(|info| {
+            info.extensions.iter().chain(info.formats.iter().flat_map(|format| format.extensions))
+        });
+        let is_known = KNOWN.contains(&&*extension) || known.any(|&known| known == extension && known != "txt");
+        if !is_known || self.matches(path) {
+            return Ok(());
+        }
+        let (format, usual) = (self.name, self.extensions.first().unwrap_or(&"txt"));
+        let hint = match (format, &*extension) {
+            ("html", "pdf") => ", and print the file from a browser to get a PDF",
+            ("svg", "dot" | "gv") => ", or add `--as dot`",
+            _ => "",
+        };
+        Err(format!("`{name}` has the extension .{extension}, but the format is {format}; use .{usual}{hint}"))
     }
-    let usual = extensions(format).first().unwrap_or(&"txt");
-    let hint = match (format, &*extension) {
-        ("html", "pdf") => ", and print the file from a browser to get a PDF",
-        ("svg", "dot" | "gv") => ", or add `--as dot`",
-        _ => "",
-    };
-    Err(format!("`{name}` has the extension .{extension}, but the format is {format}; use .{usual}{hint}"))
+
+    /// Like [`Format::check`], for the value of `option` if the call has one.
+    pub(super) fn check_option(self, option: &str, path: Option<&Path>, languages: Languages) -> Result<(), Error> {
+        let Some(path) = path.filter(|path| !files::is_stdin(path)) else { return Ok(()) };
+        self.check(path, languages).map_err(|reason| Error::usage(format!("{option}: {reason}")))
+    }
 }
 
-/// Returns whether the extension of `path` is one of those of `format`.
-pub(super) fn has_extension_of(path: &Path, format: &str) -> bool {
-    extension(path).is_some_and(|extension| extensions(format).contains(&&*extension))
+/// Declares that `input` will be read, so that [`Format::check`] rejects it from now on.
+pub(super) fn protect(input: &Path) {
+    match files::is_stdin(input) {
+        true => paramcheck_files::protect_stdin(),
+        false => paramcheck_files::protect(input),
+    }
 }
 
-fn extensions(format: &str) -> &'static [&'static str] {
-    EXTENSIONS.iter().find(|(name, _)| *name == format).map_or(&[], |(_, extensions)| extensions)
+/// Writes `text` to `output`, or prints it if that is absent or `-`.
+pub(super) fn deliver(session: &Session, output: Option<&Path>, text: &str) -> Result<(), Error> {
+    match output.filter(|path| !files::is_stdin(path)) {
+        Some(path) => files::replace(path, text)
+            .map_err(|error| files::unwritable(&format!("`{}`", files::name(path)), &error).into()),
+        None => session.print(text),
+    }
 }
 
 fn extension(path: &Path) -> Option<String> {

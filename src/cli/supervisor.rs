@@ -12,17 +12,16 @@
 
 pub(super) mod leftovers;
 mod memory;
-mod progress;
+pub(super) mod progress;
 #[cfg(test)]
 mod tests;
 
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use clap::error::ErrorKind;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 
 use paramcheck_text::diagnostic::Diagnostic;
@@ -30,13 +29,16 @@ use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
 
 use self::memory::{Resident, Virtual};
-use super::args::LimitArguments;
+use super::error::Error;
 use super::exit::Exit;
-use super::{Failure, files};
+use super::files;
+use super::options::Limits;
 
 /// The time that a command gets to end by itself after the time limit or a signal. Checking evidence may take the
 /// first three quarters of it.
 const GRACE: Duration = Duration::from_millis(650);
+/// The time for checking the evidence of a property whose share of the time is up.
+pub(super) const EVIDENCE: Duration = Duration::from_millis(500);
 /// The time that printing may take after the grace period. Together they stay below one second.
 const PRINTING: Duration = Duration::from_millis(250);
 /// The time that the operating system takes to free one GiB when the process exits.
@@ -55,11 +57,11 @@ const STOP_PERCENT: u64 = 40;
 const END_PERCENT: u64 = 50;
 
 /// Prints the results of a command that the supervisor ends, and returns the exit code.
-type Epilogue = Box<dyn Fn(&Overrun) -> io::Result<Exit> + Send>;
+type Epilogue = Box<dyn Fn(Stop) -> io::Result<Exit> + Send>;
 
 /// The state of the running command.
 struct Run {
-    limits: LimitArguments,
+    limits: Limits,
     begin: Instant,
     /// The budget handed out last.
     budget: Budget,
@@ -78,11 +80,12 @@ struct Signals {
 }
 
 static RUN: LazyLock<Mutex<Run>> = LazyLock::new(|| {
-    let (limits, budget) = (LimitArguments::default(), Budget::default());
+    let (limits, budget) = (Limits::default(), Budget::default());
     Mutex::new(Run { limits, begin: Instant::now(), budget, handles_signals: false })
 });
 static SIGNALS: LazyLock<Signals> = LazyLock::new(Signals::default);
 static EPILOGUE: Mutex<Option<Epilogue>> = Mutex::new(None);
+static OVERRUN: OnceLock<Overrun> = OnceLock::new();
 
 /// The progress of the command, shared by all its budgets.
 pub(super) static PROGRESS: LazyLock<Progress> = LazyLock::new(Progress::default);
@@ -90,29 +93,27 @@ pub(super) static PROGRESS: LazyLock<Progress> = LazyLock::new(Progress::default
 pub(super) static REACHED: LazyLock<StopSwitch> = LazyLock::new(StopSwitch::default);
 
 /// Locks `mutex`, even after a panic in another thread: the process must still be able to end.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Starts supervising this process. The time limit counts from now.
+/// Starts supervising this process: signals and the machine's memory, until [`enforce`] adds limits.
+pub(super) fn start() -> Result<(), Error> {
+    let started = catch_signals().and_then(|()| thread::Builder::new().spawn(supervise));
+    started.map(drop).map_err(|error| Error::usage(format!("cannot enforce limits: {error}")))
+}
+
+/// Replaces the limits, and counts the time limit from now.
 ///
 /// # Errors
 /// The limits cannot be enforced on this system.
-pub(super) fn start(limits: LimitArguments) -> Result<(), Failure> {
+pub(super) fn enforce(limits: Limits) -> Result<(), Error> {
     if limits.memory_limit.is_some() && memory::resident().is_none() {
-        let message = "--memory-limit is not supported here: this system does not report memory use";
-        return Err(Failure::misuse(ErrorKind::InvalidValue, message));
+        return Err(Error::usage("--memory-limit is not supported here: this system does not report memory use"));
     }
-    restart(limits);
-    let started = catch_signals().and_then(|()| thread::Builder::new().spawn(supervise));
-    let failure = |error| Failure::misuse(ErrorKind::Io, format!("cannot enforce limits: {error}"));
-    started.map(drop).map_err(failure)
-}
-
-/// Replaces the limits, and counts the time limit from now. `--watch` does this for every run.
-pub(super) fn restart(limits: LimitArguments) {
     let mut run = lock(&RUN);
     (run.limits, run.begin) = (limits, Instant::now());
+    Ok(())
 }
 
 fn catch_signals() -> io::Result<()> {
@@ -151,11 +152,6 @@ pub(super) fn handle_signals() {
     lock(&RUN).handles_signals = true;
 }
 
-/// The time since the command began.
-pub(super) fn elapsed() -> Duration {
-    lock(&RUN).begin.elapsed()
-}
-
 /// The time at which searches must stop, slightly before the time limit.
 pub(super) fn deadline() -> Option<Instant> {
     let run = lock(&RUN);
@@ -169,8 +165,8 @@ pub(super) fn memory_limit() -> Option<u64> {
 }
 
 /// The number of bytes that a search may still allocate.
-pub(super) fn memory_left() -> Option<usize> {
-    usize::try_from(memory_limit()?.saturating_sub(memory::resident()?)).ok()
+pub(super) fn memory_left() -> Option<u64> {
+    Some(memory_limit()?.saturating_sub(memory::resident()?))
 }
 
 /// A budget with the limits of the command. It replaces the previous one, which is no longer stopped.
@@ -195,74 +191,52 @@ pub(super) fn budget() -> Budget {
     budget
 }
 
-/// Runs the searches of a command, each with a budget and a progress line.
-pub(super) struct Watch {
-    shows_progress: bool,
-}
-
-impl Watch {
-    /// Begins the part of a command that has results to lose: from now on it handles signals.
-    pub(super) fn new(shows_progress: bool) -> Self {
-        handle_signals();
-        Watch { shows_progress }
-    }
-
-    /// An equal share of the remaining time for each of `open` properties; `None` without a time limit.
-    pub(super) fn share(&self, open: usize) -> Option<Duration> {
-        let left = deadline()?.saturating_duration_since(Instant::now());
-        Some(left / u32::try_from(open.max(1)).unwrap_or(u32::MAX))
-    }
-
-    /// Runs `work` with a new [`budget`]. `title` names it in the progress line.
-    pub(super) fn run<T>(&self, title: &str, work: impl FnOnce(Budget) -> T) -> T {
-        let budget = budget();
-        let work = || work(budget.clone());
-        let result = if self.shows_progress { progress::show(title, &PROGRESS, work) } else { work() };
-        match budget.check() {
-            Ok(()) | Err(Stop::Lost) => {}
-            Err(limit) => REACHED.stop(limit),
-        }
-        result
+/// Sets [`REACHED`] if a limit has stopped `budget`.
+pub(super) fn notice(budget: &Budget) {
+    match budget.check() {
+        Ok(()) | Err(Stop::Lost) => {}
+        Err(limit) => REACHED.stop(limit),
     }
 }
 
-/// The reason why the supervisor ends the process.
-pub(super) struct Overrun {
-    /// The limit that was reached.
-    pub stop: Stop,
+/// The reason why the supervisor is ending the process.
+struct Overrun {
+    stop: Stop,
     /// The time at which long lists are cut short, so that the output can still be completed.
     print_until: Instant,
 }
 
-impl Overrun {
-    /// The exit code of a command that has no results.
-    pub(super) fn exit(&self) -> Exit {
-        if self.stop == Stop::Interrupted { Exit::Interrupted } else { Exit::Unknown }
-    }
+/// The limit because of which the supervisor is ending the process, if it is.
+pub(super) fn overrun() -> Option<Stop> {
+    OVERRUN.get().map(|overrun| overrun.stop)
+}
 
-    /// The first of `items`, as many as there is time to print.
-    pub(super) fn while_printable<T>(&self, items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
-        /// This many are printed however late it is.
-        const MIN_ITEMS: usize = 200;
-        let in_time = |(count, _): &(usize, T)| *count < MIN_ITEMS || Instant::now() < self.print_until;
-        items.into_iter().enumerate().take_while(in_time).map(|(_, item)| item)
-    }
+/// All of `items`; or, once the supervisor is ending the process, as many as there is time to print.
+pub(super) fn while_printable<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    /// The number of items that are printed however late it is.
+    const MIN_ITEMS: usize = 200;
+    let is_late = || OVERRUN.get().is_some_and(|overrun| Instant::now() >= overrun.print_until);
+    items.into_iter().enumerate().take_while(move |(count, _)| *count < MIN_ITEMS || !is_late()).map(|(_, item)| item)
+}
 
-    /// The diagnostic for a command that has no property to report as unknown.
-    pub(super) fn diagnostic(&self) -> Diagnostic {
-        let help = paramcheck::report::text::after_limit(self.stop.word());
-        files::plain(&TOO_LARGE, format!("{}; the result is unknown", self.stop)).help(help)
-    }
+/// The diagnostic for work that a limit has ended, where there is no property to report as unknown.
+pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
+    files::plain(&TOO_LARGE, format!("{stop}; the result is unknown")).help(match stop {
+        Stop::Time => "allow more with --time-limit",
+        Stop::Memory => "allow more with --memory-limit",
+        Stop::Interrupted => "run the command again",
+        Stop::Lost => "start all processes again; with --resume, if they keep checkpoints",
+        Stop::Work => "try a smaller system",
+    })
+}
 
-    /// Prints [`Overrun::diagnostic`] to standard error, about `file` if there is one. A signal needs no
-    /// explanation.
-    pub(super) fn explain(&self, file: Option<&str>) {
-        if self.stop != Stop::Interrupted {
-            let Diagnostic { code, message, help, .. } = self.diagnostic();
-            let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
-            let file = file.map(|file| format!("{file}: ")).unwrap_or_default();
-            let _ = write!(io::stderr(), "error[{}]: {file}{message}\n{help}", code.id);
-        }
+/// Prints [`diagnostic`] to standard error, about `file` if there is one. A signal needs no explanation.
+pub(super) fn explain(stop: Stop, file: Option<&str>) {
+    if stop != Stop::Interrupted {
+        let Diagnostic { code, message, help, .. } = diagnostic(stop);
+        let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
+        let file = file.map(|file| format!("{file}: ")).unwrap_or_default();
+        let _ = write!(progress::erase(), "error[{}]: {file}{message}\n{help}", code.id);
     }
 }
 
@@ -270,7 +244,7 @@ impl Overrun {
 ///
 /// It runs on the supervisor's thread with standard output locked. A command that holds this lock while it prints
 /// and updates its results is therefore never ended between the two.
-pub(super) fn on_overrun(epilogue: impl Fn(&Overrun) -> io::Result<Exit> + Send + 'static) {
+pub(super) fn on_overrun(epilogue: impl Fn(Stop) -> io::Result<Exit> + Send + 'static) {
     *lock(&EPILOGUE) = Some(Box::new(epilogue));
 }
 
@@ -363,7 +337,7 @@ fn supervise() {
         let now = Instant::now();
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));
-        // An unknown amount of memory reaches no limit; `start` has rejected `--memory-limit` in that case.
+        // An unknown amount of memory reaches no limit; `enforce` has rejected `--memory-limit` in that case.
         let (memory_limit, Resident { total: resident, mapped }) =
             (memory_limit(), Resident::now().unwrap_or_default());
         let virtual_memory = Virtual::now();
@@ -387,18 +361,19 @@ fn supervise() {
                 budget.switch.stop(stop);
                 budget.last_switch.stop(stop);
             }
-            Action::End(stop) => end(&Overrun { stop, print_until: now + PRINTING / 2 }),
+            Action::End(stop) => end(stop),
         }
         thread::sleep(usage.poll_interval());
     }
 }
 
 /// Ends the process while its other threads are still running.
-fn end(overrun: &Overrun) -> ! {
+fn end(stop: Stop) -> ! {
+    let _ = OVERRUN.set(Overrun { stop, print_until: Instant::now() + PRINTING / 2 });
     let exit = |exit: Exit| -> ! { signal_hook::low_level::exit(exit.code().into()) };
     let _nothing_new = (leftovers::remove_all(), paramcheck_files::abandon_writes());
     // A reader that has stopped reading must not keep the process alive.
-    let without_results = overrun.exit();
+    let without_results = Exit::from(stop);
     let _ = thread::Builder::new().spawn(move || {
         thread::sleep(PRINTING);
         exit(without_results)
@@ -406,9 +381,9 @@ fn end(overrun: &Overrun) -> ! {
     let mut output = io::stdout().lock();
     let _no_more_progress = progress::erase();
     let printed = match &*lock(&EPILOGUE) {
-        Some(epilogue) => epilogue(overrun),
+        Some(epilogue) => epilogue(stop),
         None => {
-            overrun.explain(None);
+            explain(stop, None);
             Ok(without_results)
         }
     };

@@ -1,7 +1,10 @@
-use super::*;
+use std::path::Path;
+
+use super::{Diagnostic, Rejected, SourceFile, codes, decode, name, read, replace};
 
 fn refusal(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
-    *decode("m.rs".into(), bytes.to_vec()).unwrap_err()
+    let Rejected { diagnostic, source } = *decode("m.rs".into(), bytes.to_vec()).unwrap_err();
+    (diagnostic, source)
 }
 
 #[test]
@@ -26,8 +29,8 @@ fn reading_ends_at_the_limit() {
     let path = folder.path().join("model.rs");
     replace(&path, "12345").unwrap();
     assert_eq!(read(&path, 5).unwrap().text, "12345");
-    assert_eq!(read(&path, 4).unwrap_err().0.code, &codes::TOO_LARGE);
-    assert_eq!(read(folder.path(), 4).unwrap_err().0.code, &codes::UNREADABLE);
+    assert_eq!(read(&path, 4).unwrap_err().diagnostic.code, &codes::TOO_LARGE);
+    assert_eq!(read(folder.path(), 4).unwrap_err().diagnostic.code, &codes::UNREADABLE);
 }
 
 #[test]
@@ -39,8 +42,8 @@ fn names_show_no_control_characters() {
 
 #[test]
 fn a_misspelt_command_is_suggested() {
-    let (diagnostic, _) = *read(Path::new("certfy"), 1).unwrap_err();
+    let Rejected { diagnostic, .. } = *read(Path::new("certfy"), 1).unwrap_err();
     assert!(diagnostic.help.unwrap().contains("paramcheck certify"));
-    let (diagnostic, _) = *read(Path::new("fmt"), 1).unwrap_err();
+    let Rejected { diagnostic, .. } = *read(Path::new("fmt"), 1).unwrap_err();
     assert!(diagnostic.help.unwrap().contains("comes first"));
 }

@@ -1,143 +1,179 @@
 //! The results of a session so far, and how they are printed when the supervisor ends the process.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, BufWriter, Write};
+use std::sync::Arc;
 
 use itertools::Itertools;
-use serde::ser::SerializeMap;
-use serde::{Serialize, Serializer};
-use serde_json::{Value, json};
-
-use paramcheck::report::document::Document;
-use paramcheck::report::{Answer, json, text};
-use paramcheck_text::columns;
+use paramcheck_driver::text;
+use paramcheck_interface::{Answer, CheckedBy, End, Proof, Property, Scope, Status, Trace, Unknown};
+use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::limits::{Outcome, Stop};
+use paramcheck_text::printable;
 
-use super::{Exit, Serializable};
-use crate::cli::supervisor::{Overrun, PROGRESS};
+use crate::cli::document::{Checked, DiagnosticReport, Document, FileReport, InFile};
+use crate::cli::exit::Exit;
+use crate::cli::supervisor::{self, PROGRESS, while_printable};
 
-/// The note on a verdict that was checked, but whose report was not complete.
-const WITHOUT_DETAILS: &str = "before the details could be printed";
+/// The number of values in the longest trace that there is time to print after an overrun.
+const MAX_TRACE_VALUES: usize = 50_000;
 
-/// A property whose result has not been printed yet.
+/// A property whose result has not been reported yet.
 pub(super) struct Pending {
-    /// The key of its name in a JSON result.
-    pub key: &'static str,
-    /// Its name.
-    pub name: String,
-    /// Whether another property of the call has the same name, so that a verdict cannot be attributed by name.
-    pub is_ambiguous: bool,
-}
-
-impl Pending {
-    fn verdict(&self) -> Answer {
-        match PROGRESS.outcome(&self.name).filter(|_| !self.is_ambiguous) {
-            Some(Outcome::Proved) => Answer::Proved,
-            Some(Outcome::Violated) => Answer::Violated,
-            None => Answer::Unknown,
-        }
-    }
+    property: Property,
+    /// The position among the announced properties.
+    position: usize,
+    /// The result, if it only waits for its turn or its advice.
+    pub answer: Option<Arc<Answer>>,
 }
 
 /// The part of a session that the supervisor can read.
-pub(super) struct Record<F, R> {
-    /// The results that were reported.
-    pub document: Document<F, R>,
-    /// The properties of the current file that have no result in `document` yet.
-    pub pending: Vec<Pending>,
-    /// The files of the call that have not been begun.
+pub(super) struct Record {
+    /// The reported results.
+    pub document: Document,
+    /// The language and the scope of the pending properties.
+    pub subject: Option<(&'static str, Scope)>,
+    /// The pending properties of the current model, by name.
+    pub pending: BTreeMap<String, Pending>,
+    /// The files of the inputs that have not been begun.
     pub later_files: VecDeque<String>,
-    /// The text before a verdict in a line.
+    /// The text before a verdict line.
     pub prefix: String,
-    /// The most urgent exit code so far.
+    /// The greatest exit code so far.
     pub exit: Exit,
+    announced: usize,
 }
 
-impl<F: Serializable, R: Serializable> Record<F, R> {
-    /// Prints a line for each pending property, and returns the exit code.
-    pub(super) fn print_lines(&self, overrun: &Overrun, color: bool) -> io::Result<Exit> {
-        let style = text::Style { color, ..text::Style::default() };
-        let width = columns::width(self.pending.iter().map(|one| one.name.as_str()), columns::NAMES);
-        let limit = text::summary_of_reason(overrun.stop.word());
+impl Record {
+    pub(super) fn new(command: &'static str) -> Self {
+        Record {
+            document: Document::new(command),
+            subject: None,
+            pending: BTreeMap::new(),
+            later_files: VecDeque::new(),
+            prefix: String::new(),
+            exit: Exit::Success,
+            announced: 0,
+        }
+    }
+
+    /// The name of the current file; empty if there is none.
+    pub(super) fn file(&self) -> String {
+        self.document.files.last().map(|report| report.file.clone()).unwrap_or_default()
+    }
+
+    /// The entry of a pending property, which is added if it is new.
+    pub(super) fn announce(&mut self, property: &Property) -> &mut Pending {
+        self.announced += 1;
+        let new = || Pending { property: property.clone(), position: self.announced, answer: None };
+        self.pending.entry(property.name.clone()).or_insert_with(new)
+    }
+
+    /// Prints a verdict line for each pending property, and returns the exit code.
+    pub(super) fn print_lines(&self, stop: Stop, color: bool) -> io::Result<Exit> {
         let mut output = BufWriter::new(io::stdout().lock());
-        for property in overrun.while_printable(&self.pending) {
-            let verdict = property.verdict();
-            let note =
-                if verdict == Answer::Unknown { limit } else { &format!("({limit} {WITHOUT_DETAILS})") };
-            writeln!(output, "{}{}  {:<width$}  {note}", self.prefix, style.verdict(verdict), property.name)?;
+        for pending in self.printable() {
+            let Some(answer) = self.result(pending, stop) else { continue };
+            let line = match (&pending.answer, &answer.status) {
+                (Some(complete), _) => text::verdict_line(complete, color),
+                (None, Status::Unknown { .. }) => {
+                    format!("{}  {}", text::verdict(answer.verdict(), color), printable::escape(&text::claim(&answer)))
+                }
+                (None, _) => {
+                    let name = printable::escape(&answer.property.name);
+                    format!("{}  {name}  ({})", text::verdict(answer.verdict(), color), without_details(stop))
+                }
+            };
+            writeln!(output, "{}{line}", self.prefix)?;
         }
         output.flush()?;
-        if self.document.files.is_empty() {
-            overrun.explain(None);
+        if self.pending.is_empty() {
+            supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }
-        let current =
-            self.document.files.last().filter(|_| self.pending.is_empty()).map(|report| &report.file);
-        for file in overrun.while_printable(current.into_iter().chain(&self.later_files)) {
-            overrun.explain(Some(file));
-        }
-        Ok(self.exit_after(overrun))
+        while_printable(self.later_files.iter().dedup()).for_each(|file| supervisor::explain(stop, Some(file)));
+        Ok(self.exit_after(stop))
     }
 
-    /// Prints the document with a short result for each pending property, and returns the exit code.
-    pub(super) fn print_document(&self, overrun: &Overrun) -> io::Result<Exit> {
-        let mut output = BufWriter::new(io::stdout().lock());
-        let mut serializer = serde_json::Serializer::pretty(&mut output);
-        let Document { schema_version, tool, command, files, .. } = &self.document;
-        let mut files: Vec<Value> = files.iter().map(serde_json::to_value).try_collect()?;
-        let stopped = serde_json::to_value(json::diagnostic(&overrun.diagnostic(), None))?;
-        if let Some(Value::Array(diagnostics)) = files.last_mut().map(|file| &mut file["diagnostics"])
-            && self.pending.is_empty()
-        {
-            diagnostics.push(stopped.clone());
+    /// Prints the document with a result for each pending property, and returns the exit code.
+    pub(super) fn print_document(&mut self, stop: Stop) -> io::Result<Exit> {
+        let answers = self.printable().filter_map(|pending| self.result(pending, stop));
+        let entry = |answer| InFile { file: self.file(), entry: Checked { answer, explanation: None } };
+        let results = answers.map(entry).collect_vec();
+        for InFile { entry: Checked { answer, .. }, .. } in &mut self.document.results {
+            if answer.trace().is_some_and(is_too_long) {
+                let short = without_trace(answer, stop);
+                // There is no time to free it.
+                std::mem::forget(std::mem::replace(answer, short));
+            }
         }
-        let unread =
-            |file| json!({ "file": file, "system": null, "statistics": null, "diagnostics": [stopped] });
-        files.extend(overrun.while_printable(&self.later_files).map(unread));
-        let mut document = serializer.serialize_map(None)?;
-        document.serialize_entry("schema_version", schema_version)?;
-        document.serialize_entry("tool", tool)?;
-        document.serialize_entry("command", command)?;
-        document.serialize_entry("files", &files)?;
-        document.serialize_entry("results", &Results { record: self, overrun })?;
-        document.serialize_entry("stopped", &reason(overrun.stop))?;
-        document.end()?;
-        writeln!(output)?;
-        output.flush()?;
-        Ok(self.exit_after(overrun))
+        self.document.results.extend(results);
+        let stopped = DiagnosticReport::new(&supervisor::diagnostic(stop), Severity::Error, None);
+        if let Some(report) = self.document.files.last_mut().filter(|_| self.pending.is_empty()) {
+            report.diagnostics.push(stopped.clone());
+        }
+        let unread = |file: &String| FileReport { file: file.clone(), diagnostics: vec![stopped.clone()], ..FileReport::default() };
+        self.document.files.extend(while_printable(&self.later_files).map(unread));
+        self.document.print()?;
+        Ok(self.exit_after(stop))
     }
 
-    fn exit_after(&self, overrun: &Overrun) -> Exit {
-        let is_violated = self.pending.iter().map(Pending::verdict).contains(&Answer::Violated);
-        self.exit.max(overrun.exit()).max(if is_violated { Exit::Violated } else { Exit::Unknown })
+    fn printable(&self) -> impl Iterator<Item = &Pending> {
+        while_printable(self.pending.values().sorted_by_key(|pending| pending.position))
+    }
+
+    /// The best result that is known for a pending property.
+    fn result(&self, Pending { property, answer, .. }: &Pending, stop: Stop) -> Option<Answer> {
+        match answer.as_deref() {
+            Some(answer) if answer.trace().is_some_and(is_too_long) => return Some(without_trace(answer, stop)),
+            Some(answer) => return Some(answer.clone()),
+            None => {}
+        }
+        let (language, scope) = self.subject.as_ref()?;
+        let status = match PROGRESS.outcome(&property.name) {
+            None => return Some(Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into())),
+            Some(Outcome::Proved) => Proof::new("not recorded", CheckedBy::Nobody).into(),
+            Some(Outcome::Violated) => empty_trace(language, scope).into(),
+        };
+        Some(Answer { remarks: vec![without_details(stop)], ..Answer::new(property.clone(), scope.clone(), status) })
+    }
+
+    fn exit_after(&self, stop: Stop) -> Exit {
+        let is_violated = self.pending.keys().any(|name| PROGRESS.outcome(name) == Some(Outcome::Violated));
+        self.exit.max(stop.into()).max(if is_violated { Exit::Violated } else { Exit::Unknown })
     }
 }
 
-fn reason(stop: Stop) -> Value {
-    json!({ "code": stop.word(), "text": stop.to_string(), "at": null })
+/// The remark on a verdict that was checked, but whose evidence is not printed.
+fn without_details(stop: Stop) -> String {
+    format!("{stop} before the details could be printed")
 }
 
-/// The reported results and then the pending ones, as many as there is time to print.
-struct Results<'a, F, R> {
-    record: &'a Record<F, R>,
-    overrun: &'a Overrun,
+fn is_too_long(trace: &Trace) -> bool {
+    let mut counts = trace.steps.iter().scan(trace.initial.len() * 2, |count, step| {
+        *count += 1 + step.changes.len() + step.event.participants.len();
+        Some(*count)
+    });
+    trace.initial.len() * 2 > MAX_TRACE_VALUES || counts.any(|count| count > MAX_TRACE_VALUES)
 }
 
-impl<F, R: Serialize> Serialize for Results<'_, F, R> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        use serde::ser::SerializeSeq;
-        let Record { document, pending, .. } = self.record;
-        let mut results = serializer.serialize_seq(None)?;
-        for result in self.overrun.while_printable(&document.results) {
-            results.serialize_element(result)?;
-        }
-        let file = document.files.last().map(|report| &report.file);
-        for property in self.overrun.while_printable(pending) {
-            let verdict = property.verdict();
-            let reason = (verdict == Answer::Unknown).then(|| reason(self.overrun.stop));
-            let result =
-                json!({ "file": file, property.key: property.name, "verdict": verdict, "reason": reason });
-            results.serialize_element(&result)?;
-        }
-        results.end()
+fn without_trace(answer: &Answer, stop: Stop) -> Answer {
+    let language = answer.trace().map_or("", |trace| &trace.language);
+    let status = empty_trace(language, &answer.scope).into();
+    Answer { remarks: vec![without_details(stop)], ..Answer::new(answer.property.clone(), answer.scope.clone(), status) }
+}
+
+/// The placeholder for a trace that is lost. It has no variables, so it never replays.
+fn empty_trace(language: &str, scope: &Scope) -> Trace {
+    Trace {
+        language: language.to_owned(),
+        settings: scope.settings.clone(),
+        instance: None,
+        property: None,
+        max_steps: None,
+        variables: Vec::new(),
+        initial: Vec::new(),
+        steps: Vec::new(),
+        end: End::Open,
+        witnesses: Vec::new(),
     }
 }

@@ -5,12 +5,15 @@
 
 use std::io::{self, StderrLock, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::{Mutex, Once};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use paramcheck::report::text;
+use paramcheck_driver::text;
 use paramcheck_text::limits::{Phase, Progress};
+use paramcheck_text::printable;
+
+use super::{PROGRESS, lock};
 
 /// The time until the line is first drawn.
 const DELAY: Duration = Duration::from_millis(500);
@@ -19,31 +22,45 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// Moves to the start of the line and clears it.
 const CLEAR: &str = "\r\x1b[K";
 
+/// The work that the line is about.
+struct Task {
+    title: String,
+    begin: Instant,
+}
+
+static TASK: Mutex<Option<Task>> = Mutex::new(None);
 static IS_DRAWN: AtomicBool = AtomicBool::new(false);
 
-/// Shows `progress` while `work` runs.
-pub(super) fn show<T>(title: &str, progress: &Progress, work: impl FnOnce() -> T) -> T {
-    progress.enter(Phase::Starting);
-    let begin = Instant::now();
-    thread::scope(|scope| {
-        // Dropping the sender ends the thread, also after a panic.
-        let (_working, done) = channel::<()>();
-        // Without a thread there is no progress line, but still a result.
-        let _ = thread::Builder::new().spawn_scoped(scope, move || {
-            let mut wait = DELAY;
-            while done.recv_timeout(wait) == Err(RecvTimeoutError::Timeout) {
-                IS_DRAWN.store(true, Ordering::Relaxed);
-                let _ = write!(io::stderr(), "{CLEAR}{}", line(title, progress, begin.elapsed()));
-                wait = INTERVAL;
-            }
-            drop(erase());
-        });
-        work()
-    })
+/// Shows the progress of the work that starts now, until [`hide`] is called.
+pub(in crate::cli) fn show(title: &str) {
+    static THREAD: Once = Once::new();
+    PROGRESS.enter(Phase::Starting);
+    *lock(&TASK) = Some(Task { title: printable::escape(title), begin: Instant::now() });
+    // Without a thread there is no progress line, but still a result.
+    THREAD.call_once(|| drop(thread::Builder::new().spawn(draw)));
+}
+
+/// Stops showing progress.
+pub(in crate::cli) fn hide() {
+    *lock(&TASK) = None;
+    drop(erase());
+}
+
+fn draw() {
+    loop {
+        thread::sleep(INTERVAL);
+        let mut error = io::stderr().lock();
+        let text = match &*lock(&TASK) {
+            Some(Task { title, begin }) if begin.elapsed() >= DELAY => line(title, &PROGRESS, begin.elapsed()),
+            _ => continue,
+        };
+        IS_DRAWN.store(true, Ordering::Relaxed);
+        let _ = write!(error, "{CLEAR}{text}");
+    }
 }
 
 /// Erases the line. It is not drawn again while the returned lock is held.
-pub(super) fn erase() -> StderrLock<'static> {
+pub(in crate::cli) fn erase() -> StderrLock<'static> {
     let mut error = io::stderr().lock();
     if IS_DRAWN.swap(false, Ordering::Relaxed) {
         let _ = error.write_all(CLEAR.as_bytes());

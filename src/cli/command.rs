@@ -1,0 +1,191 @@
+//! The definition of a command, and the parsing of a call.
+//!
+//! A call is parsed with the definition of its own command only, because building all of them takes longer than a
+//! small proof. The full definition is built for help and error messages.
+
+use std::ffi::OsString;
+
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{ArgMatches, Args};
+use paramcheck_text::nearest::nearest;
+use paramcheck_text::printable;
+
+use super::error::Error;
+use super::options::{self, Color, GlobalOptions};
+use super::session::Session;
+use super::{COMMANDS, Languages, check};
+
+/// The arguments of a command.
+pub(super) trait Run: Args {
+    /// Runs the command. The exit code is the greatest that was passed to [`Session::raise`].
+    fn run(&self, session: &mut Session) -> Result<(), Error>;
+}
+
+/// An entry of [`COMMANDS`].
+pub(super) struct Command {
+    /// The word that selects it.
+    pub name: &'static str,
+    /// Runs it on parsed arguments.
+    pub run: fn(&ArgMatches, &mut Session) -> Result<(), Error>,
+    about: &'static str,
+    is_hidden: bool,
+    add_arguments: fn(clap::Command) -> clap::Command,
+}
+
+impl Command {
+    /// The command whose arguments are `A`. `about` is its line in `--help`.
+    pub(super) const fn new<A: Run>(name: &'static str, about: &'static str) -> Self {
+        let run = |matches: &ArgMatches, session: &mut Session| A::from_arg_matches(matches)?.run(session);
+        Command { name, run, about, is_hidden: false, add_arguments: A::augment_args }
+    }
+
+    /// Leaves the command out of the list in `--help`.
+    pub(super) const fn hidden(self) -> Self {
+        Command { is_hidden: true, ..self }
+    }
+
+    fn definition(&self, languages: Languages) -> clap::Command {
+        let command = GlobalOptions::augment_args((self.add_arguments)(clap::Command::new(self.name)));
+        options::add_languages(command, languages).about(self.about).long_about(None).hide(self.is_hidden)
+    }
+}
+
+/// The definition of the whole command line, from which help, completions and the manual page are generated.
+pub fn definition(languages: Languages) -> clap::Command {
+    let examples = languages.iter().flat_map(|language| language.info().examples);
+    let examples: String =
+        examples.map(|example| format!("  paramcheck {}\n      {}\n", example.name, example.help)).collect();
+    let after_help = format!("Examples:\n{examples}\n{}", include_str!("help.md").trim_end());
+    let commands = COMMANDS.iter().map(|command| match command.definition(languages) {
+        check if command.name == check::COMMAND.name => check.after_help(&after_help),
+        other => other,
+    });
+    check::COMMAND
+        .definition(languages)
+        .name("paramcheck")
+        .about("Proves safety and liveness properties of distributed systems, for all sizes at once")
+        .override_usage("paramcheck [OPTIONS] FILE... [k=v]...\n       paramcheck COMMAND ...")
+        .after_help(&after_help)
+        .version(env!("CARGO_PKG_VERSION"))
+        .long_version(LONG_VERSION.as_str())
+        .max_term_width(100)
+        .args_conflicts_with_subcommands(true)
+        .subcommand_negates_reqs(true)
+        .subcommands(commands)
+}
+
+/// The version and commit, the optional features, and the license.
+static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
+    let with = if cfg!(feature = "distributed") { "with" } else { "without" };
+    let mona = if cfg!(feature = "mona") {
+        "with MONA 1.4-18, which is under the GNU General Public License, version 2 or later:\n\
+         so is this program as a whole. Without MONA it is under MIT or Apache-2.0."
+    } else {
+        "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
+    };
+    format!("{}\n{with} the feature `distributed` (see docs/distributed.md)\n{mona}", env!("PARAMCHECK_BUILD"))
+});
+
+/// The words of a call, split into the command and the rest.
+pub(super) struct Call {
+    /// The languages of the program.
+    pub languages: Languages,
+    /// The command; `check` if the call names none.
+    pub command: &'static Command,
+    /// The word that names the command. It may also be `help`, or a command that no longer exists.
+    word: Option<String>,
+    /// The other arguments, without the program's name.
+    rest: Vec<OsString>,
+}
+
+impl Call {
+    /// Finds the command among `arguments`, which start with the program's name.
+    pub(super) fn new(languages: Languages, arguments: Vec<OsString>) -> Self {
+        let mut rest: Vec<OsString> = arguments.into_iter().skip(1).collect();
+        let word = command_position(&rest, languages).map(|at| rest.remove(at).to_string_lossy().into_owned());
+        let command = word.as_deref().and_then(find).unwrap_or(&check::COMMAND);
+        Call { languages, command, word, rest }
+    }
+
+    /// Parses the arguments of the command.
+    pub(super) fn parse(&self, color: Color) -> Result<ArgMatches, Error> {
+        if let Some(message) = self.word.as_deref().and_then(renamed) {
+            return Err(Error::Usage(message));
+        }
+        let own = self.command.definition(self.languages).no_binary_name(true);
+        let error = match own.try_get_matches_from(&self.rest) {
+            Ok(matches) if self.word.as_deref() != Some("help") => return Ok(matches),
+            Ok(_) => clap::Error::new(ErrorKind::InvalidSubcommand),
+            Err(error) => error,
+        };
+        // The message quotes arguments, which may be file names with control characters.
+        let rest = self.rest.iter().map(|word| printable::escape(&word.to_string_lossy()));
+        let words = ["paramcheck".to_owned()].into_iter().chain(self.word.clone()).chain(rest);
+        let program = definition(self.languages).color(color.for_clap());
+        let error = program.try_get_matches_from(words).err().unwrap_or(error);
+        let text = |kind| match error.get(kind) {
+            Some(ContextValue::String(text)) => Some(text),
+            _ => None,
+        };
+        let replaced = match error.kind() {
+            ErrorKind::UnknownArgument => text(ContextKind::InvalidArg)
+                .and_then(|option| renamed(&format!("{} {option}", self.command.name)).or(renamed(option))),
+            ErrorKind::InvalidSubcommand => text(ContextKind::InvalidSubcommand).and_then(|word| renamed(word)),
+            _ => None,
+        };
+        Err(replaced.map_or(Error::Parser(error), Error::Usage))
+    }
+
+    /// The definition whose usage is printed with an error in this call.
+    pub(super) fn definition(&self, color: Color) -> clap::Command {
+        let mut program = definition(self.languages).color(color.for_clap());
+        program.build();
+        self.word.as_ref().and_then(|word| program.find_subcommand(word)).cloned().unwrap_or(program)
+    }
+}
+
+fn find(word: &str) -> Option<&'static Command> {
+    COMMANDS.iter().find(|command| command.name == word)
+}
+
+/// The position of the first word that is neither an option nor its value, if that word is a command.
+fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
+    let is_command = |word: &str| {
+        word == "help" || find(word).is_some() || !word.contains(['-', ' ']) && renamed(word).is_some()
+    };
+    let last = words.iter().rposition(|word| word.to_str().is_some_and(is_command))?;
+    let program = std::cell::LazyCell::new(|| definition(languages));
+    let mut position = 0;
+    while position <= last {
+        let word = words.get(position)?.to_str()?;
+        if !word.starts_with('-') || word == "-" {
+            return is_command(word).then_some(position);
+        }
+        if ["--", "-h", "--help", "-V", "--version"].contains(&word) {
+            return None;
+        }
+        // An option has the same meaning in every command.
+        let takes_value = program.get_subcommands().flat_map(clap::Command::get_arguments).any(|option| {
+            let is_short = option.get_short().is_some_and(|short| word == format!("-{short}"));
+            let is_long = option.get_long().is_some_and(|long| word.strip_prefix("--") == Some(long));
+            (is_short || is_long) && option.get_action().takes_values()
+        });
+        position += 1 + usize::from(takes_value);
+    }
+    None
+}
+
+/// The error message for a spelling that no longer exists.
+pub(super) fn renamed(old: &str) -> Option<String> {
+    let replacement = |row: &'static str| row.strip_prefix("| `")?.strip_prefix(old)?.strip_prefix("` | ");
+    let new = include_str!("renamed.md").lines().find_map(replacement)?.trim_end_matches(" |");
+    Some(format!("`{old}` no longer exists: {new}"))
+}
+
+/// The command of which `word` is probably a misspelling or a synonym.
+pub(super) fn nearest_command(word: &str) -> Option<&'static str> {
+    const CHECKING: [&str; 6] = ["analyze", "decide", "prove", "run", "solve", "verify"];
+    let commands = COMMANDS.iter().filter(|command| !command.is_hidden).map(|command| command.name);
+    let near = nearest(word, commands.chain(["help"]).chain(CHECKING))?;
+    Some(if CHECKING.contains(&near) { check::COMMAND.name } else { near })
+}

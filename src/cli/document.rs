@@ -1,0 +1,246 @@
+//! The document that `--json` prints. It has one shape for all commands and languages.
+
+use std::collections::BTreeMap;
+use std::io::{self, BufWriter, Write};
+
+use paramcheck_interface::{Answer, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
+use paramcheck_text::diagnostic::{Diagnostic, Severity};
+use paramcheck_text::printable;
+use paramcheck_text::source::{SourceFile, Span};
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
+
+use super::supervisor;
+
+/// The version of the document. It changes when a key is renamed, removed or redefined; new keys may appear
+/// without that.
+pub const SCHEMA_VERSION: u32 = 3;
+
+/// The output of a command. Lists other than `files` and `results` are absent if they are empty.
+#[derive(Debug, Default, Serialize, JsonSchema)]
+pub struct Document {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The program that wrote the document.
+    pub tool: Tool,
+    /// The command that was called.
+    pub command: &'static str,
+    /// The models, in the order of the call. A range of parameter values gives one entry per value.
+    #[serde(serialize_with = "while_printable")]
+    pub files: Vec<FileReport>,
+    /// The results, in the order of the files and their properties.
+    #[serde(serialize_with = "while_printable")]
+    pub results: Vec<InFile<Checked>>,
+    /// The state counts of `explore`.
+    #[serde(default, serialize_with = "while_printable", skip_serializing_if = "Vec::is_empty")]
+    pub state_spaces: Vec<InFile<StateSpace>>,
+    /// The comparisons of `crosscheck`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub crosschecks: Vec<InFile<Crosscheck>>,
+    /// The lists of `instances`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub instances: Vec<InFile<Instances>>,
+    /// The judgments of `certify` and `replay`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub judgments: Vec<InFile<Judgment>>,
+    /// The limit because of which the process was ended abruptly. Details may then be missing, and long lists
+    /// may be cut short.
+    #[serde(serialize_with = "or_overrun")]
+    pub stopped: Option<Unknown>,
+}
+
+impl Document {
+    /// The document of a call of `command` that has no results yet.
+    pub fn new(command: &'static str) -> Self {
+        let tool = Tool { name: "paramcheck", version: env!("CARGO_PKG_VERSION") };
+        Document { schema_version: SCHEMA_VERSION, tool, command, ..Document::default() }
+    }
+
+    /// Prints the document to standard output.
+    pub(super) fn print(&self) -> io::Result<()> {
+        let mut output = BufWriter::with_capacity(1 << 16, Escaping);
+        serde_json::to_writer_pretty(&mut output, self)?;
+        writeln!(output)?;
+        output.flush()
+    }
+}
+
+/// Standard output, with the control characters escaped that JSON allows in strings. Every write must consist of
+/// whole characters, as those of the serializer do.
+struct Escaping;
+
+impl Write for Escaping {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        io::stdout().write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        io::stdout().flush()
+    }
+}
+
+fn while_printable<T: Serialize, S: Serializer>(items: &[T], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(supervisor::while_printable(items))
+}
+
+/// An overrun can begin while the document is being printed.
+fn or_overrun<S: Serializer>(stopped: &Option<Unknown>, serializer: S) -> Result<S::Ok, S::Error> {
+    stopped.clone().or(supervisor::overrun().map(Unknown::from)).serialize(serializer)
+}
+
+/// The program that wrote a document.
+#[derive(Debug, Default, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Tool {
+    /// Always `paramcheck`.
+    pub name: &'static str,
+    /// Its version.
+    pub version: &'static str,
+}
+
+/// One model of a call.
+#[derive(Debug, Default, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct FileReport {
+    /// The file as named in the call; `<stdin>` for `-`.
+    pub file: String,
+    /// The values of its parameters.
+    pub parameters: BTreeMap<String, i64>,
+    /// The language, if the model was loaded.
+    pub language: Option<&'static str>,
+    /// A short description, if the model was loaded.
+    pub title: Option<String>,
+    /// Errors and warnings.
+    pub diagnostics: Vec<DiagnosticReport>,
+    /// The properties, with `--list`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub properties: Option<Vec<Property>>,
+    /// The number of state spaces that `--limit` has left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unlisted: Option<usize>,
+}
+
+/// An entry about one model.
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct InFile<T> {
+    /// The model's file.
+    pub file: String,
+    /// The entry.
+    #[serde(flatten)]
+    pub entry: T,
+}
+
+/// The result for one property.
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Checked {
+    /// The result.
+    #[serde(flatten)]
+    pub answer: Answer,
+    /// Its explanation, with `--why`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Explanation>,
+}
+
+/// The judgment on a certificate or a trace.
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Judgment {
+    /// The file of the certificate or trace.
+    pub evidence: String,
+    /// The outcome.
+    pub outcome: Acceptance,
+    /// The statement that the evidence supports, or the reason why it does not.
+    pub text: String,
+    /// The number of steps of a trace that were replayed.
+    pub steps: Option<usize>,
+}
+
+/// The outcome of checking evidence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum Acceptance {
+    /// The evidence is valid.
+    Accepted,
+    /// It is not.
+    Rejected,
+    /// The trace is a run of the model, but whether it violates its property could not be decided.
+    Undecided,
+}
+
+/// An error or a warning.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct DiagnosticReport {
+    /// The code, which `paramcheck explain` explains.
+    pub code: &'static str,
+    /// `error` or `warning`. A warning that the call denies is an error.
+    pub severity: &'static str,
+    /// The message, in one sentence.
+    pub message: String,
+    /// A hint.
+    pub help: Option<String>,
+    /// The name of the text that positions refer to: a file, or an option such as `--error`.
+    pub source: Option<String>,
+    /// The primary position, if there is one.
+    #[serde(flatten)]
+    pub position: Option<Position>,
+    /// All positions, the primary one first.
+    pub labels: Vec<LabelReport>,
+}
+
+impl DiagnosticReport {
+    /// The report of a diagnostic whose labels refer to `source`.
+    pub fn new(diagnostic: &Diagnostic, severity: Severity, source: Option<&SourceFile>) -> Self {
+        let source = source.filter(|_| !diagnostic.labels.is_empty());
+        let labels = diagnostic.labels.iter().filter_map(|label| {
+            Some(LabelReport { position: Position::new(source?, label.span), text: label.text.clone() })
+        });
+        let labels: Vec<LabelReport> = labels.collect();
+        DiagnosticReport {
+            code: diagnostic.code.id,
+            severity: if severity == Severity::Error { "error" } else { "warning" },
+            message: diagnostic.message.clone(),
+            help: diagnostic.help.clone(),
+            source: source.map(|source| source.name.clone()),
+            position: labels.first().map(|label| label.position),
+            labels,
+        }
+    }
+}
+
+/// A position with a remark.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct LabelReport {
+    /// The position.
+    #[serde(flatten)]
+    pub position: Position,
+    /// The remark; may be empty.
+    pub text: String,
+}
+
+/// A range in a text. Lines and columns count from 1, columns in characters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Position {
+    /// The first line.
+    pub line: usize,
+    /// The first column.
+    pub column: usize,
+    /// The last line.
+    pub end_line: usize,
+    /// The column after the last one.
+    pub end_column: usize,
+}
+
+impl Position {
+    /// The position of `span` in `source`.
+    pub fn new(source: &SourceFile, span: Span) -> Self {
+        let (line, column) = source.line_column(span.start);
+        let (end_line, end_column) = source.line_column(span.end.max(span.start));
+        Position { line, column, end_line, end_column }
+    }
+}

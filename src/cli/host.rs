@@ -1,0 +1,69 @@
+//! This machine as the [`Host`] of other verifiers: their programs, scratch folders and processes.
+
+mod child;
+
+use std::path::{Path, PathBuf};
+
+use paramcheck_files::Mode;
+use paramcheck_interface::host::{Finished, Host, HostError, Scratch};
+use paramcheck_text::limits::Budget;
+
+use super::files;
+use super::supervisor::leftovers::{self, Leftover, Registration};
+
+/// The machine on which this process runs.
+#[derive(Debug)]
+pub(super) struct Machine;
+
+impl Host for Machine {
+    /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`.
+    fn find(&self, names: &[&str]) -> Option<PathBuf> {
+        let lists: Vec<_> = ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
+        // An empty entry would mean the current folder, which is the scratch folder later.
+        let folders = || lists.iter().flat_map(std::env::split_paths).filter(|path| path != Path::new(""));
+        let mut paths = names.iter().flat_map(|name| folders().map(move |folder| folder.join(name)));
+        let found = paths.find(|path| is_program(path))?;
+        Some(std::path::absolute(&found).unwrap_or(found))
+    }
+
+    fn scratch(&self) -> Result<Box<dyn Scratch>, HostError> {
+        let create = || Ok(tempfile::Builder::new().prefix("paramcheck-").tempdir()?.keep());
+        match leftovers::register(create, |path: &PathBuf| Leftover::Folder(path.clone())) {
+            Ok((path, registration)) => Ok(Box::new(Folder { path, _removal: registration })),
+            Err(error) => Err(HostError::Failed(format!("cannot create a scratch folder: {error}"))),
+        }
+    }
+}
+
+fn is_program(path: &Path) -> bool {
+    let Ok(metadata) = std::fs::metadata(path) else { return false };
+    #[cfg(unix)]
+    let is_executable = std::os::unix::fs::PermissionsExt::mode(&metadata.permissions()) & 0o111 != 0;
+    #[cfg(not(unix))]
+    let is_executable = true;
+    metadata.is_file() && is_executable
+}
+
+struct Folder {
+    path: PathBuf,
+    _removal: Registration,
+}
+
+impl Scratch for Folder {
+    fn path(&self) -> &Path {
+        &self.path
+    }
+
+    fn write(&self, name: &str, text: &str) -> Result<(), HostError> {
+        files::write(&self.path.join(name), Mode::Scratch, text)
+            .map_err(|error| HostError::Failed(format!("cannot write {name}: {error}")))
+    }
+
+    fn contains(&self, name: &str) -> bool {
+        self.path.join(name).exists()
+    }
+
+    fn run(&self, program: &Path, arguments: &[String], memory: Option<u64>, budget: &Budget) -> Result<Finished, HostError> {
+        child::run(program, arguments, &self.path, memory, budget)
+    }
+}

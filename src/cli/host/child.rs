@@ -1,0 +1,141 @@
+//! A child process with limits on time, memory and output, which leaves nothing behind.
+//!
+//! The child leads a process group of its own. Whatever ends the job (the child, a limit, a signal, a panic), the
+//! whole group is killed. A process that leaves the group is neither killed nor waited for.
+
+use std::io::{self, Read};
+use std::path::Path;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
+
+use paramcheck_interface::host::{Finished, HostError};
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
+
+/// The maximum number of bytes that a child may write to a stream.
+const MAX_OUTPUT: usize = 64 << 20;
+/// The first and the longest interval between polls. Most jobs are short.
+const MIN_POLL: Duration = Duration::from_millis(1);
+const MAX_POLL: Duration = Duration::from_millis(10);
+/// The time to wait for the rest of the output after the child has ended.
+const DRAIN: Duration = Duration::from_secs(5);
+
+/// A running child; dropping it ends it with its whole group.
+struct Running(Child, Option<Registration>);
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // The group first: its id may be reused once the leader has been waited for.
+        self.1 = None;
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// Runs a program in a folder. Its process group may use `max_memory` bytes.
+pub(super) fn run(program: &Path, arguments: &[String], folder: &Path, max_memory: Option<u64>, budget: &Budget) -> Result<Finished, HostError> {
+    let mut command = Command::new(program);
+    command
+        .args(arguments)
+        .current_dir(folder)
+        // The program's temporary files are removed with the folder, and its messages are in English.
+        .env("TMPDIR", folder)
+        .env("LC_ALL", "C")
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut command, 0);
+    budget.check().map_err(HostError::Stopped)?;
+    let cannot_run = |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
+    let (child, group) = leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id())).map_err(cannot_run)?;
+    let mut child = Running(child, Some(group));
+    let is_too_much = Arc::new(AtomicBool::new(false));
+    let check_output = || match is_too_much.load(Ordering::Relaxed) {
+        true => Err(HostError::Failed(format!("{} writes more than {} MiB", program.display(), MAX_OUTPUT >> 20))),
+        false => Ok(()),
+    };
+    let output = listen(child.0.stdout.take(), &is_too_much);
+    let errors = listen(child.0.stderr.take(), &is_too_much);
+    let (mut interval, mut memory) = (MIN_POLL, None);
+    let status = loop {
+        memory = memory.max(memory_of_group(child.0.id()));
+        if let Some(status) = child.0.try_wait().map_err(cannot_run)? {
+            break status;
+        }
+        check_output()?;
+        if max_memory.is_some() && memory >= max_memory {
+            return Err(HostError::Stopped(Stop::Memory));
+        }
+        budget.check().map_err(HostError::Stopped)?;
+        std::thread::sleep(interval);
+        interval = (interval * 2).min(MAX_POLL);
+    };
+    drop(child);
+    let drain = |stream: Receiver<Vec<u8>>| text(&stream.recv_timeout(DRAIN).unwrap_or_default());
+    let (stdout, stderr) = (drain(output), drain(errors));
+    check_output()?;
+    Ok(Finished { code: status.code(), signal: signal(status), stdout, stderr, memory })
+}
+
+/// The signal that ended a child.
+fn signal(status: ExitStatus) -> Option<i32> {
+    #[cfg(unix)]
+    return std::os::unix::process::ExitStatusExt::signal(&status);
+    #[cfg(not(unix))]
+    return status.code().and(None);
+}
+
+fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+/// Reads a stream to its end, or to [`MAX_OUTPUT`].
+fn listen(stream: Option<impl Read + Send + 'static>, is_too_much: &Arc<AtomicBool>) -> Receiver<Vec<u8>> {
+    let (send, receive) = channel();
+    let is_too_much = Arc::clone(is_too_much);
+    std::thread::spawn(move || {
+        let mut bytes = Vec::new();
+        if let Some(stream) = stream {
+            let _ = stream.take(MAX_OUTPUT as u64 + 1).read_to_end(&mut bytes);
+        }
+        if bytes.len() > MAX_OUTPUT {
+            is_too_much.store(true, Ordering::Relaxed);
+        }
+        let _ = send.send(bytes);
+    });
+    receive
+}
+
+/// The resident memory of the processes of a group, in bytes, where the system reports it.
+fn memory_of_group(group: u32) -> Option<u64> {
+    let entries = std::fs::read_dir("/proc").ok()?;
+    let mut total = None;
+    for entry in entries.flatten() {
+        let name = entry.file_name();
+        if !name.to_str().is_some_and(|name| name.bytes().all(|byte| byte.is_ascii_digit())) {
+            continue;
+        }
+        if let Some(kilobytes) = memory_in_group(&entry.path(), group) {
+            *total.get_or_insert(0) += kilobytes * 1024;
+        }
+    }
+    total
+}
+
+/// The resident memory of a process, in kB, if it is of this group.
+fn memory_in_group(process: &Path, group: u32) -> Option<u64> {
+    // PID (NAME) STATE PARENT GROUP …, where NAME may be anything.
+    let stat = std::fs::read_to_string(process.join("stat")).ok()?;
+    let own = stat.rsplit_once(')')?.1.split_whitespace().nth(2)?;
+    if own.parse() != Ok(group) {
+        return None;
+    }
+    let status = std::fs::read_to_string(process.join("status")).ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+    line.trim().strip_suffix("kB")?.trim().parse().ok()
+}

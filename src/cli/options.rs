@@ -1,0 +1,365 @@
+//! The options that several commands share, in groups that the commands flatten.
+//!
+//! Each option is defined once, so it has one help text and one default. The options of a language come from its
+//! [`Info`](paramcheck_interface::Info).
+
+mod values;
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::ops::RangeInclusive;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::builder::PossibleValuesParser;
+use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, FromArgMatches, ValueEnum, ValueHint};
+use itertools::Itertools;
+use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection};
+
+use super::host::Machine;
+use super::{Languages, supervisor};
+
+pub(super) use self::values::{Denied, parse_count, parse_seconds};
+
+const MODEL: &str = "Model";
+/// The heading of the options that select properties.
+pub(super) const PROPERTIES: &str = "Properties";
+const SCOPE: &str = "Scope";
+/// The heading of the options that control a search.
+pub(super) const ENGINE: &str = "Engine";
+const LIMITS: &str = "Limits";
+/// The heading of the options that control what is printed and written.
+pub(super) const OUTPUT: &str = "Output";
+
+/// The options of every command.
+#[derive(Args)]
+pub(super) struct GlobalOptions {
+    /// Use colors: auto (on terminals; the default), always or never
+    #[arg(long, value_name = "WHEN", value_enum, default_value_t, help_heading = OUTPUT)]
+    #[arg(hide_possible_values = true, hide_default_value = true)]
+    pub color: Color,
+    /// Treat these warnings as errors: `warnings` for all, or a list of codes
+    #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = values::parse_denied)]
+    #[arg(help_heading = OUTPUT)]
+    pub deny: Vec<Denied>,
+}
+
+/// The value of `--color`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub(super) enum Color {
+    #[default]
+    Auto,
+    Always,
+    Never,
+}
+
+impl Color {
+    /// The choice for the argument parser's own messages.
+    pub(super) fn for_clap(self) -> clap::ColorChoice {
+        match self {
+            Color::Auto => clap::ColorChoice::Auto,
+            Color::Always => clap::ColorChoice::Always,
+            Color::Never => clap::ColorChoice::Never,
+        }
+    }
+}
+
+/// The value of `--color`, found before parsing so that the parser's messages obey it.
+pub(super) fn color_of(arguments: &[OsString]) -> Color {
+    let words = arguments.iter().filter_map(|word| word.to_str()).take_while(|&word| word != "--").chain([""]);
+    let values = words
+        .tuple_windows()
+        .filter_map(|(word, next)| if word == "--color" { Some(next) } else { word.strip_prefix("--color=") });
+    values.filter_map(|value| Color::from_str(value, false).ok()).last().unwrap_or_default()
+}
+
+/// `FILE... [k=v]...` and the settings. See [`model`](super::model) for its methods.
+#[derive(Args)]
+pub(super) struct ModelOptions {
+    /// The model (`-` is standard input), and the values of its parameters: n=3, or a range n=2..5
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    pub words: Vec<PathBuf>,
+    #[command(flatten)]
+    pub settings: SettingOptions,
+}
+
+/// The options that determine the meaning of a model.
+#[derive(Args)]
+pub(super) struct SettingOptions {
+    #[command(flatten)]
+    pub language: LanguageName,
+    /// The order in which agents act: any (the default), round-robin or strict-turns
+    #[arg(long, value_name = "ORDER", value_parser = values::parse_schedule, help_heading = MODEL)]
+    pub schedule: Option<Schedule>,
+    /// The fairness assumed for liveness: as-written (the default), none, weak or strong
+    #[arg(long, value_name = "LEVEL", value_parser = values::parse_fairness, help_heading = MODEL)]
+    pub fairness: Option<AssumedFairness>,
+    #[command(flatten)]
+    pub options: LanguageOptions,
+}
+
+/// The value of `--fairness`; empty for `as-written`.
+#[derive(Clone, Copy)]
+pub(super) struct AssumedFairness(pub Option<Fairness>);
+
+/// `--language`.
+#[derive(Args)]
+pub(super) struct LanguageName {
+    /// The language of the model, instead of the one that its extension indicates
+    #[arg(long = "language", id = "language", value_name = "NAME", help_heading = MODEL)]
+    pub name: Option<String>,
+}
+
+/// The values of the options that languages declare, as in `Settings::options`.
+pub(super) struct LanguageOptions(pub BTreeMap<String, String>);
+
+impl LanguageOptions {
+    /// The group that [`add_languages`] fills.
+    const GROUP: &str = "language-options";
+}
+
+impl Args for LanguageOptions {
+    fn augment_args(command: clap::Command) -> clap::Command {
+        command.group(ArgGroup::new(Self::GROUP).multiple(true))
+    }
+
+    fn augment_args_for_update(command: clap::Command) -> clap::Command {
+        Self::augment_args(command)
+    }
+}
+
+impl FromArgMatches for LanguageOptions {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let given = matches.get_many::<clap::Id>(Self::GROUP).into_iter().flatten();
+        let value = |name: &clap::Id| Some(matches.get_raw(name.as_str())?.next()?.to_str()?.to_owned());
+        Ok(LanguageOptions(given.filter_map(|name| Some((name.to_string(), value(name)?))).collect()))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|options| *self = options)
+    }
+}
+
+/// Completes the definition of a command with the options and values that the languages declare.
+pub(super) fn add_languages(mut command: clap::Command, languages: Languages) -> clap::Command {
+    let infos = || languages.iter().map(|language| language.info());
+    let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
+        let choices = infos().flat_map(choices).unique_by(|choice| choice.name);
+        let lines: String = choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
+        let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
+        argument.long_help(help + &lines)
+    };
+    command = command.mut_args(|argument| match argument.get_id().as_str() {
+        "language" => argument.value_parser(PossibleValuesParser::new(infos().map(|info| info.name))),
+        "engine" => with_values(argument, |info| info.engines),
+        "invariants" => with_values(argument, |info| info.invariants),
+        "reduction" => with_values(argument, |info| info.reductions),
+        _ => argument,
+    });
+    if command.get_groups().all(|group| group.get_id() != LanguageOptions::GROUP) {
+        return command;
+    }
+    let formats = command.get_name() == "fmt";
+    let options = infos().flat_map(|info| info.options.iter().map(|option| (info.title, option)));
+    let options = options.filter(|(_, option)| formats || !option.is_for_formatting);
+    command.args(options.unique_by(|(_, option)| option.name).map(|(title, option)| {
+        let argument = Arg::new(option.name).long(option.name).help(option.help).help_heading(title);
+        match option.values {
+            [] => argument.action(ArgAction::SetTrue),
+            values => argument.value_name("VALUE").value_parser(PossibleValuesParser::new(values)),
+        }
+        .group(LanguageOptions::GROUP)
+    }))
+}
+
+/// `--property` and `--error`.
+#[derive(Args, Default)]
+pub(super) struct PropertyOptions {
+    /// Select a property by its name, or declare one as in the model (repeatable)
+    #[arg(long = "property", short = 'p', value_name = "PROPERTY", help_heading = PROPERTIES)]
+    pub properties: Vec<String>,
+    /// Like --property, for an error condition: `deadlock`, a name, or 'two = #busy >= 2' (repeatable)
+    #[arg(long = "error", value_name = "ERROR", help_heading = PROPERTIES)]
+    pub errors: Vec<String>,
+}
+
+impl PropertyOptions {
+    /// Whether the call selects any property.
+    pub(super) fn is_given(&self) -> bool {
+        !self.properties.is_empty() || !self.errors.is_empty()
+    }
+}
+
+/// The instances of a parameterized model.
+#[derive(Args)]
+pub(super) struct ScopeOptions {
+    /// The instances with N components, or with A to B. A command that needs one takes the most balanced
+    #[arg(long, value_name = "N|A..B", value_parser = values::parse_sizes, help_heading = SCOPE)]
+    #[arg(allow_negative_numbers = true, conflicts_with_all = ["max_size", "tree"])]
+    size: Option<RangeInclusive<usize>>,
+    #[command(flatten)]
+    up_to: MaxSize,
+    /// The K-th instance of this --size, as listed by `instances`
+    #[arg(long, value_name = "K", value_parser = values::parse_instance, help_heading = SCOPE)]
+    #[arg(allow_negative_numbers = true, requires = "size", conflicts_with_all = ["max_size", "tree"])]
+    instance: Option<usize>,
+    /// The instance with this rewriting tree, as in 'Ring.1(Chain.2^3(Chain.1))'
+    #[arg(long, value_name = "TERM", conflicts_with = "max_size", help_heading = SCOPE)]
+    tree: Option<String>,
+    /// A state of the instance, as in 'Phil#1=eat, Fork#2=busy'; other components are in their initial state
+    #[arg(long, value_name = "STATE", help_heading = SCOPE)]
+    pub marking: Option<String>,
+}
+
+impl ScopeOptions {
+    /// The selected instances, if the call selects any.
+    pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
+        Ok(match (&self.size, self.instance) {
+            (Some(sizes), Some(number)) if sizes.start() == sizes.end() => {
+                Some(Selection::Numbered { size: *sizes.start(), number })
+            }
+            (Some(_), Some(_)) => return Err(super::Error::usage("--instance needs one --size, not a range")),
+            (Some(sizes), None) => Some(Selection::Sizes(sizes.clone())),
+            (None, _) => (self.tree.clone().map(Selection::Tree))
+                .or(self.up_to.max_size.map(|size| Selection::Sizes(1..=size))),
+        })
+    }
+}
+
+/// `--max-size`.
+#[derive(Args)]
+pub(super) struct MaxSize {
+    /// The instances with up to N components
+    #[arg(long, value_name = "N", value_parser = values::parse_size, help_heading = SCOPE)]
+    #[arg(allow_negative_numbers = true)]
+    pub max_size: Option<usize>,
+}
+
+/// `--engine` and `--invariants`.
+#[derive(Args)]
+pub(super) struct EngineOptions {
+    /// The engine, a list of engines, or `all` that are installed. They must agree
+    #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = values::parse_engine)]
+    #[arg(help_heading = ENGINE)]
+    pub engine: Vec<String>,
+    /// Use exactly these kinds of invariants, as in trap,mutex. By default, cheap kinds are tried first
+    #[arg(long, value_name = "LIST", help_heading = ENGINE)]
+    pub invariants: Option<String>,
+}
+
+/// The options of a search of the state space.
+#[derive(Args)]
+pub(super) struct SearchOptions {
+    /// Examine only runs of at most N steps
+    #[arg(long, value_name = "N", value_parser = parse_count, help_heading = SCOPE)]
+    #[arg(allow_negative_numbers = true)]
+    max_steps: Option<usize>,
+    /// The state-space reduction
+    #[arg(long, value_name = "KIND", help_heading = ENGINE)]
+    reduction: Option<String>,
+    /// Visit at most N states in one search
+    #[arg(long, value_name = "N", value_parser = parse_count, help_heading = LIMITS)]
+    #[arg(allow_negative_numbers = true)]
+    max_states: Option<usize>,
+    /// Use at most N threads (default: one per processor). Verdicts do not depend on it
+    #[arg(long, value_name = "N", value_parser = values::parse_threads, help_heading = LIMITS)]
+    #[arg(allow_negative_numbers = true)]
+    threads: Option<usize>,
+}
+
+impl SearchOptions {
+    /// The options for a search that starts now.
+    pub(super) fn options<'a>(&'a self, engines: Option<&'a EngineOptions>) -> Options<'a> {
+        let processors = || std::thread::available_parallelism().map_or(1, usize::from);
+        // An engine in a child process does not share the memory that this process has used.
+        let names_engine = engines.is_some_and(|engines| !engines.engine.is_empty());
+        Options {
+            max_states: self.max_states,
+            max_steps: self.max_steps,
+            threads: self.threads.unwrap_or_else(processors),
+            memory: if names_engine { supervisor::memory_limit() } else { supervisor::memory_left() },
+            invariants: engines.and_then(|engines| engines.invariants.as_deref()),
+            reduction: self.reduction.as_deref(),
+            host: Some(&Machine),
+            ..Options::default()
+        }
+    }
+}
+
+/// `--seed`.
+#[derive(Args)]
+pub(super) struct Seed {
+    /// The seed of random runs
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = ENGINE)]
+    pub seed: u64,
+}
+
+/// `--time-limit` and `--memory-limit`. A command passes them to [`supervisor::enforce`].
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub(super) struct Limits {
+    /// Stop after this many seconds; open results are unknown
+    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds, help_heading = LIMITS)]
+    #[arg(allow_negative_numbers = true)]
+    pub time_limit: Option<Duration>,
+    /// Stop at this much memory, in MiB; open results are unknown
+    #[arg(long, value_name = "MIB", value_parser = values::parse_mebibytes, help_heading = LIMITS)]
+    #[arg(allow_negative_numbers = true)]
+    pub memory_limit: Option<u64>,
+}
+
+impl Limits {
+    /// The memory limit in bytes.
+    pub(super) fn memory_bytes(&self) -> Option<u64> {
+        self.memory_limit.map(|mebibytes| mebibytes.saturating_mul(1 << 20))
+    }
+}
+
+/// `--json`, `--quiet` and `--verbose`. A command passes them to `Session::present`.
+#[derive(Clone, Copy, Default, Args)]
+pub(super) struct Presentation {
+    /// Print one JSON document
+    #[arg(long, help_heading = OUTPUT)]
+    pub json: bool,
+    /// Print one line per result
+    #[arg(long, short, conflicts_with = "verbose", help_heading = OUTPUT)]
+    pub quiet: bool,
+    /// Also print formulas and statistics
+    #[arg(long, short, help_heading = OUTPUT)]
+    pub verbose: bool,
+}
+
+/// `--full`.
+#[derive(Args)]
+pub(super) struct Full {
+    /// Omit nothing: show whole states in traces, and repetitive parts in pictures
+    #[arg(long, help_heading = OUTPUT)]
+    pub full: bool,
+}
+
+/// `--limit`.
+#[derive(Args)]
+pub(super) struct ListLimit {
+    /// List at most K instances
+    #[arg(long, value_name = "K", default_value = "50", value_parser = parse_count, help_heading = OUTPUT)]
+    #[arg(allow_negative_numbers = true)]
+    pub limit: usize,
+}
+
+/// `--trace`.
+#[derive(Args)]
+pub(super) struct TraceFile {
+    /// The trace file: `check` writes the first counterexample to it; `step`, `draw` and `emit` read it
+    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = OUTPUT)]
+    pub trace: Option<PathBuf>,
+}
+
+/// `--as` and `--output`.
+#[derive(Args)]
+pub(super) struct Destination {
+    /// The format of the output
+    #[arg(long = "as", value_name = "FORMAT", help_heading = OUTPUT)]
+    pub format: Option<String>,
+    /// Write to this file instead of standard output
+    #[arg(long, short, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = OUTPUT)]
+    pub output: Option<PathBuf>,
+}

@@ -1,0 +1,115 @@
+//! Parsers for the values of options.
+
+use std::num::{IntErrorKind, ParseIntError};
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use itertools::Itertools;
+use paramcheck_interface::{Fairness, Schedule};
+use paramcheck_text::diagnostic::{Code, Severity, codes};
+use paramcheck_text::nearest::nearest;
+
+use super::AssumedFairness;
+use crate::cli::command::renamed;
+
+const MAX_SIZE: usize = 1000;
+/// The longest list of instances that is enumerated to find one by its number.
+const MAX_INSTANCE: usize = 1_000_000;
+const MAX_THREADS: usize = 1024;
+
+/// Warnings that `--deny` turns into errors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::cli) enum Denied {
+    /// All warnings.
+    All,
+    /// The warnings with this code.
+    Kind(Code),
+}
+
+impl Denied {
+    /// Whether a diagnostic with this code is denied.
+    pub(in crate::cli) fn includes(self, code: Code) -> bool {
+        match self {
+            Denied::All => code.severity == Severity::Warning,
+            Denied::Kind(kind) => kind.id == code.id,
+        }
+    }
+}
+
+pub(super) fn parse_denied(text: &str) -> Result<Denied, String> {
+    const ALL: &str = "warnings";
+    let text = text.trim();
+    match codes::find(text) {
+        _ if text.eq_ignore_ascii_case(ALL) => Ok(Denied::All),
+        Some(code) if code.severity == Severity::Warning => Ok(Denied::Kind(code)),
+        Some(code) => Err(format!("{} is an error already", code.id)),
+        None => {
+            let warnings = codes::all().filter(|code| code.severity == Severity::Warning).map(|code| code.id);
+            let hint = match nearest(&text.to_uppercase(), warnings).or_else(|| nearest(text, [ALL])) {
+                Some(near) => format!("did you mean `{near}`?"),
+                None => format!("give `{ALL}`, or codes such as W0206."),
+            };
+            Err(format!("no warning has this code; {hint} `paramcheck explain` lists all codes"))
+        }
+    }
+}
+
+/// Parses a duration in seconds.
+pub(in crate::cli) fn parse_seconds(text: &str) -> Result<Duration, String> {
+    let seconds: f64 = text.parse().map_err(|_| "give a number of seconds, as in 30 or 0.5")?;
+    if seconds.is_nan() || seconds < 0.0 {
+        return Err("give a number of seconds that is not negative".to_owned());
+    }
+    Duration::try_from_secs_f64(seconds).map_err(|_| "that is too long".to_owned())
+}
+
+pub(super) fn parse_mebibytes(text: &str) -> Result<u64, &'static str> {
+    text.parse().ok().filter(|&number| number > 0).ok_or("give a whole number of MiB, at least 1")
+}
+
+/// Parses a natural number, which may contain underscores.
+pub(in crate::cli) fn parse_count(text: &str) -> Result<usize, String> {
+    text.replace('_', "").parse().map_err(|error: ParseIntError| match error.kind() {
+        IntErrorKind::PosOverflow => format!("that is too large: give at most {}", usize::MAX),
+        _ => "give a whole number, as in 1000000".to_owned(),
+    })
+}
+
+fn parse_up_to(text: &str, max: usize, hint: &str) -> Result<usize, String> {
+    let number = parse_count(text).ok().filter(|number| (1..=max).contains(number));
+    number.ok_or_else(|| format!("give a whole number from 1 to {max}{hint}"))
+}
+
+pub(super) fn parse_size(text: &str) -> Result<usize, String> {
+    parse_up_to(text, MAX_SIZE, "; --tree selects a larger instance")
+}
+
+pub(super) fn parse_sizes(text: &str) -> Result<RangeInclusive<usize>, String> {
+    let (first, last) = text.split_once("..").unwrap_or((text, text));
+    let sizes = parse_size(first)?..=parse_size(last)?;
+    if sizes.is_empty() { Err("the range is empty: give the smaller size first".to_owned()) } else { Ok(sizes) }
+}
+
+pub(super) fn parse_instance(text: &str) -> Result<usize, String> {
+    parse_up_to(text, MAX_INSTANCE, "; --tree selects a later instance")
+}
+
+pub(super) fn parse_threads(text: &str) -> Result<usize, String> {
+    parse_up_to(text, MAX_THREADS, "")
+}
+
+pub(super) fn parse_engine(text: &str) -> Result<String, String> {
+    renamed(&format!("--engine {text}")).map_or_else(|| Ok(text.trim().to_owned()), Err)
+}
+
+pub(super) fn parse_schedule(text: &str) -> Result<Schedule, String> {
+    let found = Schedule::ALL.into_iter().find(|schedule| schedule.name() == text);
+    found.ok_or_else(|| format!("give one of {}", Schedule::ALL.map(Schedule::name).iter().join(", ")))
+}
+
+pub(super) fn parse_fairness(text: &str) -> Result<AssumedFairness, &'static str> {
+    match Fairness::ALL.into_iter().find(|fairness| fairness.name() == text) {
+        None if text != "as-written" => Err("give one of as-written, none, weak, strong"),
+        found => Ok(AssumedFairness(found)),
+    }
+}

@@ -1,0 +1,160 @@
+//! Trace files: writing one, and reading one together with the model that it is a run of.
+
+use std::path::Path;
+
+use itertools::Itertools;
+use paramcheck_driver::{self as driver, ReplayError};
+use paramcheck_files::Mode;
+use paramcheck_interface::{Failure, Schedule, Settings, Trace};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
+use paramcheck_text::printable;
+use paramcheck_text::source::{SourceFile, Span};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::error::Category;
+
+use super::error::{Error, Rejected};
+use super::model::{Input, Subject};
+use super::options::{PropertyOptions, ScopeOptions};
+use super::session::Session;
+use super::{files, supervisor};
+
+/// Writes a trace file.
+pub(super) fn write(path: &Path, trace: &Trace) -> Result<(), Diagnostic> {
+    let text = serde_json::to_string_pretty(trace).map_err(std::io::Error::from);
+    text.and_then(|text| files::write(path, Mode::Replace, &(text + "\n")))
+        .map_err(|error| files::unwritable(&format!("the trace to `{}`", files::name(path)), &error))
+}
+
+/// The keys that distinguish a trace from the output of `--json`.
+#[derive(Deserialize)]
+#[serde(expecting = "an object")]
+struct Contents {
+    steps: Option<IgnoredAny>,
+    results: Option<Vec<Entry>>,
+}
+
+#[derive(Deserialize)]
+struct Entry {
+    file: Option<String>,
+    trace: Option<Trace>,
+}
+
+/// Reads a trace file. From the output of `--json`, it takes the trace that belongs to `input` and `property`.
+pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result<Trace, Error> {
+    let source = files::read(path, files::TRACE_BYTES)?;
+    // Any string of the trace may then be quoted in a message.
+    let json = printable::blank_json(&source.text);
+    let mut entries = match serde_json::from_str(&json).map_err(|error| malformed(&source, &error))? {
+        Contents { steps: None, results: Some(entries) } => entries,
+        Contents { steps: None, .. } => {
+            let message = format!("`{}` is not a trace: it has no `steps`", source.name);
+            return Err(Failure::input(&BAD_TRACE, message, "`paramcheck FILE --trace PATH` writes a trace").into());
+        }
+        _ => return serde_json::from_str(&json).map_err(|error| malformed(&source, &error)),
+    };
+    let file = Some(files::name(&input.path));
+    if entries.iter().any(|entry| entry.file == file) {
+        entries.retain(|entry| entry.file == file);
+    }
+    let mut traces = entries.into_iter().filter_map(|entry| entry.trace).collect_vec();
+    let name = |trace: &Trace| trace.property.as_ref().map(|property| property.name.clone());
+    let names = traces.iter().filter_map(name).unique().map(|name| format!("`{name}`")).join(", ");
+    if traces.len() > 1 {
+        traces.retain(|trace| includes(&trace.settings, &input.settings));
+        traces.retain(|trace| property.is_none() || name(trace).as_deref() == property);
+    }
+    let (problem, help) = match traces.pop() {
+        Some(trace) if traces.is_empty() => return Ok(trace),
+        Some(_) => ("several traces", format!("choose with --property or a parameter; it has traces of {names}")),
+        None if names.is_empty() => ("no trace", "only a violated property has one".to_owned()),
+        None => ("no such trace", format!("it has traces of {names}")),
+    };
+    Err(Failure::input(&BAD_TRACE, format!("`{}` has {problem}", source.name), help).into())
+}
+
+fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
+    let reason = error.to_string();
+    let reason = reason.rsplit_once(" at line ").map_or(reason.as_str(), |(reason, _)| reason);
+    let help = match error.classify() {
+        Category::Eof => "the text ends too early",
+        Category::Data => "docs/json.md describes the format",
+        _ => "a trace is a JSON document",
+    };
+    let lines = source.text.split_inclusive('\n').take(error.line().saturating_sub(1));
+    let start = lines.map(str::len).sum::<usize>() + error.column().saturating_sub(1);
+    let message = format!("`{}` is not a trace: {reason}", source.name);
+    let diagnostic = Diagnostic::new(&BAD_TRACE, message, Span::new(start, start + 1), "here").help(help);
+    Box::new(Rejected { diagnostic, source: Some(source.clone()) }).into()
+}
+
+/// Whether every setting that the call gives has the same value in the trace.
+fn includes(trace: &Settings, given: &Settings) -> bool {
+    given.parameters.iter().all(|(name, value)| trace.parameters.get(name) == Some(value))
+        && given.options.iter().all(|(name, value)| trace.options.get(name) == Some(value))
+        && [Schedule::Any, trace.schedule].contains(&given.schedule)
+        && [None, trace.fairness].contains(&given.fairness)
+}
+
+/// A trace with the model that it is about.
+pub(super) struct Traced {
+    /// The model, with the trace's settings, instance and property.
+    pub subject: Subject,
+    /// The trace.
+    pub trace: Trace,
+}
+
+impl Traced {
+    /// Reads a trace and loads its model. A property that the call selects replaces the trace's own.
+    pub(super) fn open(session: &mut Session, input: &Input, path: &Path, properties: &PropertyOptions) -> Result<Self, Error> {
+        files::reject_stdin_twice([&*input.path, path])?;
+        let request = properties.errors.iter().chain(&properties.properties).at_most_one();
+        let request = request.map_err(|_| Error::usage("a trace is about one property"))?.map(|text| text.trim());
+        let mut trace = read(path, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
+        let language = match input.is_language_known {
+            true => input.language,
+            false => driver::language_of(session.languages, "", Some(&trace.language))?,
+        };
+        let misfit = |problem: String, help| Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help);
+        if language.info().name != trace.language {
+            return Err(misfit(format!("is a trace in another language, `{}`", trace.language), "is it the right model?").into());
+        }
+        if !includes(&trace.settings, &input.settings) {
+            return Err(misfit("has other settings than the call".into(), "leave them out: they come from the trace").into());
+        }
+        let mut subject = Subject::load(session, &Input { language, settings: trace.settings.clone(), ..input.clone() })?;
+        let is_replaced = request.is_some() && request != trace.property.as_ref().map(|property| &*property.name);
+        if is_replaced {
+            (trace.property, trace.witnesses) = (None, Vec::new());
+        }
+        subject.model = driver::prepare(subject.model, &trace, &supervisor::budget())?;
+        if is_replaced && let Some(&id) = subject.select(session, properties)?.first() {
+            trace.property = Some(driver::property(&*subject.model, id)?.clone());
+        }
+        Ok(Traced { subject, trace })
+    }
+
+    /// Like [`Traced::open`], for `--trace`: the trace must be a run of the model, and gets its positions and
+    /// picture keys. `scope` must be empty, because the trace determines the instance.
+    pub(super) fn replayed(
+        session: &mut Session,
+        input: &Input,
+        path: &Path,
+        properties: &PropertyOptions,
+        scope: &ScopeOptions,
+    ) -> Result<Self, Error> {
+        if scope.selection()?.is_some() || scope.marking.is_some() {
+            return Err(Error::usage("--trace determines the instance: leave out --size, --tree and --marking"));
+        }
+        let Traced { subject, trace } = Traced::open(session, input, path, properties)?;
+        match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
+            Ok(replayed) => Ok(Traced { subject, trace: replayed.trace }),
+            Err(ReplayError::Failed(failure)) => Err(failure.into()),
+            Err(ReplayError::Invalid { message, .. }) => {
+                let message = format!("`{}` is not a run of the model: {message}", files::name(path));
+                Err(Failure::input(&BAD_TRACE, message, "`paramcheck replay MODEL TRACE` shows the steps that fit").into())
+            }
+        }
+    }
+}
