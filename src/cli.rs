@@ -63,10 +63,8 @@ const COMMANDS: &[Command] = &[
     // draw::COMMAND,
     emit::COMMAND,
     // fmt, new, test, explain
-
     completions::COMMAND,
     // serve, report, api
-
     man::COMMAND,
     // lsp
 ];
@@ -89,7 +87,8 @@ pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
         // The reader has seen enough, as `head` does.
         Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::Success,
         Err(Error::Output(error)) => {
-            Console::new(color).problem(&format!("cannot write to standard output: {}", files::reason(&error)));
+            Console::new(color)
+                .problem(&format!("cannot write to standard output: {}", files::reason(&error)));
             Exit::InputError
         }
         // The session has reported it.

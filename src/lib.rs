@@ -33,10 +33,12 @@ pub mod cli;
 
 // pub mod page;
 
-pub use paramcheck_driver::{CheckEvent, Order, Plan, Request, Selected, check, check_all, language_of, load, select};
+pub use paramcheck_driver::{
+    CheckEvent, Order, Plan, Request, Selected, check, check_all, language_of, load, select,
+};
 pub use paramcheck_interface::{
-    self as interface, Answer, Bug, Decided, Failure, Fairness, Kind, Language, Loaded, Model, Options, Property,
-    PropertyId, Schedule, Scope, Selection, Settings, Status, Trace, Unknown, Verdict,
+    self as interface, Answer, Bug, Decided, Failure, Fairness, Kind, Language, Loaded, Model, Options,
+    Property, PropertyId, Schedule, Scope, Selection, Settings, Status, Trace, Unknown, Verdict,
 };
 pub use paramcheck_text::diagnostic::Diagnostic;
 pub use paramcheck_text::limits::{Budget, Stop};

@@ -39,13 +39,20 @@ impl Task<'_> {
         driver::validate(session.languages, self.subject.info, &self.options)?;
         session.announce(self.subject, self.properties)?;
         let now = Instant::now();
-        let deadline = supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));
-        let mut queue = Queue { order: self.properties.iter().copied().collect(), complete: BTreeMap::new(), receive };
+        let deadline =
+            supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));
+        let mut queue =
+            Queue { order: self.properties.iter().copied().collect(), complete: BTreeMap::new(), receive };
         let mut open = self.properties.to_vec();
         while !open.is_empty() {
             open = session.search(|session, budget| {
                 let most_evidence = self.subject.model.family().map(|_| supervisor::EVIDENCE);
-                self.attempt(&open, &Budget { deadline, most_evidence, ..budget.clone() }, &mut queue, session)
+                self.attempt(
+                    &open,
+                    &Budget { deadline, most_evidence, ..budget.clone() },
+                    &mut queue,
+                    session,
+                )
             })?;
         }
         Ok(())
@@ -65,29 +72,33 @@ impl Task<'_> {
         let plan = Plan { engines: &engines, with_advice: self.with_advice, ..Plan::default() };
         let (mut in_time, mut deferred, mut outcome) = (BTreeSet::new(), Vec::new(), Ok(()));
         let may_defer = |in_time: &BTreeSet<_>| !in_time.is_empty() && self.options.cluster.is_none();
-        let result = driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {
-            CheckEvent::Started(id) => {
-                if budget.switch.reason() != Some(Stop::Memory) {
-                    in_time.insert(id);
+        let result =
+            driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {
+                CheckEvent::Started(id) => {
+                    if budget.switch.reason() != Some(Stop::Memory) {
+                        in_time.insert(id);
+                    }
+                    session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
                 }
-                session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
-            }
-            // Only the results of a family wait for advice.
-            CheckEvent::Verdict(_, answer) if model.family().is_some() => session.hold(&Arc::new(answer.clone())),
-            CheckEvent::Verdict(..) => {}
-            CheckEvent::Complete(id, decided) => {
-                supervisor::notice(budget);
-                let is_stopped = (*decided).as_ref().is_ok_and(|answer| answer.stop() == Some(Stop::Memory));
-                if is_stopped && may_defer(&in_time) && !in_time.contains(&id) {
-                    deferred.push(id);
-                } else if outcome.is_ok() {
-                    outcome = queue.push(id, decided.map(Arc::new), self.subject, session, budget);
-                    if outcome.is_err() {
-                        budget.switch.stop(Stop::Interrupted);
+                // Only the results of a family wait for advice.
+                CheckEvent::Verdict(_, answer) if model.family().is_some() => {
+                    session.hold(&Arc::new(answer.clone()))
+                }
+                CheckEvent::Verdict(..) => {}
+                CheckEvent::Complete(id, decided) => {
+                    supervisor::notice(budget);
+                    let is_stopped =
+                        (*decided).as_ref().is_ok_and(|answer| answer.stop() == Some(Stop::Memory));
+                    if is_stopped && may_defer(&in_time) && !in_time.contains(&id) {
+                        deferred.push(id);
+                    } else if outcome.is_ok() {
+                        outcome = queue.push(id, decided.map(Arc::new), self.subject, session, budget);
+                        if outcome.is_err() {
+                            budget.switch.stop(Stop::Interrupted);
+                        }
                     }
                 }
-            }
-        });
+            });
         outcome?;
         if result.is_err() || deferred.is_empty() {
             queue.flush(session, budget)?;

@@ -28,7 +28,10 @@ pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> D
     let help = match files::write(&path, Mode::Create, &text) {
         Ok(()) => format!("please report it, with the file {file}"),
         Err(error) => {
-            format!("please report it, with the model and the call (cannot write {file}: {})", files::reason(&error))
+            format!(
+                "please report it, with the model and the call (cannot write {file}: {})",
+                files::reason(&error)
+            )
         }
     };
     files::plain(&BUG, format!("bug in paramcheck: {message}")).help(help)

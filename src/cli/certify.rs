@@ -14,7 +14,8 @@ use super::options::{Limits, Presentation, PropertyOptions, SettingOptions};
 use super::session::Session;
 use super::{files, supervisor};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("certify", "Check a certificate against a model");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("certify", "Check a certificate against a model");
 
 #[derive(Args)]
 #[command(after_help = "Exit codes: 0 the certificate is accepted, 1 it is rejected.
@@ -50,10 +51,13 @@ impl Run for Arguments {
         let family = subject.family("`certify`")?;
         let certificate = files::read(&self.evidence, files::CERTIFICATE_BYTES)?;
         let certified = match family.certify(&certificate, &supervisor::budget()) {
-            Err(Failure::Input(diagnostic)) => return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into()),
+            Err(Failure::Input(diagnostic)) => {
+                return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into());
+            }
             other => other?,
         };
-        let judgment = |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
+        let judgment =
+            |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
         let answer = match certified {
             Certified::Accepted(answer) => *answer,
             Certified::Rejected(reason) => return session.judge(judgment(Acceptance::Rejected, reason)),
@@ -61,8 +65,13 @@ impl Run for Arguments {
         let property = &answer.property;
         for &id in selected.iter().filter(|_| self.properties.is_given()) {
             let wanted = driver::property(&*subject.model, id)?;
-            if (&wanted.name, wanted.kind, &wanted.formula) != (&property.name, property.kind, &property.formula) {
-                let reason = format!("the certificate is about `{}` ({}), not `{}`", property.name, property.formula, wanted.name);
+            if (&wanted.name, wanted.kind, &wanted.formula)
+                != (&property.name, property.kind, &property.formula)
+            {
+                let reason = format!(
+                    "the certificate is about `{}` ({}), not `{}`",
+                    property.name, property.formula, wanted.name
+                );
                 return session.judge(judgment(Acceptance::Rejected, reason));
             }
         }

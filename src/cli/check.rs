@@ -15,7 +15,8 @@ use super::command::{Command, Run};
 use super::error::Error;
 use super::model::{Input, Subject};
 use super::options::{
-    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, ScopeOptions, SearchOptions, Seed, TraceFile,
+    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, ScopeOptions,
+    SearchOptions, Seed, TraceFile,
 };
 use super::outputs::Format;
 use super::session::Session;
@@ -86,7 +87,9 @@ impl Arguments {
         }
         let PropertyOptions { properties, errors } = &self.properties;
         if self.certificate.is_some() && (inputs.len() != 1 || properties.len() + errors.len() != 1) {
-            return Err(Error::usage("--certificate writes one proof: give one model, and one --property or --error"));
+            return Err(Error::usage(
+                "--certificate writes one proof: give one model, and one --property or --error",
+            ));
         }
         let mut trace_path = self.trace.trace.as_deref();
         session.each_input(&inputs, &mut |session, input| self.check(session, input, &mut trace_path))?;
@@ -97,7 +100,12 @@ impl Arguments {
     }
 
     /// Checks one model. `trace_path` is taken by the first violation.
-    fn check(&self, session: &mut Session, input: &Input, trace_path: &mut Option<&Path>) -> Result<(), Error> {
+    fn check(
+        &self,
+        session: &mut Session,
+        input: &Input,
+        trace_path: &mut Option<&Path>,
+    ) -> Result<(), Error> {
         let mut subject = Subject::load(session, input)?;
         if self.why {
             subject.family("--why")?;
@@ -114,9 +122,14 @@ impl Arguments {
         }
         session.header(&subject)?;
         if properties.is_empty() {
-            session.note("the model declares no property; select one with --property, or try --error deadlock");
+            session
+                .note("the model declares no property; select one with --property, or try --error deadlock");
         }
-        let options = Options { simulate: self.simulate, seed: self.seed.seed, ..self.search.options(Some(&self.engines)) };
+        let options = Options {
+            simulate: self.simulate,
+            seed: self.seed.seed,
+            ..self.search.options(Some(&self.engines))
+        };
         let task = Task {
             subject: &subject,
             properties: &properties,
@@ -131,18 +144,27 @@ impl Arguments {
             answer.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
             let written = self.write_certificate(session, &subject, &answer);
             session.recover(written)?;
-            if answer.verdict() == Verdict::Violated && let Some(path) = trace_path.take() {
+            if answer.verdict() == Verdict::Violated
+                && let Some(path) = trace_path.take()
+            {
                 let written = write_trace(path, &mut answer);
                 session.recover(written)?;
             }
             let explanation = self.explain(session, &subject, &answer, budget)?;
-            let mut lines = text::answer(&answer, &session.style(self.full.full), &|command| input.spell(command));
+            let mut lines =
+                text::answer(&answer, &session.style(self.full.full), &|command| input.spell(command));
             lines.extend(explanation.as_ref().map(text::explanation));
             session.report(&lines, answer, explanation)
         })
     }
 
-    fn explain(&self, session: &mut Session, subject: &Subject, answer: &Answer, budget: &Budget) -> Result<Option<Explanation>, Error> {
+    fn explain(
+        &self,
+        session: &mut Session,
+        subject: &Subject,
+        answer: &Answer,
+        budget: &Budget,
+    ) -> Result<Option<Explanation>, Error> {
         if !self.why || answer.verdict() == Verdict::Violated {
             return Ok(None);
         }
@@ -150,7 +172,10 @@ impl Arguments {
         match subject.family("--why")?.explain(answer, &shown, false, budget) {
             Ok(explanation) => Ok(Some(explanation)),
             // The verdict stands without its explanation.
-            Err(Failure::Stopped(stop)) => Ok(Some(Explanation { remarks: vec![format!("no explanation: {stop}")], ..Explanation::default() })),
+            Err(Failure::Stopped(stop)) => Ok(Some(Explanation {
+                remarks: vec![format!("no explanation: {stop}")],
+                ..Explanation::default()
+            })),
             Err(failure) => session.recover(Err(failure.into())).map(|()| None),
         }
     }
@@ -166,7 +191,8 @@ impl Arguments {
             session.note(&format!("no certificate written to {name}: the property is not proved"));
             return Ok(());
         };
-        files::replace(path, &text).map_err(|error| files::unwritable(&format!("the certificate to `{name}`"), &error).into())
+        files::replace(path, &text)
+            .map_err(|error| files::unwritable(&format!("the certificate to `{name}`"), &error).into())
     }
 }
 
@@ -178,7 +204,9 @@ fn write_trace(path: &Path, answer: &mut Arc<Answer>) -> Result<(), Error> {
         name => name.into_owned(),
     };
     let text = format!("the trace was written to {}; to step through it:", files::name(path));
-    Arc::make_mut(answer).advice.insert(0, Advice { text, command: vec!["step".into(), "--trace".into(), option] });
+    Arc::make_mut(answer)
+        .advice
+        .insert(0, Advice { text, command: vec!["step".into(), "--trace".into(), option] });
     Ok(())
 }
 

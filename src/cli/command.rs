@@ -83,7 +83,10 @@ static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
     } else {
         "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
     };
-    format!("{}\n{with} the feature `distributed` (see docs/distributed.md)\n{mona}", env!("PARAMCHECK_BUILD"))
+    format!(
+        "{}\n{with} the feature `distributed` (see docs/distributed.md)\n{mona}",
+        env!("PARAMCHECK_BUILD")
+    )
 });
 
 /// The words of a call, split into the command and the rest.
@@ -102,7 +105,8 @@ impl Call {
     /// Finds the command among `arguments`, which start with the program's name.
     pub(super) fn new(languages: Languages, arguments: Vec<OsString>) -> Self {
         let mut rest: Vec<OsString> = arguments.into_iter().skip(1).collect();
-        let word = command_position(&rest, languages).map(|at| rest.remove(at).to_string_lossy().into_owned());
+        let word =
+            command_position(&rest, languages).map(|at| rest.remove(at).to_string_lossy().into_owned());
         let command = word.as_deref().and_then(find).unwrap_or(&check::COMMAND);
         Call { languages, command, word, rest }
     }
@@ -130,7 +134,9 @@ impl Call {
         let replaced = match error.kind() {
             ErrorKind::UnknownArgument => text(ContextKind::InvalidArg)
                 .and_then(|option| renamed(&format!("{} {option}", self.command.name)).or(renamed(option))),
-            ErrorKind::InvalidSubcommand => text(ContextKind::InvalidSubcommand).and_then(|word| renamed(word)),
+            ErrorKind::InvalidSubcommand => {
+                text(ContextKind::InvalidSubcommand).and_then(|word| renamed(word))
+            }
             _ => None,
         };
         Err(replaced.map_or(Error::Parser(error), Error::Usage))

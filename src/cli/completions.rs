@@ -20,7 +20,12 @@ impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         // The generator panics if its stream is closed, so it writes to memory.
         let mut script = Vec::new();
-        clap_complete::generate(self.shell, &mut command::definition(session.languages), "paramcheck", &mut script);
+        clap_complete::generate(
+            self.shell,
+            &mut command::definition(session.languages),
+            "paramcheck",
+            &mut script,
+        );
         session.print(&String::from_utf8_lossy(&script))
     }
 }

@@ -27,7 +27,8 @@ pub(super) struct Console {
 impl Console {
     /// The streams of this process.
     pub(super) fn new(color: Color) -> Self {
-        let has_color = |automatic| color == Color::Always || color == Color::Auto && automatic != ColorChoice::Never;
+        let has_color =
+            |automatic| color == Color::Always || color == Color::Auto && automatic != ColorChoice::Never;
         Console {
             output_color: has_color(AutoStream::choice(&io::stdout())),
             error_color: has_color(AutoStream::choice(&io::stderr())),
@@ -48,7 +49,12 @@ impl Console {
     }
 
     /// Prints a diagnostic to standard error. `source` is the text that its labels refer to.
-    pub(super) fn diagnostic(&self, diagnostic: &Diagnostic, severity: Severity, source: Option<&SourceFile>) {
+    pub(super) fn diagnostic(
+        &self,
+        diagnostic: &Diagnostic,
+        severity: Severity,
+        source: Option<&SourceFile>,
+    ) {
         if let Some(source) = source.filter(|_| !diagnostic.labels.is_empty()) {
             return self.line(&render::render_as(source, diagnostic, severity, self.error_color));
         }

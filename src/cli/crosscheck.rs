@@ -14,12 +14,16 @@ use super::error::Error;
 use super::exit::Exit;
 use super::instances::table;
 use super::model::{Input, Subject};
-use super::options::{EngineOptions, Limits, MaxSize, ModelOptions, Presentation, PropertyOptions, SearchOptions};
+use super::options::{
+    EngineOptions, Limits, MaxSize, ModelOptions, Presentation, PropertyOptions, SearchOptions,
+};
 use super::session::Session;
 use super::supervisor;
 
-pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("crosscheck", "Compare the verdicts for all sizes with the exploration of small instances");
+pub(super) const COMMAND: Command = Command::new::<Arguments>(
+    "crosscheck",
+    "Compare the verdicts for all sizes with the exploration of small instances",
+);
 
 #[derive(Args)]
 #[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\
@@ -67,7 +71,14 @@ impl Arguments {
         let family = subject.family("`crosscheck`")?;
         session.header(&subject)?;
         let (options, engines) = (self.search.options(Some(&self.engines)), &self.engines.engine);
-        let task = Task { subject: &subject, properties: &properties, engines, options, with_advice: false, share: 0.5 };
+        let task = Task {
+            subject: &subject,
+            properties: &properties,
+            engines,
+            options,
+            with_advice: false,
+            share: 0.5,
+        };
         let mut answers = Vec::new();
         task.run(session, &mut |_, answer, _| {
             answers.push(Answer::clone(&answer));
@@ -91,7 +102,10 @@ impl Arguments {
             let line = format!("{word}  {}: {}", comparison.property, comparison.text);
             session.report(&(printable::escape(&line) + "\n"), Arc::new(answer), None)?;
             if !comparison.agrees {
-                let message = format!("the results for `{}` contradict each other: {}", comparison.property, comparison.text);
+                let message = format!(
+                    "the results for `{}` contradict each other: {}",
+                    comparison.property, comparison.text
+                );
                 session.recover(Err(Bug { message, transcript: sizes(&found) }.into()))?;
             }
         }
@@ -102,13 +116,15 @@ impl Arguments {
 
 /// Whether a limit or a failure has left nothing to compare.
 fn is_cut_short(answer: &Answer) -> bool {
-    answer.stop().is_some() || matches!(&answer.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
+    answer.stop().is_some()
+        || matches!(&answer.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
 }
 
 /// The table of the explored sizes, with a column for each property.
 fn sizes(found: &Crosscheck) -> String {
     let names = found.comparisons.iter().map(|comparison| comparison.property.as_str());
-    let mut rows = vec![["size", "instances", "states"].into_iter().chain(names).map(str::to_owned).collect_vec()];
+    let mut rows =
+        vec![["size", "instances", "states"].into_iter().chain(names).map(str::to_owned).collect_vec()];
     for (position, count) in found.sizes.iter().enumerate() {
         let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
         let verdicts = found.comparisons.iter().map(|comparison| match comparison.by_size.get(position) {
@@ -116,7 +132,12 @@ fn sizes(found: &Crosscheck) -> String {
             Some(Some(verdict)) => verdict.name().to_owned(),
             _ => String::new(),
         });
-        rows.push([count.size.to_string(), text::decimal(&count.instances), states].into_iter().chain(verdicts).collect());
+        rows.push(
+            [count.size.to_string(), text::decimal(&count.instances), states]
+                .into_iter()
+                .chain(verdicts)
+                .collect(),
+        );
     }
     table(&rows, 3)
 }

@@ -22,12 +22,14 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("emit", "Write a model, a property or a trace for another program");
 
 #[derive(Args)]
-#[command(after_help = "Without --as, the formats of the model's language are listed. --engine names the verifier \
+#[command(
+    after_help = "Without --as, the formats of the model's language are listed. --engine names the verifier \
 that will read the output.
 
 Examples:
   paramcheck emit ring.rs
-  paramcheck emit ring.rs --as promela --size 4 -o ring.pml")]
+  paramcheck emit ring.rs --as promela --size 4 -o ring.pml"
+)]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,
@@ -54,16 +56,24 @@ impl Run for Arguments {
         let Destination { format, output } = &self.destination;
         let format = match (format, output) {
             (Some(name), _) => find(session, &input, name)?,
-            (None, Some(_)) => return Err(Error::usage("give --as FORMAT; `paramcheck emit FILE` lists the formats")),
+            (None, Some(_)) => {
+                return Err(Error::usage("give --as FORMAT; `paramcheck emit FILE` lists the formats"));
+            }
             (None, None) => {
-                let rows = input.language.info().formats.iter().map(|format| vec![format.name.into(), format.help.into()]);
+                let rows = input
+                    .language
+                    .info()
+                    .formats
+                    .iter()
+                    .map(|format| vec![format.name.into(), format.help.into()]);
                 return session.print(&format!("formats for --as:\n{}", table(&rows.collect_vec(), 0)));
             }
         };
         self.trace.trace.iter().for_each(|path| outputs::protect(path));
         let Output { name, extensions, needs, .. } = *format;
         Format { name, extensions }.check_option("--output", output.as_deref(), session.languages)?;
-        let engine = self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
+        let engine =
+            self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
         let (mut properties, mut trace) = (Vec::new(), None);
         let subject = match (&self.trace.trace, needs) {
             (Some(path), Needs::Trace) => {
@@ -71,8 +81,12 @@ impl Run for Arguments {
                 trace = Some(traced.trace);
                 traced.subject
             }
-            (None, Needs::Trace) => return Err(Error::usage(format!("`--as {name}` writes a trace: give --trace"))),
-            (Some(_), _) => return Err(Error::usage(format!("`--as {name}` writes no trace: leave out --trace"))),
+            (None, Needs::Trace) => {
+                return Err(Error::usage(format!("`--as {name}` writes a trace: give --trace")));
+            }
+            (Some(_), _) => {
+                return Err(Error::usage(format!("`--as {name}` writes no trace: leave out --trace")));
+            }
             (None, _) => {
                 let mut subject = Subject::load(session, &input)?;
                 subject.narrow(&self.scope)?;
@@ -86,7 +100,12 @@ impl Run for Arguments {
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let answer = match (needs, &properties[..]) {
-            (Needs::Answer, [_]) => driver::check_all(&*subject.model, &properties, &Plan::default(), &options, &budget)?.into_iter().next().transpose()?,
+            (Needs::Answer, [_]) => {
+                driver::check_all(&*subject.model, &properties, &Plan::default(), &options, &budget)?
+                    .into_iter()
+                    .next()
+                    .transpose()?
+            }
             (Needs::Answer, _) => return Err(Error::usage(format!("`--as {name}` needs one --property"))),
             _ => None,
         };

@@ -12,8 +12,10 @@ use super::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions
 use super::session::Session;
 use super::supervisor;
 
-pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("explore", "Count the states, transitions and deadlocks of a system or of instances");
+pub(super) const COMMAND: Command = Command::new::<Arguments>(
+    "explore",
+    "Count the states, transitions and deadlocks of a system or of instances",
+);
 
 #[derive(Args)]
 #[command(after_help = "Exit codes: 0 the counts are exact, 3 a limit was reached.

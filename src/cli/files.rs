@@ -109,7 +109,9 @@ fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
 /// The help for a file that does not exist: a command or a file with a similar name.
 fn missing(path: &Path, name: &str) -> String {
     match path.to_str().filter(|_| path.extension().is_none()).and_then(nearest_command) {
-        Some(command) if name == command => return format!("a command comes first: `paramcheck {command} …`"),
+        Some(command) if name == command => {
+            return format!("a command comes first: `paramcheck {command} …`");
+        }
         Some(command) => return format!("did you mean the command `paramcheck {command}`?"),
         None => {}
     }
@@ -176,7 +178,10 @@ fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Reject
                 labels: vec![Label { span, text: "here".to_owned() }],
                 ..plain(&codes::NOT_UTF8, message)
             };
-            Err(Box::new(Rejected { diagnostic: diagnostic.help(help), source: Some(SourceFile { name, text }) }))
+            Err(Box::new(Rejected {
+                diagnostic: diagnostic.help(help),
+                source: Some(SourceFile { name, text }),
+            }))
         }
     }
 }

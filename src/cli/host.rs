@@ -63,7 +63,13 @@ impl Scratch for Folder {
         self.path.join(name).exists()
     }
 
-    fn run(&self, program: &Path, arguments: &[String], memory: Option<u64>, budget: &Budget) -> Result<Finished, HostError> {
+    fn run(
+        &self,
+        program: &Path,
+        arguments: &[String],
+        memory: Option<u64>,
+        budget: &Budget,
+    ) -> Result<Finished, HostError> {
         child::run(program, arguments, &self.path, memory, budget)
     }
 }

@@ -45,7 +45,10 @@ impl Run for Arguments {
         let input = self.model.single(session)?;
         let subject = Subject::load(session, &input)?;
         let family = subject.family("`instances`")?;
-        let selection = self.scope.selection()?.ok_or(Error::usage("select instances with --size, --max-size or --tree"))?;
+        let selection = self
+            .scope
+            .selection()?
+            .ok_or(Error::usage("select instances with --size, --max-size or --tree"))?;
         let found = session.search(|_, budget| family.instances(&selection, self.listed.limit, budget))?;
         if found.incomplete.is_some() {
             session.raise(Exit::Unknown);
@@ -59,11 +62,16 @@ impl Run for Arguments {
 
 impl Arguments {
     fn describe(&self, found: &Instances) -> String {
-        let counts = found.counts.iter().map(|count| vec![count.size.to_string(), text::decimal(&count.instances)]);
-        let mut lines = table(&[vec!["size".to_owned(), "instances".to_owned()]].into_iter().chain(counts).collect_vec(), 2);
+        let mut rows = vec![["size", "instances", "distinct nets"].map(str::to_owned).to_vec()];
+        rows.extend(found.counts.iter().map(|count| {
+            let nets = count.nets.as_deref().map(text::decimal).unwrap_or_default();
+            vec![count.size.to_string(), text::decimal(&count.instances), nets]
+        }));
+        let mut lines = table(&rows, 3);
         for (size, listed) in &found.listed.iter().chunk_by(|instance| instance.size) {
             for (number, instance) in (1..).zip(listed) {
-                let label = if found.listed.len() == 1 { String::new() } else { format!(", instance {number}") };
+                let label =
+                    if found.listed.len() == 1 { String::new() } else { format!(", instance {number}") };
                 lines += &format!("  size {size}{label}: {}\n", printable::escape(&instance.instance));
                 if !self.presentation.quiet {
                     lines += &text::details(&instance.details, self.presentation.verbose);
@@ -77,13 +85,16 @@ impl Arguments {
 
 /// An indented table. Its first `numeric` columns are aligned to the right.
 pub(super) fn table(rows: &[Vec<String>], numeric: usize) -> String {
-    let width = |column| columns::width(rows.iter().filter_map(|row| row.get(column)).map(String::as_str), columns::NAMES);
+    let width = |column| {
+        columns::width(rows.iter().filter_map(|row| row.get(column)).map(String::as_str), columns::NAMES)
+    };
     let widths = (0..rows.first().map_or(0, Vec::len)).map(width).collect_vec();
     let line = |row: &Vec<String>| {
-        let mut cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, &width))| match column < numeric {
-            true => format!("{cell:>width$}"),
-            false => format!("{cell:width$}"),
-        });
+        let mut cells =
+            row.iter().zip(&widths).enumerate().map(|(column, (cell, &width))| match column < numeric {
+                true => format!("{cell:>width$}"),
+                false => format!("{cell:width$}"),
+            });
         format!("  {}\n", printable::escape(cells.join("  ").trim_end()))
     };
     rows.iter().map(line).collect()

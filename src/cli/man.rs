@@ -18,7 +18,9 @@ impl Run for Arguments {
         let mut program = command::definition(session.languages);
         // Building gives each command its full name.
         program.build();
-        let commands = program.get_subcommands().filter(|command| command.get_name() != "help" && !command.is_hide_set());
+        let commands = program
+            .get_subcommands()
+            .filter(|command| command.get_name() != "help" && !command.is_hide_set());
         let mut pages = Vec::new();
         for command in std::iter::once(&program).chain(commands) {
             let title = command.get_display_name().unwrap_or("paramcheck").to_owned();

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, Request};
-use paramcheck_interface::{Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Schedule, Selection, Settings};
+use paramcheck_interface::{
+    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Schedule, Selection, Settings,
+};
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
 
@@ -44,7 +46,8 @@ impl ModelOptions {
 
 impl SettingOptions {
     fn inputs(&self, words: &[PathBuf], languages: Languages) -> Result<Vec<Input>, Error> {
-        let (assignments, paths): (Vec<_>, Vec<_>) = words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
+        let (assignments, paths): (Vec<_>, Vec<_>) =
+            words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
         files::reject_stdin_twice(paths.iter().copied())?;
         let combinations = combinations(&assignments)?;
         let explicit = self.language.name.as_deref();
@@ -58,12 +61,15 @@ impl SettingOptions {
         for (path, &language) in paths.into_iter().zip(&used) {
             outputs::protect(path);
             // A setting is meant for the files that support it. If there is none, the driver rejects it.
-            let applies = |has: &dyn Fn(&Info) -> bool| has(language.info()) || !infos.iter().any(|info| has(info));
+            let applies =
+                |has: &dyn Fn(&Info) -> bool| has(language.info()) || !infos.iter().any(|info| has(info));
             let mut options = self.options.0.clone();
             options.retain(|name, _| applies(&|info| info.options.iter().any(|option| option.name == name)));
-            let schedule = self.schedule.filter(|schedule| applies(&|info| info.schedules.contains(schedule)));
+            let schedule =
+                self.schedule.filter(|schedule| applies(&|info| info.schedules.contains(schedule)));
             let fairness = self.fairness.and_then(|fairness| fairness.0);
-            let settings = Settings { schedule: schedule.unwrap_or_default(), fairness, options, ..Settings::default() };
+            let settings =
+                Settings { schedule: schedule.unwrap_or_default(), fairness, options, ..Settings::default() };
             let is_language_known = explicit.is_some() || folders::is_model(languages, path);
             let input = Input { path: path.to_owned(), language, is_language_known, settings };
             if !applies(&|info| info.has_parameters) {
@@ -82,7 +88,8 @@ impl SettingOptions {
     /// Like [`ModelOptions::single`], for a command with positional arguments of its own.
     pub(super) fn single(&self, words: &[PathBuf], session: &mut Session) -> Result<Input, Error> {
         let input = self.inputs(words, session.languages)?.into_iter().exactly_one();
-        let input = input.map_err(|_| Error::usage("this command takes one model, and one value per parameter"))?;
+        let input =
+            input.map_err(|_| Error::usage("this command takes one model, and one value per parameter"))?;
         session.begin(&input);
         Ok(input)
     }
@@ -92,7 +99,8 @@ impl SettingOptions {
 fn is_assignment(word: &Path) -> bool {
     let Some(text) = word.to_str() else { return false };
     let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
-    text.split_once('=').is_some_and(|(name, _)| is_name(name)) && (driver::parse_parameter(text).is_some() || !word.exists())
+    text.split_once('=').is_some_and(|(name, _)| is_name(name))
+        && (driver::parse_parameter(text).is_some() || !word.exists())
 }
 
 /// All combinations of values, in lexicographic order.
@@ -101,15 +109,22 @@ fn combinations(assignments: &[&Path]) -> Result<Vec<Vec<(String, i64)>>, Error>
     for word in assignments {
         let Some((name, values)) = word.to_str().and_then(driver::parse_parameter) else {
             let word = files::name(word);
-            return Err(Error::usage(format!("`{word}`: give an integer, as in n=3, or a range, as in n=2..5")));
+            return Err(Error::usage(format!(
+                "`{word}`: give an integer, as in n=3, or a range, as in n=2..5"
+            )));
         };
         if all.first().into_iter().flatten().any(|(other, _)| *other == name) {
             return Err(Error::usage(format!("the parameter `{name}` is given twice")));
         }
-        let extended = all.iter().cartesian_product(values).map(|(others, value)| [others, &[(name.clone(), value)][..]].concat());
+        let extended = all
+            .iter()
+            .cartesian_product(values)
+            .map(|(others, value)| [others, &[(name.clone(), value)][..]].concat());
         all = extended.take(MAX_COMBINATIONS + 1).collect();
         if all.len() > MAX_COMBINATIONS {
-            return Err(Error::usage(format!("the ranges have more than {MAX_COMBINATIONS} combinations of values")));
+            return Err(Error::usage(format!(
+                "the ranges have more than {MAX_COMBINATIONS} combinations of values"
+            )));
         }
     }
     Ok(all)
@@ -137,7 +152,8 @@ impl Subject {
         };
         session.source = Some(Arc::clone(&source));
         let budget = supervisor::budget();
-        let loaded = driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget);
+        let loaded =
+            driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget);
         if loaded.model.is_none() && is_json(&source.text) {
             let message = format!("`{}` is a JSON document, not a model", source.name);
             let help = "the model comes first, as in `paramcheck replay MODEL TRACE`";
@@ -159,10 +175,13 @@ impl Subject {
     /// The instances of a parameterized model. Fails for another model, naming the `feature` that needs them.
     pub(super) fn family(&self, feature: &str) -> Result<&dyn Family, Failure> {
         self.model.family().ok_or_else(|| {
-            let message = format!("{feature} needs a parameterized model, but `{}` is one system", self.source.name);
+            let message =
+                format!("{feature} needs a parameterized model, but `{}` is one system", self.source.name);
             let help = match self.info.has_parameters {
                 true => "its size is set by its parameters, as in n=3 or n=2..5",
-                false => "`paramcheck FILE` checks this system, and `paramcheck explore FILE` counts its states",
+                false => {
+                    "`paramcheck FILE` checks this system, and `paramcheck explore FILE` counts its states"
+                }
             };
             Failure::unsupported(message, help)
         })
@@ -177,16 +196,25 @@ impl Subject {
             None if marking.is_some() => Selection::Typical,
             None => return Ok(()),
         };
-        self.model = self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
+        self.model =
+            self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
         Ok(())
     }
 
     /// The properties that the call names or declares, or else the default ones.
-    pub(super) fn select(&mut self, session: &mut Session, options: &PropertyOptions) -> Result<Vec<PropertyId>, Error> {
-        let errors = options.errors.iter().map(|text| Request { text: text.clone(), kind: Some(Kind::Error) });
+    pub(super) fn select(
+        &mut self,
+        session: &mut Session,
+        options: &PropertyOptions,
+    ) -> Result<Vec<PropertyId>, Error> {
+        let errors =
+            options.errors.iter().map(|text| Request { text: text.clone(), kind: Some(Kind::Error) });
         let others = options.properties.iter().map(|text| Request { text: text.clone(), kind: None });
         let selected = driver::select(&mut *self.model, &errors.chain(others).collect_vec());
-        selected.problems.iter().for_each(|problem| session.diagnostic(&problem.diagnostic, Some(&problem.source)));
+        selected
+            .problems
+            .iter()
+            .for_each(|problem| session.diagnostic(&problem.diagnostic, Some(&problem.source)));
         if selected.has_errors() { Err(Error::Reported) } else { Ok(selected.properties) }
     }
 }
@@ -200,14 +228,16 @@ impl Input {
     pub(super) fn spell(&self, command: &[String]) -> String {
         let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
         let path = self.path.to_string_lossy();
-        let is_ambiguous = path.starts_with('-') && path != "-" || !path.contains(['.', '/']) && path != "-";
+        let is_ambiguous = path != "-" && (path.starts_with('-') || !path.contains(['.', '/']));
         let file = if is_ambiguous { format!("./{path}") } else { path.into_owned() };
-        let mut words = ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
+        let mut words =
+            ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
         words.push(file);
         let Settings { parameters, schedule, fairness, options: own } = &self.settings;
         words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
         let info = self.language.info();
-        let is_implied = !self.is_language_known || self.path.extension().is_some_and(|own| info.extensions.iter().any(|it| own == *it));
+        let is_implied = !self.is_language_known
+            || self.path.extension().is_some_and(|own| info.extensions.iter().any(|it| own == *it));
         let common = [
             ("language", (!is_implied).then_some(info.name)),
             ("schedule", (*schedule != Schedule::Any).then(|| schedule.name())),

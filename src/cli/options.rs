@@ -66,10 +66,11 @@ impl Color {
 
 /// The value of `--color`, found before parsing so that the parser's messages obey it.
 pub(super) fn color_of(arguments: &[OsString]) -> Color {
-    let words = arguments.iter().filter_map(|word| word.to_str()).take_while(|&word| word != "--").chain([""]);
-    let values = words
-        .tuple_windows()
-        .filter_map(|(word, next)| if word == "--color" { Some(next) } else { word.strip_prefix("--color=") });
+    let words =
+        arguments.iter().filter_map(|word| word.to_str()).take_while(|&word| word != "--").chain([""]);
+    let values = words.tuple_windows().filter_map(|(word, next)| {
+        if word == "--color" { Some(next) } else { word.strip_prefix("--color=") }
+    });
     values.filter_map(|value| Color::from_str(value, false).ok()).last().unwrap_or_default()
 }
 
@@ -145,7 +146,8 @@ pub(super) fn add_languages(mut command: clap::Command, languages: Languages) ->
     let infos = || languages.iter().map(|language| language.info());
     let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
         let choices = infos().flat_map(choices).unique_by(|choice| choice.name);
-        let lines: String = choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
+        let lines: String =
+            choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
         let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
         argument.long_help(help + &lines)
     };
@@ -218,7 +220,9 @@ impl ScopeOptions {
             (Some(sizes), Some(number)) if sizes.start() == sizes.end() => {
                 Some(Selection::Numbered { size: *sizes.start(), number })
             }
-            (Some(_), Some(_)) => return Err(super::Error::usage("--instance needs one --size, not a range")),
+            (Some(_), Some(_)) => {
+                return Err(super::Error::usage("--instance needs one --size, not a range"));
+            }
             (Some(sizes), None) => Some(Selection::Sizes(sizes.clone())),
             (None, _) => (self.tree.clone().map(Selection::Tree))
                 .or(self.up_to.max_size.map(|size| Selection::Sizes(1..=size))),

@@ -12,8 +12,8 @@ use super::{Languages, files};
 /// Well-known extensions, besides those of the languages and their formats.
 const KNOWN: [&str; 39] = [
     "avif", "bcg", "bmp", "css", "csv", "doc", "docx", "dot", "eps", "gif", "gv", "gz", "htm", "html", "ico",
-    "jpeg", "jpg", "js", "json", "markdown", "md", "odt", "pdf", "png", "pptx", "ps", "py", "svg", "svgz", "tex",
-    "tif", "tiff", "tla", "toml", "webp", "xml", "yaml", "yml", "zip",
+    "jpeg", "jpg", "js", "json", "markdown", "md", "odt", "pdf", "png", "pptx", "ps", "py", "svg", "svgz",
+    "tex", "tif", "tiff", "tla", "toml", "webp", "xml", "yaml", "yml", "zip",
 ];
 
 /// The format of an output file.
@@ -49,7 +49,8 @@ impl Format {
         let mut known = languages.iter().map(|language| language.info()).flat_map(|info| {
             info.extensions.iter().chain(info.formats.iter().flat_map(|format| format.extensions))
         });
-        let is_known = KNOWN.contains(&&*extension) || known.any(|&known| known == extension && known != "txt");
+        let is_known =
+            KNOWN.contains(&&*extension) || known.any(|&known| known == extension && known != "txt");
         if !is_known || self.matches(path) {
             return Ok(());
         }
@@ -59,11 +60,18 @@ impl Format {
             ("svg", "dot" | "gv") => ", or add `--as dot`",
             _ => "",
         };
-        Err(format!("`{name}` has the extension .{extension}, but the format is {format}; use .{usual}{hint}"))
+        Err(format!(
+            "`{name}` has the extension .{extension}, but the format is {format}; use .{usual}{hint}"
+        ))
     }
 
     /// Like [`Format::check`], for the value of `option` if the call has one.
-    pub(super) fn check_option(self, option: &str, path: Option<&Path>, languages: Languages) -> Result<(), Error> {
+    pub(super) fn check_option(
+        self,
+        option: &str,
+        path: Option<&Path>,
+        languages: Languages,
+    ) -> Result<(), Error> {
         let Some(path) = path.filter(|path| !files::is_stdin(path)) else { return Ok(()) };
         self.check(path, languages).map_err(|reason| Error::usage(format!("{option}: {reason}")))
     }

@@ -17,7 +17,9 @@ use super::{files, supervisor};
 pub(super) const COMMAND: Command = Command::new::<Arguments>("replay", "Check a trace against a model");
 
 #[derive(Args)]
-#[command(override_usage = "paramcheck replay [OPTIONS] MODEL [k=v]... TRACE", after_help = "\
+#[command(
+    override_usage = "paramcheck replay [OPTIONS] MODEL [k=v]... TRACE",
+    after_help = "\
 The settings, the instance and the property come from the trace.
 
 Exit codes: 0 the trace is a run of the model and violates its property, 1 it is not or does not,
@@ -25,7 +27,8 @@ Exit codes: 0 the trace is a run of the model and violates its property, 1 it is
 
 Examples:
   paramcheck ring.rs --error deadlock --trace ring.json; paramcheck replay ring.rs ring.json
-  paramcheck ring.rs --json | paramcheck replay ring.rs - --error deadlock")]
+  paramcheck ring.rs --json | paramcheck replay ring.rs - --error deadlock"
+)]
 struct Arguments {
     /// The model, and then a file written by --trace or the output of --json; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
@@ -65,7 +68,12 @@ impl Run for Arguments {
         if !self.presentation.quiet && (outcome != Acceptance::Rejected || !trace.steps.is_empty()) {
             session.print(&text::trace(&trace, self.full.full, 2))?;
         }
-        session.judge(Judgment { evidence: files::name(path), outcome, text: description, steps: Some(trace.steps.len()) })
+        session.judge(Judgment {
+            evidence: files::name(path),
+            outcome,
+            text: description,
+            steps: Some(trace.steps.len()),
+        })
     }
 }
 
@@ -78,7 +86,11 @@ fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
     };
     match truth {
         Truth::Violated => (Acceptance::Accepted, format!("{run}, and a counterexample to {name}")),
-        Truth::NotViolated(reason) => (Acceptance::Rejected, format!("{run}, but no counterexample to {name}: {reason}")),
-        Truth::Undecided(reason) => (Acceptance::Undecided, format!("{run}, but {name} was not evaluated: {reason}")),
+        Truth::NotViolated(reason) => {
+            (Acceptance::Rejected, format!("{run}, but no counterexample to {name}: {reason}"))
+        }
+        Truth::Undecided(reason) => {
+            (Acceptance::Undecided, format!("{run}, but {name} was not evaluated: {reason}"))
+        }
     }
 }

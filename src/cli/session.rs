@@ -42,10 +42,25 @@ pub(super) struct Session {
 
 impl Session {
     /// A session that prints text, until [`Session::present`] is called.
-    pub(super) fn new(languages: Languages, command: &'static str, console: Console, denied: Vec<Denied>) -> Self {
+    pub(super) fn new(
+        languages: Languages,
+        command: &'static str,
+        console: Console,
+        denied: Vec<Denied>,
+    ) -> Self {
         let record = Arc::new(Mutex::new(Record::new(command)));
         let presentation = Presentation::default();
-        let mut session = Session { languages, console, source: None, presentation, record, denied, denied_count: 0, bug_count: 0, final_exit: None };
+        let mut session = Session {
+            languages,
+            console,
+            source: None,
+            presentation,
+            record,
+            denied,
+            denied_count: 0,
+            bug_count: 0,
+            final_exit: None,
+        };
         session.present(presentation);
         session
     }
@@ -155,7 +170,11 @@ impl Session {
         let summary = subject.model.summary();
         let title = paramcheck_text::printable::escape(&summary.title);
         let details = text::details(&summary.details, self.presentation.verbose);
-        if self.presentation.quiet { Ok(()) } else { self.print(&format!("{}: {title}\n{details}", subject.source.name)) }
+        if self.presentation.quiet {
+            Ok(())
+        } else {
+            self.print(&format!("{}: {title}\n{details}", subject.source.name))
+        }
     }
 
     /// Prints a result, which is indented below the header. With `--quiet`, the file's name replaces the
@@ -167,7 +186,11 @@ impl Session {
 
     /// Announces the properties whose results will follow. If the supervisor ends the process first, it reports
     /// them as unknown.
-    pub(super) fn announce(&self, subject: &Subject, properties: &[paramcheck_interface::PropertyId]) -> Result<(), Error> {
+    pub(super) fn announce(
+        &self,
+        subject: &Subject,
+        properties: &[paramcheck_interface::PropertyId],
+    ) -> Result<(), Error> {
         supervisor::handle_signals();
         let scope = subject.model.summary().scope;
         let mut record = self.record();
@@ -189,11 +212,19 @@ impl Session {
     }
 
     /// Reports a result, as `text` or in the document. It does not affect the exit code.
-    pub(super) fn report(&self, text: &str, answer: Arc<Answer>, explanation: Option<paramcheck_interface::Explanation>) -> Result<(), Error> {
+    pub(super) fn report(
+        &self,
+        text: &str,
+        answer: Arc<Answer>,
+        explanation: Option<paramcheck_interface::Explanation>,
+    ) -> Result<(), Error> {
         let _atomically = io::stdout().lock();
         self.withdraw(&answer.property.name);
         if self.is_json() {
-            self.add(|document| &mut document.results, Checked { answer: Arc::unwrap_or_clone(answer), explanation });
+            self.add(
+                |document| &mut document.results,
+                Checked { answer: Arc::unwrap_or_clone(answer), explanation },
+            );
         }
         self.print_result(text)
     }
@@ -226,7 +257,10 @@ impl Session {
     /// Names the current model, and the property if there is one, in the progress line.
     pub(super) fn show_progress(&self, property: Option<&str>) {
         // The line must not mix with a document on the same terminal.
-        if !self.presentation.quiet && io::stderr().is_terminal() && !(self.is_json() && io::stdout().is_terminal()) {
+        if !self.presentation.quiet
+            && io::stderr().is_terminal()
+            && !(self.is_json() && io::stdout().is_terminal())
+        {
             let file = self.record().file();
             progress::show(&property.map_or_else(|| file.clone(), |property| format!("{file}: {property}")));
         }

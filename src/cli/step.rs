@@ -58,7 +58,9 @@ impl Run for Arguments {
         supervisor::enforce(self.limits)?;
         let input = self.model.single(session)?;
         if files::is_stdin(&input.path) || self.trace.trace.as_deref().is_some_and(files::is_stdin) {
-            return Err(Error::usage("commands come from standard input (`-`): name the model and the trace as files"));
+            return Err(Error::usage(
+                "commands come from standard input (`-`): name the model and the trace as files",
+            ));
         }
         let (subject, trace) = match &self.trace.trace {
             Some(path) => {
@@ -89,7 +91,12 @@ impl Run for Arguments {
 }
 
 /// Executes the commands on standard input.
-fn obey(interpreter: &mut Interpreter<'_>, session: &mut Session, input: &Input, budget: &Budget) -> Result<(), Error> {
+fn obey(
+    interpreter: &mut Interpreter<'_>,
+    session: &mut Session,
+    input: &Input,
+    budget: &Budget,
+) -> Result<(), Error> {
     let is_terminal = io::stdin().is_terminal();
     paramcheck_files::protect_stdin();
     loop {
@@ -97,7 +104,9 @@ fn obey(interpreter: &mut Interpreter<'_>, session: &mut Session, input: &Input,
         if is_terminal {
             session.print("> ")?;
         }
-        let unreadable = |error| files::plain(&UNREADABLE, format!("cannot read standard input: {}", files::reason(&error)));
+        let unreadable = |error| {
+            files::plain(&UNREADABLE, format!("cannot read standard input: {}", files::reason(&error)))
+        };
         let Some(line) = read_line(&mut io::stdin().lock()).map_err(unreadable)? else { return Ok(()) };
         let echo: String = line.trim().chars().take(MAX_ECHO_LENGTH).collect();
         if !is_terminal && !echo.is_empty() {
@@ -106,13 +115,17 @@ fn obey(interpreter: &mut Interpreter<'_>, session: &mut Session, input: &Input,
         let result = match interpreter.react(&line) {
             Effect::Quit => return Ok(()),
             Effect::Show(text) => session.print(&text),
-            Effect::Save { path, .. } | Effect::Load(path) if path == "-" => session.print("give the name of a file\n"),
+            Effect::Save { path, .. } | Effect::Load(path) if path == "-" => {
+                session.print("give the name of a file\n")
+            }
             Effect::Save { path, trace } => save(session, Path::new(&path), &trace),
             Effect::Load(path) => trace::read(Path::new(&path), input, None).and_then(|trace| {
                 session.print(&match interpreter.load(&trace) {
                     Ok(line) => line + &interpreter.situation(),
                     Err(Mismatch::Stopped(stop)) => format!("not loaded: {stop}\n"),
-                    Err(Mismatch::Invalid { message, .. }) => format!("not loaded: {}\n", printable::escape(&message)),
+                    Err(Mismatch::Invalid { message, .. }) => {
+                        format!("not loaded: {}\n", printable::escape(&message))
+                    }
                 })
             }),
         };

@@ -109,7 +109,9 @@ pub(super) fn start() -> Result<(), Error> {
 /// The limits cannot be enforced on this system.
 pub(super) fn enforce(limits: Limits) -> Result<(), Error> {
     if limits.memory_limit.is_some() && memory::resident().is_none() {
-        return Err(Error::usage("--memory-limit is not supported here: this system does not report memory use"));
+        return Err(Error::usage(
+            "--memory-limit is not supported here: this system does not report memory use",
+        ));
     }
     let mut run = lock(&RUN);
     (run.limits, run.begin) = (limits, Instant::now());
@@ -216,7 +218,11 @@ pub(super) fn while_printable<T>(items: impl IntoIterator<Item = T>) -> impl Ite
     /// The number of items that are printed however late it is.
     const MIN_ITEMS: usize = 200;
     let is_late = || OVERRUN.get().is_some_and(|overrun| Instant::now() >= overrun.print_until);
-    items.into_iter().enumerate().take_while(move |(count, _)| *count < MIN_ITEMS || !is_late()).map(|(_, item)| item)
+    items
+        .into_iter()
+        .enumerate()
+        .take_while(move |(count, _)| *count < MIN_ITEMS || !is_late())
+        .map(|(_, item)| item)
 }
 
 /// The diagnostic for work that a limit has ended, where there is no property to report as unknown.

@@ -50,7 +50,9 @@ pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result
         Contents { steps: None, results: Some(entries) } => entries,
         Contents { steps: None, .. } => {
             let message = format!("`{}` is not a trace: it has no `steps`", source.name);
-            return Err(Failure::input(&BAD_TRACE, message, "`paramcheck FILE --trace PATH` writes a trace").into());
+            return Err(
+                Failure::input(&BAD_TRACE, message, "`paramcheck FILE --trace PATH` writes a trace").into()
+            );
         }
         _ => return serde_json::from_str(&json).map_err(|error| malformed(&source, &error)),
     };
@@ -67,7 +69,9 @@ pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result
     }
     let (problem, help) = match traces.pop() {
         Some(trace) if traces.is_empty() => return Ok(trace),
-        Some(_) => ("several traces", format!("choose with --property or a parameter; it has traces of {names}")),
+        Some(_) => {
+            ("several traces", format!("choose with --property or a parameter; it has traces of {names}"))
+        }
         None if names.is_empty() => ("no trace", "only a violated property has one".to_owned()),
         None => ("no such trace", format!("it has traces of {names}")),
     };
@@ -107,24 +111,42 @@ pub(super) struct Traced {
 
 impl Traced {
     /// Reads a trace and loads its model. A property that the call selects replaces the trace's own.
-    pub(super) fn open(session: &mut Session, input: &Input, path: &Path, properties: &PropertyOptions) -> Result<Self, Error> {
+    pub(super) fn open(
+        session: &mut Session,
+        input: &Input,
+        path: &Path,
+        properties: &PropertyOptions,
+    ) -> Result<Self, Error> {
         files::reject_stdin_twice([&*input.path, path])?;
         let request = properties.errors.iter().chain(&properties.properties).at_most_one();
-        let request = request.map_err(|_| Error::usage("a trace is about one property"))?.map(|text| text.trim());
+        let request =
+            request.map_err(|_| Error::usage("a trace is about one property"))?.map(|text| text.trim());
         let mut trace = read(path, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
         let language = match input.is_language_known {
             true => input.language,
             false => driver::language_of(session.languages, "", Some(&trace.language))?,
         };
-        let misfit = |problem: String, help| Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help);
+        let misfit = |problem: String, help| {
+            Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help)
+        };
         if language.info().name != trace.language {
-            return Err(misfit(format!("is a trace in another language, `{}`", trace.language), "is it the right model?").into());
+            return Err(misfit(
+                format!("is a trace in another language, `{}`", trace.language),
+                "is it the right model?",
+            )
+            .into());
         }
         if !includes(&trace.settings, &input.settings) {
-            return Err(misfit("has other settings than the call".into(), "leave them out: they come from the trace").into());
+            return Err(misfit(
+                "has other settings than the call".into(),
+                "leave them out: they come from the trace",
+            )
+            .into());
         }
-        let mut subject = Subject::load(session, &Input { language, settings: trace.settings.clone(), ..input.clone() })?;
-        let is_replaced = request.is_some() && request != trace.property.as_ref().map(|property| &*property.name);
+        let mut subject =
+            Subject::load(session, &Input { language, settings: trace.settings.clone(), ..input.clone() })?;
+        let is_replaced =
+            request.is_some() && request != trace.property.as_ref().map(|property| &*property.name);
         if is_replaced {
             (trace.property, trace.witnesses) = (None, Vec::new());
         }
@@ -145,7 +167,9 @@ impl Traced {
         scope: &ScopeOptions,
     ) -> Result<Self, Error> {
         if scope.selection()?.is_some() || scope.marking.is_some() {
-            return Err(Error::usage("--trace determines the instance: leave out --size, --tree and --marking"));
+            return Err(Error::usage(
+                "--trace determines the instance: leave out --size, --tree and --marking",
+            ));
         }
         let Traced { subject, trace } = Traced::open(session, input, path, properties)?;
         match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
@@ -153,7 +177,12 @@ impl Traced {
             Err(ReplayError::Failed(failure)) => Err(failure.into()),
             Err(ReplayError::Invalid { message, .. }) => {
                 let message = format!("`{}` is not a run of the model: {message}", files::name(path));
-                Err(Failure::input(&BAD_TRACE, message, "`paramcheck replay MODEL TRACE` shows the steps that fit").into())
+                Err(Failure::input(
+                    &BAD_TRACE,
+                    message,
+                    "`paramcheck replay MODEL TRACE` shows the steps that fit",
+                )
+                .into())
             }
         }
     }

@@ -42,7 +42,9 @@ pub(super) fn run(
         supervisor::enforce(Limits::default())?;
         if std::mem::replace(&mut is_first, false) {
             let names = itertools::join(paths.iter().map(|path| files::name(path)), ", ");
-            session.console.note(&format!("{}: waiting for a change of {names}; press Ctrl-C to stop", time()));
+            session
+                .console
+                .note(&format!("{}: waiting for a change of {names}; press Ctrl-C to stop", time()));
         }
         let Some(changed) = change(paths, before) else {
             // Ctrl-C is the usual way to stop watching.

@@ -37,7 +37,13 @@ impl Drop for Running {
 }
 
 /// Runs a program in a folder. Its process group may use `max_memory` bytes.
-pub(super) fn run(program: &Path, arguments: &[String], folder: &Path, max_memory: Option<u64>, budget: &Budget) -> Result<Finished, HostError> {
+pub(super) fn run(
+    program: &Path,
+    arguments: &[String],
+    folder: &Path,
+    max_memory: Option<u64>,
+    budget: &Budget,
+) -> Result<Finished, HostError> {
     let mut command = Command::new(program);
     command
         .args(arguments)
@@ -51,12 +57,16 @@ pub(super) fn run(program: &Path, arguments: &[String], folder: &Path, max_memor
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(&mut command, 0);
     budget.check().map_err(HostError::Stopped)?;
-    let cannot_run = |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
-    let (child, group) = leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id())).map_err(cannot_run)?;
+    let cannot_run =
+        |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
+    let (child, group) = leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id()))
+        .map_err(cannot_run)?;
     let mut child = Running(child, Some(group));
     let is_too_much = Arc::new(AtomicBool::new(false));
     let check_output = || match is_too_much.load(Ordering::Relaxed) {
-        true => Err(HostError::Failed(format!("{} writes more than {} MiB", program.display(), MAX_OUTPUT >> 20))),
+        true => {
+            Err(HostError::Failed(format!("{} writes more than {} MiB", program.display(), MAX_OUTPUT >> 20)))
+        }
         false => Ok(()),
     };
     let output = listen(child.0.stdout.take(), &is_too_much);

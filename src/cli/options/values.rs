@@ -87,7 +87,11 @@ pub(super) fn parse_size(text: &str) -> Result<usize, String> {
 pub(super) fn parse_sizes(text: &str) -> Result<RangeInclusive<usize>, String> {
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     let sizes = parse_size(first)?..=parse_size(last)?;
-    if sizes.is_empty() { Err("the range is empty: give the smaller size first".to_owned()) } else { Ok(sizes) }
+    if sizes.is_empty() {
+        Err("the range is empty: give the smaller size first".to_owned())
+    } else {
+        Ok(sizes)
+    }
 }
 
 pub(super) fn parse_instance(text: &str) -> Result<usize, String> {

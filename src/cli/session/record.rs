@@ -77,7 +77,11 @@ impl Record {
             let line = match (&pending.answer, &answer.status) {
                 (Some(complete), _) => text::verdict_line(complete, color),
                 (None, Status::Unknown { .. }) => {
-                    format!("{}  {}", text::verdict(answer.verdict(), color), printable::escape(&text::claim(&answer)))
+                    format!(
+                        "{}  {}",
+                        text::verdict(answer.verdict(), color),
+                        printable::escape(&text::claim(&answer))
+                    )
                 }
                 (None, _) => {
                     let name = printable::escape(&answer.property.name);
@@ -90,7 +94,8 @@ impl Record {
         if self.pending.is_empty() {
             supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }
-        while_printable(self.later_files.iter().dedup()).for_each(|file| supervisor::explain(stop, Some(file)));
+        while_printable(self.later_files.iter().dedup())
+            .for_each(|file| supervisor::explain(stop, Some(file)));
         Ok(self.exit_after(stop))
     }
 
@@ -111,7 +116,11 @@ impl Record {
         if let Some(report) = self.document.files.last_mut().filter(|_| self.pending.is_empty()) {
             report.diagnostics.push(stopped.clone());
         }
-        let unread = |file: &String| FileReport { file: file.clone(), diagnostics: vec![stopped.clone()], ..FileReport::default() };
+        let unread = |file: &String| FileReport {
+            file: file.clone(),
+            diagnostics: vec![stopped.clone()],
+            ..FileReport::default()
+        };
         self.document.files.extend(while_printable(&self.later_files).map(unread));
         self.document.print()?;
         Ok(self.exit_after(stop))
@@ -124,7 +133,9 @@ impl Record {
     /// The best result that is known for a pending property.
     fn result(&self, Pending { property, answer, .. }: &Pending, stop: Stop) -> Option<Answer> {
         match answer.as_deref() {
-            Some(answer) if answer.trace().is_some_and(is_too_long) => return Some(without_trace(answer, stop)),
+            Some(answer) if answer.trace().is_some_and(is_too_long) => {
+                return Some(without_trace(answer, stop));
+            }
             Some(answer) => return Some(answer.clone()),
             None => {}
         }
@@ -134,7 +145,10 @@ impl Record {
             Some(Outcome::Proved) => Proof::new("not recorded", CheckedBy::Nobody).into(),
             Some(Outcome::Violated) => empty_trace(language, scope).into(),
         };
-        Some(Answer { remarks: vec![without_details(stop)], ..Answer::new(property.clone(), scope.clone(), status) })
+        Some(Answer {
+            remarks: vec![without_details(stop)],
+            ..Answer::new(property.clone(), scope.clone(), status)
+        })
     }
 
     fn exit_after(&self, stop: Stop) -> Exit {
@@ -159,7 +173,10 @@ fn is_too_long(trace: &Trace) -> bool {
 fn without_trace(answer: &Answer, stop: Stop) -> Answer {
     let language = answer.trace().map_or("", |trace| &trace.language);
     let status = empty_trace(language, &answer.scope).into();
-    Answer { remarks: vec![without_details(stop)], ..Answer::new(answer.property.clone(), answer.scope.clone(), status) }
+    Answer {
+        remarks: vec![without_details(stop)],
+        ..Answer::new(answer.property.clone(), answer.scope.clone(), status)
+    }
 }
 
 /// The placeholder for a trace that is lost. It has no variables, so it never replays.

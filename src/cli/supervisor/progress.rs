@@ -51,7 +51,9 @@ fn draw() {
         thread::sleep(INTERVAL);
         let mut error = io::stderr().lock();
         let text = match &*lock(&TASK) {
-            Some(Task { title, begin }) if begin.elapsed() >= DELAY => line(title, &PROGRESS, begin.elapsed()),
+            Some(Task { title, begin }) if begin.elapsed() >= DELAY => {
+                line(title, &PROGRESS, begin.elapsed())
+            }
             _ => continue,
         };
         IS_DRAWN.store(true, Ordering::Relaxed);
