@@ -13,6 +13,15 @@ mod rewriting;
 
 use paramcheck_interface::Language;
 
+/// Runs MONA's worker process, if the program was started with these `arguments` for that purpose. The engine `mona`
+/// starts the current executable again, so `main` must call this first.
+#[cfg(feature = "mona")]
+pub fn mona_worker(arguments: &[std::ffi::OsString]) -> Option<std::process::ExitCode> {
+    use paramcheck_wsks::mona::{WORKER_ARGUMENT, worker};
+    let is_worker = arguments.get(1).is_some_and(|first| first == WORKER_ARGUMENT);
+    is_worker.then(|| worker::serve(std::io::stdin(), std::io::stdout(), || std::process::exit(0)))
+}
+
 /// All languages. The first is the default for a file whose extension no language claims.
 pub static ALL: &[&dyn Language] =
     &[&rewriting::Rewriting, &process::CCS, &process::CHOREOGRAPHY, &labs::Labs, &rcheck::Rcheck];
