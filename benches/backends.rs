@@ -3,7 +3,7 @@
 //!
 //! Each installed back end gets each question by itself, one after the other, within that many seconds (20 by
 //! default). The table has the milliseconds of all that was done for the answer, compiling included, and how
-//! many times as long that is as the native one takes.
+//! many times as long that is as the engine `explicit` takes.
 
 #![allow(
     clippy::expect_used,
@@ -21,11 +21,11 @@ use std::process::{Command, Stdio};
 use paramcheck_emulation::backend::ALL;
 use serde_json::Value;
 
-/// The program on a text; `None` where a back end is not there.
-fn verify(text: &str, arguments: &[&str]) -> Option<Value> {
+/// The JSON document of a command on a text; `None` if the command is rejected.
+fn document(command: &str, text: &str, arguments: &[&str]) -> Option<Value> {
     let own = measure::root().join("target/tools");
     let mut child = Command::new(measure::program())
-        .args(["verify", "-", "--json"])
+        .args([command, "-", "--json"])
         .args(arguments)
         .env("PARAMCHECK_TOOLS", own)
         .stdin(Stdio::piped())
@@ -37,29 +37,26 @@ fn verify(text: &str, arguments: &[&str]) -> Option<Value> {
     input.write_all(text.as_bytes()).expect("the program reads its input");
     drop(input);
     let output = child.wait_with_output().expect("the program ends");
-    let document: Value = serde_json::from_slice(&output.stdout).expect("a document");
-    document["results"].is_array().then_some(document)
+    (output.status.code() != Some(2)).then(|| serde_json::from_slice(&output.stdout).expect("a document"))
 }
 
-/// A row per check: what each back end answers, and how long it takes.
+/// Prints a row per property, with the verdict and time of each engine.
 fn rows(name: &str, text: &str, arguments: &[&str], others: &[&str], seconds: &str) {
-    let limit = ["--time-limit", seconds];
-    let all = |backend: &str| verify(text, &[arguments, &["--backend", backend], &limit].concat());
-    let Some(native) = all("native") else {
+    let arguments = [arguments, &["--time-limit", seconds]].concat();
+    let check = |engine: &str| document("check", text, &[&arguments[..], &["--engine", engine]].concat());
+    let (Some(own), Some(explored)) = (check("explicit"), document("explore", text, &arguments)) else {
         println!("{name}: cannot be read");
         return;
     };
-    let said: Vec<Option<Value>> = others.iter().map(|backend| all(backend)).collect();
-    let exploring = native["time_ms"].as_f64().unwrap_or(0.0);
-    for (position, result) in native["results"].as_array().into_iter().flatten().enumerate() {
-        let check = result["check"].as_str().unwrap_or("");
-        // Of an instance, all is found in the one exploration.
-        let own = if native["instance"].is_null() { result["time_ms"].as_f64().unwrap_or(0.0) } else { 0.0 };
-        let time = exploring + own;
-        print!("{name:<24} {check:<14} {:>8} {:<8} {time:>9.1}", native["states"], word(result));
+    let said: Vec<Option<Value>> = others.iter().map(|engine| check(engine)).collect();
+    let states = explored["state_spaces"][0]["states"].as_str().unwrap_or("?");
+    for (position, result) in own["results"].as_array().into_iter().flatten().enumerate() {
+        let check = result["property"].as_str().unwrap_or("");
+        let time = result["time_ms"].as_f64().unwrap_or(0.0);
+        print!("{name:<24} {check:<14} {states:>8} {:<8} {time:>9.1}", word(result));
         for document in &said {
             let one = document.as_ref().map_or(&Value::Null, |document| &document["results"][position]);
-            match (one["verdict"].as_str(), one["reason"]["code"].as_str()) {
+            match (one["verdict"].as_str(), one["unknown"]["reason"].as_str()) {
                 (Some("unknown"), Some(code)) => print!("  {code:>19}"),
                 (Some(_), _) => {
                     let other = one["time_ms"].as_f64().unwrap_or(0.0);
@@ -94,10 +91,10 @@ fn main() {
     let names = ALL.iter().map(|backend| backend.about().name);
     let others: Vec<&str> = names
         .filter(|name| {
-            verify("system 0; check deadlock;", &["--language", "ccs", "--backend", name]).is_some()
+            document("check", "system 0; check deadlock;", &["--language", "ccs", "--engine", name]).is_some()
         })
         .collect();
-    print!("{:<24} {:<14} {:>8} {:<8} {:>9}", "model", "check", "states", "answer", "native ms");
+    print!("{:<24} {:<14} {:>8} {:<8} {:>9}", "model", "property", "states", "verdict", "own ms");
     others.iter().for_each(|name| print!("  {:>9} {:>9}", format!("{name} ms"), "ratio"));
     println!();
     let folder = measure::root();
@@ -125,7 +122,13 @@ fn main() {
     ] {
         for size in sizes {
             let file = name.rsplit('/').next().unwrap_or(name);
-            rows(&format!("{file}, {size}"), &read(name), &["--size", size], &others, &seconds);
+            rows(
+                &format!("{file}, {size}"),
+                &read(name),
+                &["--size", size, "--instance", "1"],
+                &others,
+                &seconds,
+            );
         }
     }
 }

@@ -6,7 +6,6 @@ use crate::measure;
 
 /// Prints the median time of each question of a folder of `tests/cases`.
 pub fn questions(folder: &str) {
-    let option = if folder == "liveness" { "--live" } else { "--error" };
     let folder = measure::root().join("tests/cases").join(folder);
     let expected = fs::read_to_string(folder.join("expected.json")).expect("the cases are there");
     let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
@@ -15,7 +14,7 @@ pub fn questions(folder: &str) {
     for (model, errors) in expected.as_object().expect("an object") {
         let text = fs::read_to_string(folder.join(model)).expect("a model");
         for error in errors.as_object().expect("an object").keys() {
-            let run = || measure::run(&["-", option, error, "--quiet"], &text);
+            let run = || measure::run(&["-", "--property", error, "--quiet"], &text);
             let mut runs: Vec<_> = (0..15).map(|_| run()).collect();
             runs.sort_by_key(|run| run.time);
             let (time, peak) = (runs[7].time, runs[7].peak_kib);

@@ -1,4 +1,4 @@
-//! Deadlock of processes, by each way that `verify` may take:
+//! Deadlock of processes, by each method of the explicit engine:
 //! `cargo bench -p paramcheck-bench --bench emulation`.
 //!
 //! The model is Milner's scheduler with a number of cells. What is measured is a whole verdict, from the

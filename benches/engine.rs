@@ -9,7 +9,7 @@
 
 use criterion::{Criterion, criterion_group, criterion_main};
 use paramcheck_model::lower::load;
-use paramcheck_verdict::{Options, decide};
+use paramcheck_verdict::{Tuning, decide};
 
 fn engine(criterion: &mut Criterion) {
     let models = [
@@ -29,7 +29,7 @@ fn engine(criterion: &mut Criterion) {
         let system = load(text).system.expect("the model has a meaning");
         let error = system.error_named(error).expect("the model has the error");
         group.bench_function(name, |bencher| {
-            bencher.iter(|| decide(&system, &error, &Options::default()).expect("no bug"));
+            bencher.iter(|| decide(&system, &error, &Tuning::default()).expect("no bug"));
         });
     }
     group.finish();

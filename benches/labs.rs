@@ -36,20 +36,20 @@ fn rows(wanted: &str) {
     println!("| --- | --- | ---: | ---: | ---: | ---: |");
     for row in &rows {
         let name = row["file"].as_str().expect("a file");
-        let mut words: Vec<String> = vec!["labs".to_owned(), path(&folder.join("examples").join(name))];
+        let mut words: Vec<String> = vec![path(&folder.join("examples").join(name))];
         let parameters = row["params"].as_object().expect("parameters");
         words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
-        let shown = words[2..].join(" ");
+        let shown = words[1..].join(" ");
         let schedule = row["schedule"].as_str().expect("a schedule");
         if schedule != "free" {
-            words.push("--fair".to_owned());
+            words.extend(["--schedule".to_owned(), "round-robin".to_owned()]);
         }
         let property = row["property"].as_str().expect("a property");
         let question = row["text"].as_str().map(|text| format!("{property} = {text}"));
         words.extend(["--quiet".to_owned(), "--property".to_owned()]);
         words.push(question.unwrap_or_else(|| property.to_owned()));
         if let Some(steps) = row["steps"].as_u64() {
-            words.extend(["--steps".to_owned(), steps.to_string()]);
+            words.extend(["--max-steps".to_owned(), steps.to_string()]);
         }
         let title = format!("| {name} {shown}, {schedule} | `{property}` |");
         if title.contains(wanted) {

@@ -1,4 +1,4 @@
-//! The direct engine against the linked MONA on Table 1, by the times that `--engine both` reports:
+//! The direct engine against the linked MONA on Table 1, within one process:
 //! `cargo bench -p paramcheck-bench --features mona --bench linked`.
 
 #![allow(
@@ -12,15 +12,15 @@ use std::fs;
 
 use paramcheck_bench::measure;
 use paramcheck_model::lower::load;
-use paramcheck_verdict::{EngineChoice, EngineName, MonaSetup, Options, decide};
+use paramcheck_verdict::{EngineChoice, MonaSetup, Tuning, decide};
 use paramcheck_wsks::mona::Worker;
 
-/// Of so many runs the quickest counts.
+/// The number of runs, of which the fastest counts.
 const RUNS: usize = 7;
 
 fn main() {
     let setup = MonaSetup { worker: Worker { program: measure::program() }, memory: None };
-    let options = Options { engine: EngineChoice::Both(setup), ..Options::default() };
+    let engines = [EngineChoice::Direct, EngineChoice::Mona(setup)];
     let cases = measure::root().join("tests/cases/table1");
     let expected = fs::read_to_string(cases.join("expected.json")).expect("the cases are there");
     let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
@@ -30,11 +30,10 @@ fn main() {
             load(&fs::read_to_string(cases.join(model)).expect("a model")).system.expect("a meaning");
         for name in errors.as_object().expect("an object").keys() {
             let error = system.error_named(name).expect("the model has the error");
-            let runs: Vec<_> =
-                (0..RUNS).flat_map(|_| decide(&system, &error, &options).expect("no bug").engines).collect();
-            let [direct, mona] = [EngineName::Direct, EngineName::Mona].map(|engine| {
-                let times = runs.iter().filter(|run| run.engine == engine).map(|run| run.elapsed);
-                times.min().expect("both engines ran").as_secs_f64() * 1e3
+            let [direct, mona] = engines.clone().map(|engine| {
+                let tuning = Tuning { engine, ..Tuning::default() };
+                let runs = (0..RUNS).flat_map(|_| decide(&system, &error, &tuning).expect("no bug").engines);
+                runs.map(|run| run.elapsed).min().expect("the engine ran").as_secs_f64() * 1e3
             });
             println!("| {model} | {name} | {direct:.2} | {mona:.1} | {:.0} |", mona / direct);
         }

@@ -25,7 +25,7 @@ fn main() {
     cases::questions("liveness");
     println!("states:");
     for n in [5, 10, 20, 40] {
-        let run = measure::run(&["-", "--live", "served", "--quiet", "--time-limit", "60"], &ring(n));
+        let run = measure::run(&["-", "--property", "served", "--quiet", "--time-limit", "60"], &ring(n));
         println!("  {n:>5}  {:>10.1} ms  exit {}", run.time.as_secs_f64() * 1e3, run.code);
     }
 }

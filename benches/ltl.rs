@@ -52,16 +52,11 @@ fn main() {
     println!("| model | here | Spin in all | ratio | its verifier | ratio | its states |");
     for cells in [8, 12, 14] {
         fs::write(folder.join("own.ccs"), scheduler(cells, "check again = ltl G F can a1;")).expect("a file");
-        row(&folder, ("scheduler", cells), 3_000_000, &["verify", "own.ccs", "--max-states", "100000000"]);
+        row(&folder, ("scheduler", cells), 3_000_000, &["own.ccs"]);
     }
     fs::copy(root().join("tests/cases/labs/examples/leader.labs"), folder.join("own.labs")).expect("a model");
     let stable = "Stable = ltl F G forall Node a, leader of a = 0";
     for nodes in [6, 7] {
-        row(
-            &folder,
-            ("leader", nodes),
-            10_000,
-            &["labs", "own.labs", &format!("n={nodes}"), "--property", stable],
-        );
+        row(&folder, ("leader", nodes), 10_000, &["own.labs", &format!("n={nodes}"), "--property", stable]);
     }
 }

@@ -21,7 +21,7 @@ use std::time::Duration;
 use paramcheck_bench::measure::Limits;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::lower::load;
-use paramcheck_verdict::{Options, Status, decide};
+use paramcheck_verdict::{Status, Tuning, decide};
 use paramcheck_wsks::emit;
 use paramcheck_wsks::question::{Goal, question};
 
@@ -147,7 +147,7 @@ fn columns(measured: &Measured) -> String {
 fn ask(folder: &Path, text: &str, error: &str) -> Measured {
     let system = load(text).system.expect("the model has a meaning");
     let named = system.error_named(error).expect("the model has the error");
-    let verdict = decide(&system, &named, &Options::default()).expect("no bug");
+    let verdict = decide(&system, &named, &Tuning::default()).expect("no bug");
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
     let (is_proved, kinds) = match verdict.status {
         Status::Proved(proved) => (true, proved.invariants),

@@ -46,8 +46,7 @@ fn main() {
 
 /// Both programs on the model in a folder. Their verdicts must be the same.
 fn row(folder: &Path, time: Duration) -> String {
-    let own =
-        measured(&measure::program(), "verify model.rcp --quiet --max-states 4000000000", folder, LIMITS);
+    let own = measured(&measure::program(), "model.rcp --quiet --max-states 4000000000", folder, LIMITS);
     let verdict = match own.code {
         0 => "holds",
         1 => "violated",
