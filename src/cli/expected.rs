@@ -34,8 +34,8 @@ pub struct Expectations {
 pub struct Case {
     /// The path of the model, relative to the folder.
     pub file: String,
-    /// Whether this is the first case of its file, which must list all default properties.
-    pub is_first: bool,
+    /// The position among the cases of its file. The first must list all default properties.
+    pub position: usize,
     /// The settings and limits.
     pub configuration: Configuration,
     /// The results, in text order.
@@ -163,8 +163,7 @@ pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
             None => Vec::from_iter(reader.keep(entry.table(r#"["ring.rws"]"#))),
         };
         for (position, table) in tables.into_iter().enumerate() {
-            let mut case = Case::new(entry.key, &expectations.defaults);
-            case.is_first = position == 0;
+            let mut case = Case { position, ..Case::new(entry.key, &expectations.defaults) };
             reader.case(table, &mut case);
             expectations.cases.push(case);
         }
@@ -175,7 +174,7 @@ pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
 impl Case {
     /// The first case of a file, without results.
     pub(super) fn new(file: &str, configuration: &Configuration) -> Self {
-        Case { file: file.to_owned(), is_first: true, configuration: configuration.clone(), results: Vec::new() }
+        Case { file: file.to_owned(), position: 0, configuration: configuration.clone(), results: Vec::new() }
     }
 }
 

@@ -1,249 +1,206 @@
-//! `paramcheck test`: the answers about the models of a folder, held against the `expected.toml` beside them.
-//!
-//! [`expected`] reads such a file, [`answers`] decides what it is about, [`compare`] says what differs, and
-//! [`update`] writes the answers into it. The format is described in `docs/testing.md`.
+//! `paramcheck test`: compares the results for the models of a folder with the `expected.toml` next to them.
 
-use std::collections::BTreeSet;
+mod update;
+
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use paramcheck::report::tested::TestResult;
-use paramcheck::report::text::plural;
+use clap::{Args, ValueHint};
+use itertools::Itertools;
+use paramcheck_driver::text::{self, plural};
+use paramcheck_driver::{self as driver, Plan};
 use paramcheck_files::Mode;
-use paramcheck_text::diagnostic::codes::input as codes;
+use paramcheck_interface::{Answer, Inclusion, Options, Property, PropertyId};
+use paramcheck_text::diagnostic::codes::input::UNREADABLE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Stop;
+use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 
-use super::args::TestArguments;
-use super::console::Console;
+use self::update::Edit;
+use super::command::{Command, Run};
+use super::document::{Checked, Difference};
+use super::error::Error;
 use super::exit::Exit;
-use super::folders::{below, models};
-use super::session::{Session, Style};
-use super::supervisor::{self, Watch};
-use super::{Failure, files};
+use super::expected::{self, Case, Expectation, FILE_NAME, Outcome};
+use super::model::{Input, Subject};
+use super::options::{Limits, Presentation};
+use super::session::Session;
+use super::{files, folders, supervisor};
 
-mod answers;
-mod compare;
-mod expected;
-mod update;
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("test", "Compare the results for a folder of models with its expected.toml");
 
-use expected::{Expectations, FileExpectations};
-
-/// What the files are called.
-const NAME: &str = "expected.toml";
-/// So many models are named that the time limit came before.
-const MAX_LATE: usize = 10;
-
-/// A session of this command.
-type TestSession<'a> = Session<'a, (), TestResult>;
-
-/// Runs the command.
-pub(super) fn run(arguments: &TestArguments, console: &mut Console) -> Result<Exit, Failure> {
-    let style = Style { command: "test", is_json: arguments.json, is_quiet: arguments.quiet };
-    let mut session = Session::new(style, console);
-    let folders = match folders(&arguments.folder, arguments.update) {
-        Ok(folders) => folders,
-        Err(diagnostic) => {
-            session.begin(files::name(&arguments.folder));
-            session.diagnostic(&diagnostic, None);
-            return session.finish();
-        }
-    };
-    let watch = Watch::new(session.shows_progress());
-    let mut call = Call { arguments, watch: &watch, session, count: Count::default(), late: Vec::new() };
-    for folder in &folders {
-        if supervisor::is_interrupted() {
-            break;
-        }
-        call.folder(folder)?;
-    }
-    call.late()?;
-    call.summary(folders.len())?;
-    call.session.finish()
+#[derive(Args)]
+#[command(after_help = "The exit code is 1 if a result differs. docs/testing.md describes the file.")]
+struct Arguments {
+    /// The folder to search for models, including its subfolders
+    #[arg(value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    folder: PathBuf,
+    /// Write the current results to each expected.toml, and create it where it is missing
+    #[arg(long)]
+    update: bool,
+    #[command(flatten)]
+    limits: Limits,
+    #[command(flatten)]
+    presentation: Presentation,
 }
 
-/// The folders with expectations or models, in order; `begins` says whether expectations are to be written, so
-/// that none need be there.
-fn folders(top: &Path, begins: bool) -> Result<Vec<PathBuf>, paramcheck_text::diagnostic::Diagnostic> {
-    let mut found = Vec::new();
-    let mut has_expectations = begins;
-    for folder in below(top)? {
-        let is_expected = folder.join(NAME).exists();
-        has_expectations |= is_expected;
-        if is_expected || begins && folder == top || !models(&folder).is_empty() {
-            found.push(folder);
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        supervisor::enforce(self.limits)?;
+        session.present(self.presentation);
+        let (begin, has_file) = (Instant::now(), |folder: &PathBuf| exists(&folder.join(FILE_NAME)));
+        let mut all = folders::below(&self.folder)?;
+        all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
+        if !self.update && !all.iter().any(has_file) {
+            let name = files::name(&self.folder);
+            let missing = files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
+            return Err(missing.help(format!("`paramcheck test {name} --update` creates it")).into());
         }
+        let mut tester = Tester { arguments: self, matches: 0, differences: 0, written: 0, edits: Vec::new() };
+        for folder in all.iter().take_while(|_| !supervisor::is_interrupted()) {
+            let result = tester.folder(session, folder);
+            session.recover(result)?;
+        }
+        if self.presentation.quiet {
+            return Ok(());
+        }
+        let Tester { matches, differences, written, .. } = tester;
+        let counts = [(written, "updated"), (differences - written, "not")];
+        let counts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!(", {count} {word}")).join("");
+        let (matches, folders) = (plural(matches, "result"), plural(all.len(), "folder"));
+        session.print(&format!("{matches} as expected{counts}, in {folders}  ({})\n", text::time(begin.elapsed())))
     }
-    if !has_expectations {
-        let name = files::name(top);
-        let message = format!("there is no `{NAME}` in `{name}`, nor below it");
-        let help = format!("`paramcheck test {name} --update` writes one with the answers of now");
-        return Err(files::plain(&codes::UNREADABLE, message).help(help));
-    }
-    Ok(found)
 }
 
-/// How many answers were as expected, and how many not; of these, how many were written.
-#[derive(Clone, Copy, Debug, Default)]
-struct Count {
-    right: usize,
-    wrong: usize,
+/// Like [`Path::exists`], but also true for a dangling symbolic link.
+fn exists(path: &Path) -> bool {
+    path.symlink_metadata().is_ok()
+}
+
+/// The state of a call.
+struct Tester<'a> {
+    arguments: &'a Arguments,
+    matches: usize,
+    differences: usize,
+    /// The number of differences that `--update` has resolved.
     written: usize,
+    /// The changes that `--update` will make in the current folder.
+    edits: Vec<Edit>,
 }
 
-/// A call in progress.
-struct Call<'a> {
-    arguments: &'a TestArguments,
-    watch: &'a Watch,
-    session: TestSession<'a>,
-    count: Count,
-    /// The models that the time limit came before.
-    late: Vec<String>,
-}
-
-impl Call<'_> {
-    /// Compares, or updates, the answers of one folder.
-    fn folder(&mut self, folder: &Path) -> Result<(), Failure> {
-        let path = folder.join(NAME);
-        let text = match path.exists() {
-            false => SourceFile { name: files::name(&path), text: String::new() },
-            true => {
-                self.session.begin(files::name(&path));
-                match self.session.accept(files::read(&path, files::MODEL_BYTES)) {
-                    Some(text) => text,
-                    None => return Ok(()),
-                }
-            }
+impl Tester<'_> {
+    fn folder(&mut self, session: &mut Session, folder: &Path) -> Result<(), Error> {
+        let path = folder.join(FILE_NAME);
+        session.begin_file(&path);
+        let source = match (exists(&path), self.arguments.update) {
+            (false, _) => SourceFile::new(files::name(&path), ""),
+            (true, false) => files::read(&path, files::MODEL_BYTES)?,
+            // The file will be written, so a symbolic link must not lead out of the folder.
+            (true, true) => files::read_within(&self.arguments.folder, &path, files::MODEL_BYTES)?,
         };
-        let expectations = match Expectations::read(&text) {
-            Ok(expectations) => expectations,
-            Err(diagnostics) => {
-                self.session.diagnostics(&diagnostics, &text);
-                return Ok(());
-            }
-        };
-        let mut answered = Vec::new();
-        let written = self.count.written;
-        for file in &expectations.files {
-            let model = folder.join(&file.name);
-            if self.arguments.update && !model.exists() {
-                let name = files::name(&model);
-                self.session.lines(&format!("{name}: is not there; what was expected of it is removed\n"))?;
-                answered.push((file.name.clone(), None));
-                continue;
-            }
-            let answers = self.file(&model, Some(file), &expectations, &text)?;
-            if let Some(answers) = answers {
-                answered.push((file.name.clone(), Some(answers)));
-            }
+        let expectations = expected::read(&source).map_err(|diagnostics| {
+            diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
+            Error::Reported
+        })?;
+        let (mut cases, mut unlisted) = (expectations.cases, folders::models(session.languages, folder));
+        unlisted.retain(|name| cases.iter().all(|case| case.file != *name));
+        cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
+        for case in cases.iter().take_while(|_| !supervisor::is_interrupted()) {
+            let result = self.case(session, &folder.join(&case.file), case, &source);
+            session.recover(result)?;
         }
-        let listed: BTreeSet<&str> = expectations.files.iter().map(|file| file.name.as_str()).collect();
-        for name in models(folder).iter().filter(|name| !listed.contains(name.as_str())) {
-            let answers = self.file(&folder.join(name), None, &expectations, &text)?;
-            if let Some(answers) = answers {
-                answered.push((name.clone(), Some(answers)));
-            }
-        }
-        if self.arguments.update && !self.write(&path, &text, &answered)? {
-            self.count.written = written;
+        let edits = std::mem::take(&mut self.edits);
+        if !edits.is_empty() && !supervisor::is_interrupted() {
+            files::write(&path, Mode::RewriteInput, &update::apply(&source.text, &edits)?)
+                .map_err(|error| files::unwritable(&format!("`{}`", source.name), &error))?;
+            self.written += edits.len();
+            session.print(&format!("{}: written\n", source.name))?;
         }
         Ok(())
     }
 
-    /// Writes the answers of a folder; whether what is there has them then.
-    fn write(
-        &mut self,
-        path: &Path,
-        text: &SourceFile,
-        answered: &[(String, Option<Vec<answers::Answered>>)],
-    ) -> Result<bool, Failure> {
-        // After an interrupt not all are there.
-        if supervisor::is_interrupted() {
-            return Ok(false);
-        }
-        let updated = update::updated(text, answered);
-        if updated == text.text {
-            return Ok(true);
-        }
-        match files::write(path, Mode::RewriteInput, &updated) {
-            Ok(()) => {
-                self.session.lines(&format!("{}: written\n", text.name))?;
-                Ok(true)
-            }
-            Err(error) => {
-                self.session.diagnostic(&files::unwritable(&format!("`{}`", text.name), &error), None);
-                Ok(false)
-            }
-        }
-    }
-
-    /// Answers about one file and compares them; `None` where there are none, with the reason reported.
-    fn file(
-        &mut self,
-        path: &Path,
-        expected: Option<&FileExpectations>,
-        all: &Expectations,
-        text: &SourceFile,
-    ) -> Result<Option<Vec<answers::Answered>>, Failure> {
-        if supervisor::is_interrupted() {
-            return Ok(None);
-        }
+    fn case(&mut self, session: &mut Session, path: &Path, case: &Case, source: &SourceFile) -> Result<(), Error> {
         let name = files::name(path);
-        self.session.begin(name.clone());
-        if supervisor::deadline().is_some_and(|deadline| Instant::now() >= deadline) {
-            self.late.push(name.clone());
+        if self.arguments.update && !exists(path) {
+            self.differences += 1;
+            self.edits.push(Edit::RemoveFile(case.file.clone()));
+            return session.print(&format!("{name}: the file does not exist; removing its results\n"));
         }
-        let Some(answers) = answers::of_file(path, expected, &all.settings, self.watch, &mut self.session)
-        else {
-            return Ok(None);
-        };
-        let compared = compare::compare(expected, &answers);
-        for one in compared {
-            if one.is_right() {
-                self.count.right += 1;
-            } else if self.arguments.update && one.is_cut_off() {
-                self.count.wrong += 1;
-                self.session.raise(Exit::Unknown);
-                self.session.lines(&format!("{name}: {}; nothing is written of it\n", one.line(text)))?;
-            } else {
-                self.count.wrong += 1;
-                if self.arguments.update {
-                    self.count.written += 1;
-                } else {
-                    self.session.raise(Exit::Violated);
-                }
-                self.session.lines(&format!("{name}: {}\n", one.line(text)))?;
+        let listed: BTreeMap<&str, &Expectation> = case.results.iter().map(|result| (&*result.property, result)).collect();
+        let answers = check(session, path, case, &|property| {
+            listed.contains_key(&*property.name) || case.position == 0 && property.inclusion == Inclusion::Default
+        })?;
+        let found: BTreeMap<&str, &Answer> = answers.iter().map(|answer| (&*answer.property.name, answer)).collect();
+        let properties = answers.iter().map(|answer| &*answer.property.name).chain(listed.keys().copied());
+        for property in properties.unique() {
+            let (expectation, answer) = (listed.get(property).copied(), found.get(property).copied());
+            let (expected, outcome) = (expectation.map(|result| &result.outcome), answer.map(Outcome::of));
+            if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
+                self.matches += 1;
+                continue;
             }
-            self.session.add(one.result());
+            self.differences += 1;
+            let outcome = outcome.map(|outcome| outcome.replacing(expected));
+            let difference = Difference {
+                property: property.to_owned(),
+                expected: expected.map(ToString::to_string),
+                line: expectation.map(|result| source.line_column(result.span.start).0),
+                found: outcome.as_ref().map(ToString::to_string),
+            };
+            let stop = answer.and_then(Answer::stop).filter(|stop| *stop != Stop::Work);
+            session.print(&format!("{name}: {}\n", describe(&difference, &source.name, stop)))?;
+            session.add(|document| &mut document.differences, difference);
+            match (self.arguments.update, stop) {
+                (false, _) => session.raise(Exit::Violated),
+                // The expectation may well be right.
+                (true, Some(_)) => session.raise(Exit::Unknown),
+                (true, None) => {
+                    let (file, property) = (case.file.clone(), property.to_owned());
+                    self.edits.push(Edit::Result { file, case: case.position, property, outcome });
+                }
+            }
         }
-        Ok(Some(answers))
+        for answer in answers {
+            session.add(|document| &mut document.results, Checked { answer, explanation: None });
+        }
+        Ok(())
     }
+}
 
-    /// Which models nothing was found out about, as the time limit came before them.
-    fn late(&mut self) -> Result<(), Failure> {
-        let Some((first, others)) = self.late.split_first() else { return Ok(()) };
-        let mut line = format!("the time limit, which is for the whole call, came before {first}");
-        let shown = others.iter().take(MAX_LATE - 1);
-        shown.for_each(|name| line += &format!(", {name}"));
-        if self.late.len() > MAX_LATE {
-            line += &format!(" and {} more", self.late.len() - MAX_LATE);
-        }
-        self.session.lines(&format!("{line}\n"))
-    }
+/// Loads the model of a case, and checks the wanted properties.
+fn check(session: &mut Session, path: &Path, case: &Case, is_wanted: &dyn Fn(&Property) -> bool) -> Result<Vec<Answer>, Error> {
+    let configuration = &case.configuration;
+    let language = driver::language_of(session.languages, &case.file, None)?;
+    let input = Input { path: path.to_owned(), language, is_language_known: true, settings: configuration.settings.clone() };
+    session.begin(&input);
+    let Subject { info, model, .. } = Subject::load(session, &input)?;
+    let properties = model.properties().iter().positions(is_wanted).map(PropertyId::new).collect_vec();
+    let searches = model.properties().iter().filter(|property| is_wanted(property)).map(|property| property.group);
+    let searches = u32::try_from(searches.unique().count()).unwrap_or(u32::MAX);
+    let options = Options {
+        max_states: configuration.max_states,
+        // The value may come from the settings for all models, whatever their language.
+        invariants: configuration.invariants.as_deref().filter(|_| !info.invariants.is_empty()),
+        threads: std::thread::available_parallelism().map_or(1, usize::from),
+        memory: supervisor::memory_left(),
+        ..Options::default()
+    };
+    let results = session.search(|_, budget| {
+        let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
+        driver::check_all(&*model, &properties, &Plan::default(), &options, limited.as_ref().unwrap_or(budget))
+    })?;
+    Ok(results.into_iter().collect::<Result<_, _>>()?)
+}
 
-    fn summary(&mut self, folders: usize) -> Result<(), Failure> {
-        if self.arguments.quiet {
-            return Ok(());
-        }
-        let Count { right, wrong, written } = self.count;
-        let right = format!("{} as expected", plural(right, "answer"));
-        let open = wrong - written;
-        let wrong = match (self.arguments.update, written, open) {
-            (_, 0, 0) => String::new(),
-            (false, ..) => format!(", {wrong} not"),
-            (true, written, 0) => format!(", {} written", plural(written, "change")),
-            (true, written, open) => format!(", {} written, {open} not", plural(written, "change")),
-        };
-        let time = supervisor::elapsed().as_secs_f64();
-        self.session.lines(&format!("{right}{wrong}, in {}  ({time:.1} s)\n", plural(folders, "folder")))
-    }
+fn describe(difference: &Difference, file: &str, stop: Option<Stop>) -> String {
+    let expected = match difference.expected.as_ref().zip(difference.line) {
+        Some((expected, line)) => format!("expected {expected} ({file}:{line})"),
+        None => format!("not listed in {file}"),
+    };
+    let found = difference.found.as_deref().unwrap_or("no such property");
+    let reason = stop.map(|stop| format!(" ({stop})")).unwrap_or_default();
+    printable::escape(&format!("{}: {expected}, found {found}{reason}", difference.property))
 }
