@@ -36,7 +36,6 @@ mod list;
 mod live;
 mod long_names;
 mod mistakes;
-mod new;
 #[cfg(target_os = "linux")]
 mod outputs;
 mod precedence;
@@ -57,7 +56,6 @@ mod signals;
 mod step;
 #[cfg(target_os = "linux")]
 mod supervisor;
-mod testing;
 mod text;
 mod transcripts;
 mod warnings;

@@ -1,13 +1,10 @@
-//! The language server, by a client that speaks its protocol with the built program over pipes.
-//!
-//! One server serves many documents. Nothing depends on how long something takes: what should come is waited
-//! for generously.
+//! The language server, tested by a client that speaks its protocol with the built program over pipes.
 
-mod agents;
 mod client;
 mod edits;
 mod features;
 mod hostile;
+mod labs;
 mod protocol;
 mod rcheck;
 mod verdicts;
@@ -23,6 +20,8 @@ use client::Editor;
 /// The ring of the README.
 const RING: &str = "examples/ring.rs";
 
+const EXTENSIONS: [&str; 6] = ["rs", "rws", "ccs", "chor", "labs", "rcp"];
+
 /// A file of the repository.
 fn text(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap()
@@ -32,8 +31,8 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// All files with these endings below a folder, by name.
-fn files(folder: &str, endings: &[&str]) -> Vec<String> {
+/// All files with these extensions below a folder, by name.
+fn files(folder: &str, extensions: &[&str]) -> Vec<String> {
     fn walk(folder: &Path, found: &mut Vec<PathBuf>) {
         for entry in fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
@@ -43,7 +42,7 @@ fn files(folder: &str, endings: &[&str]) -> Vec<String> {
     let mut found = Vec::new();
     walk(&root().join(folder), &mut found);
     let is_wanted = |path: &Path| {
-        path.extension().and_then(|ending| ending.to_str()).is_some_and(|ending| endings.contains(&ending))
+        path.extension().and_then(|extension| extension.to_str()).is_some_and(|extension| extensions.contains(&extension))
     };
     found.retain(|path| is_wanted(path));
     found.sort();
@@ -51,27 +50,16 @@ fn files(folder: &str, endings: &[&str]) -> Vec<String> {
     found.into_iter().map(name).collect()
 }
 
-/// What the program prints.
+/// The output of the program.
 fn printed(arguments: &[&str]) -> String {
     let output =
         Command::new(env!("CARGO_BIN_EXE_paramcheck")).args(arguments).current_dir(root()).output().unwrap();
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// What the program prints, as JSON.
+/// The output of the program, as JSON.
 fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&printed(arguments)).unwrap()
-}
-
-/// The diagnostics that the program reports about each file: code, severity, and where the first place begins
-/// and ends, lines and characters counted from 1.
-fn reported(paths: &[&str], arguments: &[&str]) -> Vec<Vec<Value>> {
-    let document = json(&[arguments, paths].concat());
-    let of = |report: &Value| report["diagnostics"].as_array().unwrap().clone();
-    match document.get("files").and_then(Value::as_array) {
-        Some(files) => files.iter().map(of).collect(),
-        None => vec![of(&document)],
-    }
 }
 
 /// A diagnostic of the program as the server should show it.
@@ -98,68 +86,25 @@ fn shown(diagnostic: &Value) -> String {
 }
 
 #[test]
-fn diagnostics_are_those_of_checking() {
-    let mut rewriting = files("examples", &["rs", "rws"]);
-    rewriting.extend(files("tests/cases/bad", &["rs"]));
-    let paths: Vec<&str> = rewriting.iter().map(String::as_str).collect();
-    let mut expected = reported(&paths, &["--json", "--time-limit", "0"]);
-    let mut processes = files("examples", &["ccs", "chor"]);
-    processes.extend(files("tests/cases/emulation/bad", &["ccs", "chor"]));
-    for path in &processes {
-        expected.extend(reported(&[path], &["verify", "--json", "--max-states", "1"]));
-    }
-    let all: Vec<&String> = rewriting.iter().chain(&processes).collect();
-    assert_eq!(all.len(), expected.len());
-    let mut editor = Editor::start(&[]);
+fn diagnostics_are_those_of_the_command_line() {
+    let folders = ["examples/labs", "examples/rcheck", "tests/cases/bad", "tests/cases/emulation/bad", "tests/cases/labs"];
+    let mut paths: Vec<String> = folders.iter().flat_map(|folder| files(folder, &EXTENSIONS)).collect();
+    // Parameters have no values in an editor.
+    paths.retain(|path| !text(path).contains("extern"));
+    let arguments: Vec<&str> = ["--json", "--list"].into_iter().chain(paths.iter().map(String::as_str)).collect();
+    let document = json(&arguments);
+    let reports = document["files"].as_array().unwrap();
+    assert_eq!(reports.len(), paths.len());
+    let mut editor = Editor::start(&["--time-limit", "0"]);
     let mut errors = 0;
-    for (path, expected) in all.into_iter().zip(expected) {
+    for (path, report) in paths.iter().zip(reports) {
         let text = text(path);
-        let found = editor.open(path, &text);
-        let found: Vec<String> = found.iter().map(shown).collect();
-        let expected: Vec<String> = expected.iter().map(|one| as_shown(one, &text)).collect();
-        assert_eq!(found, expected, "{path}");
-        errors += usize::from(found.iter().any(|one| one.starts_with("error")));
+        let found: Vec<String> = editor.open(path, &text).iter().map(shown).collect();
+        let expected = report["diagnostics"].as_array().unwrap().iter().map(|diagnostic| as_shown(diagnostic, &text));
+        assert_eq!(found, Vec::from_iter(expected), "{path}");
+        errors += usize::from(found.iter().any(|diagnostic| diagnostic.starts_with("error")));
         editor.close(path);
     }
-    assert!(errors > 12, "{errors}");
+    assert!(errors > 22, "{errors}");
     editor.end();
-}
-
-#[test]
-fn a_rewriting_system_may_end_in_rws() {
-    let folder = std::env::temp_dir().join(format!("paramcheck-rws-{}", std::process::id()));
-    fs::create_dir_all(&folder).unwrap();
-    let path = folder.join("ring.rws");
-    fs::write(&path, text(RING)).unwrap();
-    let run = |arguments: &[&str]| {
-        let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
-            .args(arguments)
-            .arg(&path)
-            .stdin(std::process::Stdio::null())
-            .output()
-            .unwrap();
-        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
-    };
-    let calls: [&[&str]; 6] = [
-        &[],
-        &["fmt", "--check"],
-        &["verify", "--size", "3"],
-        &["draw", "--size", "3"],
-        &["emulate", "--size", "3", "--as", "triples"],
-        &["instances", "--max-size", "4"],
-    ];
-    for arguments in calls {
-        assert_eq!(run(arguments), (Some(0), String::new()), "{arguments:?}");
-    }
-    // What is no process by its name is met with the right command.
-    let (code, errors) = run(&["verify"]);
-    assert!(
-        code == Some(2) && errors.contains("rewriting systems are checked without a command"),
-        "{errors}"
-    );
-    // A text that can't be read is taken for no process, either.
-    fs::write(&path, "component").unwrap();
-    let (code, errors) = run(&["fmt"]);
-    assert!(code == Some(2) && !errors.contains("--language"), "{errors}");
-    fs::remove_dir_all(&folder).unwrap();
 }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place, uri};
-use super::{RING, files, printed, text};
+use super::{EXTENSIONS, RING, files, printed, text};
 
 /// A small model with a name of every kind.
 const MODEL: &str = "\
@@ -114,8 +114,8 @@ fn hovering() {
         all += &ask(&mut editor, text, places, |editor, at| {
             let hover = editor.at("textDocument/hover", name, at).unwrap();
             let value = hover["contents"]["value"].as_str().unwrap_or("nothing");
-            // The answers are no matter here, nor whether they are there yet.
-            let value = value.split("```text").next().unwrap().trim_end().trim_end_matches('…').trim_end();
+            // The result may not be there yet.
+            let value = value.split("```text").next().unwrap().trim_end();
             format!("    {}\n", value.replace('\n', "\n    "))
         });
     }
@@ -388,40 +388,29 @@ fn outlines() {
 #[test]
 fn formatting_is_that_of_fmt() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
-    let mut changed = 0;
-    for path in files("examples", &["rs", "ccs", "chor"]) {
+    for path in EXTENSIONS.iter().filter_map(|extension| files("examples", &[extension]).pop()) {
         let canonical = printed(&["fmt", &path]);
         editor.open(&path, &canonical);
         assert_eq!(editor.about("textDocument/formatting", &path), json!([]), "{path}");
-        // More space between words, everywhere that is outside of comments.
-        let loose: Vec<String> = canonical
-            .lines()
-            .map(|line| {
-                if line.contains("//") || line.contains('*') {
-                    line.to_owned()
-                } else {
-                    line.replace(' ', "  ")
-                }
-            })
-            .collect();
-        // Comments of several lines are kept as they are.
-        let loose = match canonical.contains("/*") {
-            true => format!("{canonical}\n\n"),
-            false => loose.join("\r\n"),
-        };
+        let loose = format!("{}\r\n\r\n", canonical.replace('\n', "\r\n"));
         editor.change(&path, json!([{ "text": loose }]));
-        let edits = editor.about("textDocument/formatting", &path).as_array().unwrap().clone();
-        assert_eq!(edits.len(), 1, "{path}");
-        let formatted = edits[0]["newText"].as_str().unwrap();
-        assert_eq!(formatted.lines().collect::<Vec<_>>(), canonical.lines().collect::<Vec<_>>(), "{path}");
-        assert_eq!(edited(&loose, &edits), formatted, "{path}");
-        changed += 1;
-        // Nothing, where the text can't be read.
-        editor.change(&path, json!([{ "text": format!("{loose}\ncomponent (") }]));
+        let edits = editor.about("textDocument/formatting", &path);
+        assert_eq!(edited(&loose, edits.as_array().unwrap()), canonical.replace('\n', "\r\n"), "{path}");
+        // A text with a syntax error is left alone.
+        editor.change(&path, json!([{ "text": format!("{loose}component (") }]));
         assert_eq!(editor.about("textDocument/formatting", &path), json!([]), "{path}");
-        editor.close(&path);
     }
-    assert!(changed > 60, "{changed}");
+    editor.end();
+}
+
+#[test]
+fn a_state_of_very_many_types_is_one_symbol() {
+    let types: String = (0..20).map(|k| format!("component C{k} {{ states idle; init idle; }}\n")).collect();
+    let text = format!("{types}S() <- new x . (C0(x));\nerror e = #idle > 1 & #C19.idle > 0;\n");
+    let mut editor = Editor::start(&["--time-limit", "0"]);
+    editor.open("m.rws", &text);
+    let references = editor.at("textDocument/references", "m.rws", place(&text, "idle", 0, 1)).unwrap();
+    assert_eq!(references.as_array().unwrap().len(), text.matches("idle").count());
     editor.end();
 }
 

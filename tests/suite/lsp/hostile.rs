@@ -157,7 +157,7 @@ mod processes {
         let (mut editor, child) = busy();
         signal("-KILL", &child);
         let title = titles(&mut editor, "m.labs").concat();
-        assert!(title.starts_with("unknown: the process that was deciding it ended"), "{title}");
+        assert!(title.starts_with("unknown P: the child process ended"), "{title}");
         editor.open("ring.rws", &text(RING));
         assert_eq!(titles(&mut editor, "ring.rws").concat().matches("proved").count(), 2);
         editor.end();

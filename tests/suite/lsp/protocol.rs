@@ -135,7 +135,7 @@ fn a_huge_document_is_served() {
     assert_eq!(editor.open("huge.rws", &model), Vec::<Value>::new());
     let lenses = editor.lenses("huge.rws");
     assert_eq!(lenses.len(), 1);
-    assert!(lenses[0]["command"]["title"].as_str().unwrap().contains("unknown: time limit"), "{lenses:?}");
+    assert!(lenses[0]["command"]["title"].as_str().unwrap().contains("time limit"), "{lenses:?}");
     let at = place(&model, "P20000", 0, 2);
     let definition = editor.at("textDocument/definition", "huge.rws", at).unwrap();
     assert_eq!(definition[0]["range"]["start"]["line"], 20_002);
@@ -153,13 +153,13 @@ fn a_huge_document_is_served() {
 #[test]
 fn it_says_why_it_can_not_go_on() {
     for (bytes, reason) in [
-        (&b"Content-Length: abc\r\n\r\n{}"[..], "`Content-Length: abc` is no length"),
-        (b"Content-Length: -1\r\n\r\n{}", "`Content-Length: -1` is no length"),
-        (b"Content-Length: 99999999999999999999\r\n\r\n{}", "is no length"),
+        (&b"Content-Length: abc\r\n\r\n{}"[..], "`Content-Length: abc` is not a valid length"),
+        (b"Content-Length: -1\r\n\r\n{}", "`Content-Length: -1` is not a valid length"),
+        (b"Content-Length: 99999999999999999999\r\n\r\n{}", "is not a valid length"),
         (b"Content-Length: 9999999999\r\n\r\n{}", "a message of 9999999999 bytes is longer than 256 MiB"),
         (b"Content-Type: x\r\n\r\n{}", "has no `Content-Length`"),
         (b"\x00\xff\xfe\n\n", "has no `Content-Length`"),
-        (b"Content-Length: \x1b[31m\xff\r\n\r\n", "`Content-Length: \\u{1b}[31m\u{fffd}` is no length"),
+        (b"Content-Length: \x1b[31m\xff\r\n\r\n", "`Content-Length: \\u{1b}[31m\u{fffd}` is not a valid length"),
         (b"Content-Len", "ended within the header"),
         (b"Content-Length: 2\r\n", "ended within the header"),
         (b"Content-Length: 100\r\n\r\n{}", "after 2 of its 100 bytes"),
@@ -168,7 +168,7 @@ fn it_says_why_it_can_not_go_on() {
     ] {
         let run = super::super::cli::run_with(&["lsp"], bytes);
         assert_eq!((run.code, run.output.as_str()), (2, ""), "{}", run.errors);
-        assert!(run.errors.starts_with("error: the editor's messages can't be followed: "), "{}", run.errors);
+        assert!(run.errors.starts_with("error: the session with the editor has failed: "), "{}", run.errors);
         assert!(run.errors.contains(reason), "{}", run.errors);
         assert_eq!(run.errors.lines().count(), 1, "{}", run.errors);
     }

@@ -42,7 +42,7 @@ fn a_model_is_answered_and_explained() {
     }
     for needle in ["grant", "inside &", "KIND =", "lock)", "structure", "SUPPLY@", "SPEC G F"] {
         let hover = editor.at("textDocument/hover", "lock.rcp", place(&model, needle, 0, 1)).unwrap();
-        lines.push(hover["contents"]["value"].as_str().unwrap().split(", in any").next().unwrap().to_owned());
+        lines.push(hover["contents"]["value"].as_str().unwrap().split("  (").next().unwrap().to_owned());
     }
     let listed =
         |all: Value, key: &str| itertools::join(all.as_array().unwrap().iter().map(|one| &one[key]), " ");

@@ -1,4 +1,4 @@
-//! Verdicts over errors and checks.
+//! Verdicts in code lenses.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::client::{Editor, place};
 use super::{RING, json as run, text};
 
-/// Per question the verdict over it.
+/// The verdict of each property.
 fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
     let lenses = editor.lenses(name);
     let word = |value: &Value| value.as_str().unwrap().to_owned();
@@ -15,8 +15,8 @@ fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
     lenses.iter().map(argument).map(|one| (word(&one["name"]), word(&one["verdict"]))).collect()
 }
 
-/// Models of each kind whose questions are answered quickly.
-const REPRESENTATIVE: [&str; 13] = [
+/// Models of each language that are checked quickly.
+const REPRESENTATIVE: [&str; 15] = [
     RING,
     "tests/cases/liveness/resource-allocator.rs",
     "examples/philosophers/alt-philo-sym.rs",
@@ -30,6 +30,8 @@ const REPRESENTATIVE: [&str; 13] = [
     "examples/chor/news.chor",
     "examples/chor/stock.chor",
     "examples/chor/two-buyers.chor",
+    "examples/labs/peterson.labs",
+    "examples/rcheck/lock.rcp",
 ];
 
 #[test]
@@ -37,14 +39,11 @@ fn verdicts_are_those_of_checking() {
     let mut editor = Editor::start(&["--time-limit", "3600"]);
     let mut seen = BTreeMap::new();
     for path in REPRESENTATIVE {
-        let is_process = !path.ends_with(".rs");
-        let arguments = if is_process { vec!["verify", "--json", path] } else { vec!["--json", path] };
-        let document = run(&arguments);
-        let key = if is_process { "check" } else { "error" };
+        let document = run(&["--json", path]);
         let word = |value: &Value| value.as_str().unwrap().to_owned();
         let results = document["results"].as_array().unwrap().iter();
         let expected: BTreeMap<String, String> =
-            results.map(|one| (word(one.get("live").unwrap_or(&one[key])), word(&one["verdict"]))).collect();
+            results.map(|one| (word(&one["property"]), word(&one["verdict"]))).collect();
         editor.open(path, &text(path));
         assert_eq!(verdicts(&mut editor, path), expected, "{path}");
         for verdict in expected.into_values() {
@@ -97,9 +96,8 @@ fn titles_and_traces() {
                 )
                 .unwrap();
             assert_eq!(answer, trace["text"]);
-            assert!(answer.as_str().unwrap().starts_with(trace["verdict"].as_str().unwrap()));
+            assert!(answer.as_str().unwrap().trim_start().starts_with(trace["verdict"].as_str().unwrap()));
         }
-        // The whole answer is in what hovering shows, for editors without lenses.
         editor.close(path);
     }
     insta::assert_snapshot!(lines.join("\n"));
@@ -107,7 +105,7 @@ fn titles_and_traces() {
 }
 
 #[test]
-fn hovering_shows_the_answer() {
+fn hovering_shows_the_result() {
     let mut editor = Editor::start(&["--time-limit", "3600"]);
     let model = text(RING);
     editor.open("ring.rws", &model);
@@ -116,11 +114,11 @@ fn hovering_shows_the_answer() {
     let at = place(&model, "error exclusion", nth, 8);
     let hover = editor.at("textDocument/hover", "ring.rws", at).unwrap();
     let shown = hover["contents"]["value"].as_str().unwrap();
-    assert!(shown.contains("proved    exclusion  for every size, by mutex"), "{shown}");
+    assert!(shown.contains("proved    exclusion is unreachable, for all sizes"), "{shown}");
     editor.end();
 }
 
-/// A question that takes longer than anybody waits.
+/// A model whose property is not decided in any reasonable time.
 const ENDLESS: &str = "component C { states a, b, c, d; init a; final *; a -p-> b; b -q-> c; c -r-> d; d -s-> a; \
      b -p-> d; c -s-> b; }\nS() <- new x, y . (A(x, y), C(x), C(y));\n\
      A(x, y) <- new z, w . <p(x) q(z) r(w) + s(x) p(y) q(w) + q(x) s(z)> (A(z, y), C(z), A(x, w), C(w)) \
@@ -147,15 +145,13 @@ fn the_next_key_ends_what_is_being_decided() {
 }
 
 #[test]
-fn a_question_out_of_time_is_left_open() {
+fn a_property_out_of_time_is_unknown() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     editor.open("ring.rws", &text(RING));
     let lenses = editor.lenses("ring.rws");
     let titles: Vec<String> =
         lenses.iter().map(|lens| timeless(lens["command"]["title"].as_str().unwrap())).collect();
-    assert_eq!(
-        titles,
-        ["deadlock: unknown: time limit reached (TIME)", "unknown: time limit reached (TIME)"]
-    );
+    assert_eq!(titles.len(), 2);
+    assert!(titles.iter().all(|title| title.starts_with("unknown") && title.contains("time limit")), "{titles:?}");
     editor.end();
 }

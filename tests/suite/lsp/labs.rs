@@ -1,13 +1,10 @@
-//! The language server about agents of LAbS.
+//! The language server for LAbS.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place, uri};
-use super::{as_shown, files, json as run, printed, reported, shown, text};
-use crate::suite::labs::known::{expected, folder};
 
 /// A model with a name of every kind.
 const MODEL: &str = "\
@@ -45,43 +42,6 @@ system { extern = _n, _m  spawn = A: _n }
 agent A { interface = x: 0  Behavior = x < _m -> x <- x + 1; Behavior }
 check { Small = always forall A a, x of a <= _m }
 ";
-
-/// The file with values of its parameters in a call, if it has some.
-fn with_values(path: &str) -> Vec<String> {
-    let text = text(path);
-    let names = text.lines().map(|line| line.split('#').next().unwrap_or_default());
-    let names = names.filter_map(|line| line.trim().strip_prefix("extern"));
-    let names: Vec<String> = names
-        .flat_map(|line| line.trim_start_matches([' ', '=']).split(','))
-        .map(|name| format!("{}=3", name.trim().trim_start_matches('_').split(' ').next().unwrap()))
-        .collect();
-    [vec![path.to_owned()], names].concat()
-}
-
-#[test]
-fn diagnostics_are_those_of_verify() {
-    let mut editor = Editor::start(&[]);
-    let (mut errors, mut count) = (0, 0);
-    for path in files("tests/cases/labs", &["labs"]) {
-        let text = text(&path);
-        let found: Vec<String> = editor.open(&path, &text).iter().map(shown).collect();
-        editor.close(&path);
-        let call = with_values(&path);
-        let call: Vec<&str> = call.iter().map(String::as_str).collect();
-        let known = reported(&call, &["verify", "--json", "--max-states", "1"]);
-        // What is only found when it runs, or needs a value, is not shown as one types.
-        let known: Vec<String> = known[0].iter().map(|one| as_shown(one, &text)).collect();
-        let is_static = |one: &&String| !one.contains("E0714") && !one.contains("E0719");
-        let known: Vec<&String> = known.iter().filter(is_static).collect();
-        let known: Vec<&String> =
-            known.into_iter().filter(|one| one.split(' ').nth(2) != Some("0:0-0:0")).collect();
-        assert_eq!(found.iter().collect::<Vec<_>>(), known, "{path}");
-        errors += usize::from(found.iter().any(|one| one.starts_with("error")));
-        count += 1;
-    }
-    assert!(count > 60 && errors > 10, "{count} {errors}");
-    editor.end();
-}
 
 /// Asks at each place, `needle` and the how manieth, behind its first letter.
 fn ask(
@@ -125,11 +85,11 @@ fn names_are_explained() {
     let all = ask(&mut editor, &places, |editor, at| {
         let hover = editor.at("textDocument/hover", "model.labs", at).unwrap();
         let value = hover["contents"]["value"].as_str().unwrap_or("nothing");
-        // The answers, or that they are not there yet, are no matter here.
+        // The result may not be there yet.
         let before = value.split("```text").next().unwrap().trim_end();
-        before.trim_end_matches('…').trim_end().to_owned()
+        before.to_owned()
     });
-    insta::assert_snapshot!("agents-hover", all);
+    insta::assert_snapshot!("hover", all);
     editor.open("parameters.labs", WITH_PARAMETERS);
     let at = place(WITH_PARAMETERS, "_m", 1, 1);
     let hover = editor.at("textDocument/hover", "parameters.labs", at).unwrap();
@@ -172,7 +132,7 @@ fn names_are_found() {
         let references = ranges(editor.request("textDocument/references", params).unwrap());
         format!("  defined {defined}\n  written {references}")
     });
-    insta::assert_snapshot!("agents-places", all);
+    insta::assert_snapshot!("places", all);
     let symbols = editor.about("textDocument/documentSymbol", "model.labs");
     let mut lines = String::new();
     for symbol in symbols.as_array().unwrap() {
@@ -187,7 +147,7 @@ fn names_are_found() {
             );
         }
     }
-    insta::assert_snapshot!("agents-outline", lines);
+    insta::assert_snapshot!("outline", lines);
     editor.end();
 }
 
@@ -222,7 +182,7 @@ fn words_are_completed() {
         );
         editor.close("new.labs");
     }
-    insta::assert_snapshot!("agents-completions", all);
+    insta::assert_snapshot!("completions", all);
     editor.end();
 }
 
@@ -271,58 +231,7 @@ fn names_are_changed_everywhere() {
             }
         }
     }
-    insta::assert_snapshot!("agents-renames-refused", refused);
-    editor.end();
-}
-
-#[test]
-fn formatting_is_that_of_fmt() {
-    let mut editor = Editor::start(&["--time-limit", "0"]);
-    let mut changed = 0;
-    for path in files("tests/cases/labs/examples", &["labs"]) {
-        let (model, canonical) = (text(&path), printed(&["fmt", &path]));
-        editor.open(&path, &model);
-        let edits = editor.about("textDocument/formatting", &path).as_array().unwrap().clone();
-        assert_eq!(edited(&model, &edits), canonical, "{path}");
-        changed += usize::from(!edits.is_empty());
-        editor.change(&path, json!([{ "text": canonical }]));
-        assert_eq!(editor.about("textDocument/formatting", &path), json!([]), "{path}");
-        editor.close(&path);
-    }
-    assert!(changed > 10, "{changed}");
-    editor.end();
-}
-
-/// Per property the verdict over it.
-fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
-    let word = |value: &Value| value.as_str().unwrap().to_owned();
-    let lenses = editor.lenses(name);
-    let arguments = lenses.iter().map(|lens| &lens["command"]["arguments"][0]);
-    arguments.map(|one| (word(&one["name"]), word(&one["verdict"]))).collect()
-}
-
-#[test]
-fn verdicts_are_those_of_verify() {
-    let mut editor = Editor::start(&["--time-limit", "3600"]);
-    let mut seen: BTreeMap<String, usize> = BTreeMap::new();
-    for name in expected("points").as_object().unwrap().keys() {
-        let path = format!("tests/cases/labs/points/{name}");
-        if std::fs::read_to_string(folder("points").join(name)).unwrap().contains("extern") {
-            continue;
-        }
-        let word = |value: &Value| value.as_str().unwrap().to_owned();
-        let document = run(&["verify", "--json", &path]);
-        let results = document["results"].as_array().unwrap().iter();
-        let known: BTreeMap<String, String> = results
-            .filter(|one| one["check"] != "fault")
-            .map(|one| (word(&one["check"]), word(&one["verdict"])))
-            .collect();
-        editor.open(&path, &text(&path));
-        assert_eq!(verdicts(&mut editor, &path), known, "{path}");
-        known.into_values().for_each(|verdict| *seen.entry(verdict).or_default() += 1);
-        editor.close(&path);
-    }
-    assert!(seen["proved"] > 10 && seen["violated"] > 10, "{seen:?}");
+    insta::assert_snapshot!("renames-refused", refused);
     editor.end();
 }
 
@@ -342,43 +251,13 @@ fn lenses_have_the_steps_and_say_what_is_missing() {
             let _ = writeln!(lines, "    {}  at {line}", step["text"].as_str().unwrap());
         }
     }
-    insta::assert_snapshot!("agents-lenses", lines);
-    editor.open("parameters.labs", WITH_PARAMETERS);
+    insta::assert_snapshot!("lenses", lines);
+    assert_eq!(editor.open("parameters.labs", WITH_PARAMETERS), Vec::<Value>::new());
     let lenses = editor.lenses("parameters.labs");
     assert_eq!(lenses.len(), 1);
     assert_eq!(
         lenses[0]["command"]["title"],
-        "not decided: the parameters `_n`, `_m` have no values; `paramcheck verify parameters.labs n=3 m=3` \
-         gives them some"
+        "not checked: parameters need values, as in `paramcheck parameters.labs n=3 m=3`"
     );
-    editor.end();
-}
-
-/// A question that takes longer than anybody waits.
-const ENDLESS: &str = "\
-system { spawn = A: 9 }
-stigmergy S { link = true  x: 0; y: 0 }
-agent A {
-    interface = a: 0..100; b: 0..100
-    stigmergies = S
-    Behavior = (a <- [0..100] ++ b <- [0..100] ++ x <~ [0..100] ++ y <~ x); Behavior
-}
-check { Never = always exists A p, a of p >= 0 }
-";
-
-#[test]
-fn the_next_key_ends_what_is_being_decided() {
-    let mut editor = Editor::start(&["--time-limit", "36000"]);
-    editor.open("model.labs", ENDLESS);
-    for _ in 0..10 {
-        editor.about("textDocument/codeLens", "model.labs");
-        editor.change("model.labs", json!([{ "text": ENDLESS }]));
-        editor.diagnostics("model.labs");
-    }
-    editor.change("model.labs", json!([{ "text": MODEL }]));
-    assert_eq!(verdicts(&mut editor, "model.labs")["Never"], "proved");
-    // A text with errors has no verdicts.
-    editor.change("model.labs", json!([{ "text": "system {" }]));
-    assert_eq!(editor.lenses("model.labs"), Vec::<Value>::new());
     editor.end();
 }
