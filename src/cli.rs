@@ -16,19 +16,25 @@ pub mod document;
 mod emit;
 mod error;
 mod exit;
+pub mod expected;
+mod explain;
 mod explore;
 mod files;
+mod fmt;
 mod folders;
 mod host;
 mod instances;
+mod lsp;
 mod man;
 mod model;
+mod new;
 mod options;
 mod outputs;
 mod replay;
 mod session;
 mod step;
 mod supervisor;
+mod test;
 mod trace;
 mod watch;
 
@@ -62,11 +68,15 @@ const COMMANDS: &[Command] = &[
     replay::COMMAND,
     // draw::COMMAND,
     emit::COMMAND,
-    // fmt, new, test, explain
+    fmt::COMMAND,
+    new::COMMAND,
+    test::COMMAND,
+    explain::COMMAND,
     completions::COMMAND,
     // serve, report, api
     man::COMMAND,
-    // lsp
+    lsp::COMMAND,
+    lsp::JOB,
 ];
 
 /// Runs the command line. `arguments` starts with the program's name.

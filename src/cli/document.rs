@@ -43,6 +43,9 @@ pub struct Document {
     /// The judgments of `certify` and `replay`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub judgments: Vec<InFile<Judgment>>,
+    /// The results of `test` that are not as expected.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub differences: Vec<InFile<Difference>>,
     /// The limit because of which the process was ended abruptly. Details may then be missing, and long lists
     /// may be cut short.
     #[serde(serialize_with = "or_overrun")]
@@ -156,6 +159,20 @@ pub struct Judgment {
     pub text: String,
     /// The number of steps of a trace that were replayed.
     pub steps: Option<usize>,
+}
+
+/// A result that differs from its entry in `expected.toml`.
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Difference {
+    /// The property's name.
+    pub property: String,
+    /// The expected result, if the property is listed.
+    pub expected: Option<String>,
+    /// Its line in `expected.toml`.
+    pub line: Option<usize>,
+    /// The actual result, if the property exists.
+    pub found: Option<String>,
 }
 
 /// The outcome of checking evidence.

@@ -191,7 +191,11 @@ struct Entry<'a> {
 }
 
 fn entries(table: &dyn TableLike) -> impl Iterator<Item = Entry<'_>> {
-    table.iter().map(|(key, item)| Entry { key, item, span: table.key(key).and_then(Key::span).or(item.span()) })
+    table.iter().map(|(key, item)| Entry {
+        key,
+        item,
+        span: table.key(key).and_then(Key::span).or(item.span()),
+    })
 }
 
 impl<'a> Entry<'a> {
@@ -284,7 +288,8 @@ fn configure(entry: &Entry<'_>, configuration: &mut Configuration) -> Result<(),
         "options" => {
             for entry in entries(entry.table("options = { wrap = true }")?) {
                 let item = entry.item;
-                let other = item.as_bool().map(|flag| flag.to_string()).or(item.as_integer().map(|n| n.to_string()));
+                let other =
+                    item.as_bool().map(|flag| flag.to_string()).or(item.as_integer().map(|n| n.to_string()));
                 let value = other.map_or_else(|| entry.string(r#"name = "value""#), Ok)?;
                 settings.options.insert(entry.key.to_owned(), value);
             }
@@ -292,7 +297,8 @@ fn configure(entry: &Entry<'_>, configuration: &mut Configuration) -> Result<(),
         "time-limit" => {
             let seconds = entry.item.as_float().or(entry.item.as_integer().map(|seconds| seconds as f64));
             let limit = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
-            configuration.time_limit = Some(entry.require(limit, "a number of seconds", "time-limit = 2.5")?);
+            configuration.time_limit =
+                Some(entry.require(limit, "a number of seconds", "time-limit = 2.5")?);
         }
         "max-states" => configuration.max_states = Some(entry.count()?),
         "invariants" => configuration.invariants = Some(entry.string(r#"invariants = "trap,mutex""#)?),
@@ -315,9 +321,11 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
             "steps" => outcome.steps = Some(part.count()?),
             "fairness" => outcome.fairness = Some(part.choice(Fairness::ALL, Fairness::name)?),
             "kinds" => {
-                let kinds = part.item.as_array().into_iter().flatten().map(|kind| kind.as_str().map(str::to_owned));
+                let kinds =
+                    part.item.as_array().into_iter().flatten().map(|kind| kind.as_str().map(str::to_owned));
                 let kinds = kinds.sorted().collect::<Option<Vec<_>>>().filter(|_| part.item.is_array());
-                outcome.kinds = Some(part.require(kinds, "a list of strings", r#"kinds = ["trap", "linear:4"]"#)?);
+                outcome.kinds =
+                    Some(part.require(kinds, "a list of strings", r#"kinds = ["trap", "linear:4"]"#)?);
             }
             _ => return Err(part.unknown(&["verdict", "violated", "size", "steps", "kinds", "fairness"])),
         }
@@ -325,7 +333,9 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
     outcome.verdict = entry.require(verdict, "a result with a verdict", EXAMPLE)?;
     let has_counterexample = outcome.size.is_some() || outcome.steps.is_some();
     let has_proof = outcome.kinds.is_some() || outcome.fairness.is_some();
-    if has_counterexample && outcome.verdict != Verdict::Violated || has_proof && outcome.verdict != Verdict::Proved {
+    if has_counterexample && outcome.verdict != Verdict::Violated
+        || has_proof && outcome.verdict != Verdict::Proved
+    {
         let message = format!("a key does not apply to the verdict `{}`", outcome.verdict.name());
         let help = "`size` and `steps` belong to `violated`, `kinds` and `fairness` to `proved`";
         return Err(problem(entry.span.clone(), message, help));

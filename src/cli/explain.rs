@@ -12,7 +12,8 @@ use super::error::Error;
 use super::exit::Exit;
 use super::session::Session;
 
-pub(super) const COMMAND: Command = Command::new::<Explain>("explain", "Explain a diagnostic code or a technical term");
+pub(super) const COMMAND: Command =
+    Command::new::<Explain>("explain", "Explain a diagnostic code or a technical term");
 
 #[derive(Args)]
 struct Explain {
@@ -24,7 +25,8 @@ struct Explain {
 impl Run for Explain {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         if self.words.is_empty() {
-            let codes = codes::all().map(|code| format!("{}  {:<7}  {}\n", code.id, severity(code), code.title));
+            let codes =
+                codes::all().map(|code| format!("{}  {:<7}  {}\n", code.id, severity(code), code.title));
             let terms = glossary::wrap(&format!("Terms: {}", glossary::names().unique().join(", ")));
             return Ok(session.console.print(&format!("{}\n{terms}", codes.format("")))?);
         }
@@ -38,7 +40,9 @@ impl Run for Explain {
                     .or_else(|| nearest(&whole.to_lowercase(), glossary::names()));
                 let hint = near.map(|near| format!("did you mean `{near}`? ")).unwrap_or_default();
                 session.console.problem(&format!("there is no code or term `{word}`"));
-                session.console.note(&format!("  = help: {hint}`paramcheck explain` lists all codes and terms"));
+                session
+                    .console
+                    .note(&format!("  = help: {hint}`paramcheck explain` lists all codes and terms"));
                 session.raise(Exit::InputError);
             }
         }

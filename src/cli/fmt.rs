@@ -60,7 +60,8 @@ impl Arguments {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
             if !input.is_language_known {
                 let name = language.info().name;
-                session.note(&format!("note: the text was read as `--language {name}`, which is the default"));
+                session
+                    .note(&format!("note: the text was read as `--language {name}`, which is the default"));
             }
             Error::Reported
         })?;

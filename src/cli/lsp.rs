@@ -19,10 +19,13 @@ use super::session::Session;
 use super::{files, supervisor};
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
-pub(super) const JOB: Command = Command::new::<Child>("lsp-job", "Run one job of the language server").hidden();
+pub(super) const JOB: Command =
+    Command::new::<Child>("lsp-job", "Run one job of the language server").hidden();
 
 #[derive(Args)]
-#[command(after_help = "The limits apply to each property; the default time limit is 5 s. See docs/editors.md.")]
+#[command(
+    after_help = "The limits apply to each property; the default time limit is 5 s. See docs/editors.md."
+)]
 struct Server {
     #[command(flatten)]
     limits: Limits,
@@ -67,7 +70,8 @@ impl Run for Child {
         let mut line = String::new();
         let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut line);
         let job = read.ok().and_then(|_| serde_json::from_str::<Job>(&line).ok());
-        let job = job.ok_or_else(|| Error::usage("expected a job from `paramcheck lsp` on standard input"))?;
+        let job =
+            job.ok_or_else(|| Error::usage("expected a job from `paramcheck lsp` on standard input"))?;
         // The server closes the input when it ends, even if it is killed.
         std::thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());

@@ -45,7 +45,8 @@ impl ModelOptions {
 }
 
 impl SettingOptions {
-    fn inputs(&self, words: &[PathBuf], languages: Languages) -> Result<Vec<Input>, Error> {
+    /// Like [`ModelOptions::inputs`], for a command with positional arguments of its own.
+    pub(super) fn inputs(&self, words: &[PathBuf], languages: Languages) -> Result<Vec<Input>, Error> {
         let (assignments, paths): (Vec<_>, Vec<_>) =
             words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
         files::reject_stdin_twice(paths.iter().copied())?;

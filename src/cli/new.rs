@@ -32,7 +32,9 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        let info = language_of(session.languages, &self.name.to_string_lossy(), self.language.name.as_deref())?.info();
+        let info =
+            language_of(session.languages, &self.name.to_string_lossy(), self.language.name.as_deref())?
+                .info();
         let template = self.template(info)?;
         if files::is_stdin(&self.name) {
             return session.print(&instantiate(template, "A model", "FILE"));
@@ -42,7 +44,9 @@ impl Run for Arguments {
         files::write(&path, Mode::Create, &instantiate(template, &stem, &file)).map_err(|error| {
             let diagnostic = files::unwritable(&format!("`{file}`"), &error);
             match error.kind() {
-                io::ErrorKind::AlreadyExists => diagnostic.help("choose another name; nothing is overwritten"),
+                io::ErrorKind::AlreadyExists => {
+                    diagnostic.help("choose another name; nothing is overwritten")
+                }
                 _ => diagnostic,
             }
         })?;
@@ -54,11 +58,15 @@ impl Run for Arguments {
 
 impl Arguments {
     fn template(&self, info: &Info) -> Result<&'static Template, Failure> {
-        let is_wanted = |template: &&Template| self.shape.as_deref().is_none_or(|shape| shape == template.name);
+        let is_wanted =
+            |template: &&Template| self.shape.as_deref().is_none_or(|shape| shape == template.name);
         info.templates.iter().find(is_wanted).ok_or_else(|| {
             let shape = self.shape.as_ref().map(|shape| format!(" `{shape}`")).unwrap_or_default();
             let names = info.templates.iter().map(|template| template.name).join(", ");
-            Failure::invalid(format!("there is no template{shape} for {}", info.title), format!("possible values: {names}"))
+            Failure::invalid(
+                format!("there is no template{shape} for {}", info.title),
+                format!("possible values: {names}"),
+            )
         })
     }
 

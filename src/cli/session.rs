@@ -126,6 +126,11 @@ impl Session {
         record.document.files.push(FileReport { file, parameters, ..FileReport::default() });
     }
 
+    /// Begins the report about a file that is not a model.
+    pub(super) fn begin_file(&self, path: &std::path::Path) {
+        self.record().document.files.push(FileReport { file: files::name(path), ..FileReport::default() });
+    }
+
     /// The number of inputs after the current one.
     pub(super) fn later_inputs(&self) -> usize {
         self.record().later_files.len()

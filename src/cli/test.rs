@@ -56,10 +56,12 @@ impl Run for Arguments {
         all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
         if !self.update && !all.iter().any(has_file) {
             let name = files::name(&self.folder);
-            let missing = files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
+            let missing =
+                files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
             return Err(missing.help(format!("`paramcheck test {name} --update` creates it")).into());
         }
-        let mut tester = Tester { arguments: self, matches: 0, differences: 0, written: 0, edits: Vec::new() };
+        let mut tester =
+            Tester { arguments: self, matches: 0, differences: 0, written: 0, edits: Vec::new() };
         for folder in all.iter().take_while(|_| !supervisor::is_interrupted()) {
             let result = tester.folder(session, folder);
             session.recover(result)?;
@@ -69,9 +71,16 @@ impl Run for Arguments {
         }
         let Tester { matches, differences, written, .. } = tester;
         let counts = [(written, "updated"), (differences - written, "not")];
-        let counts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!(", {count} {word}")).join("");
+        let counts = counts
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, word)| format!(", {count} {word}"))
+            .join("");
         let (matches, folders) = (plural(matches, "result"), plural(all.len(), "folder"));
-        session.print(&format!("{matches} as expected{counts}, in {folders}  ({})\n", text::time(begin.elapsed())))
+        session.print(&format!(
+            "{matches} as expected{counts}, in {folders}  ({})\n",
+            text::time(begin.elapsed())
+        ))
     }
 }
 
@@ -122,18 +131,27 @@ impl Tester<'_> {
         Ok(())
     }
 
-    fn case(&mut self, session: &mut Session, path: &Path, case: &Case, source: &SourceFile) -> Result<(), Error> {
+    fn case(
+        &mut self,
+        session: &mut Session,
+        path: &Path,
+        case: &Case,
+        source: &SourceFile,
+    ) -> Result<(), Error> {
         let name = files::name(path);
         if self.arguments.update && !exists(path) {
             self.differences += 1;
             self.edits.push(Edit::RemoveFile(case.file.clone()));
             return session.print(&format!("{name}: the file does not exist; removing its results\n"));
         }
-        let listed: BTreeMap<&str, &Expectation> = case.results.iter().map(|result| (&*result.property, result)).collect();
+        let listed: BTreeMap<&str, &Expectation> =
+            case.results.iter().map(|result| (&*result.property, result)).collect();
         let answers = check(session, path, case, &|property| {
-            listed.contains_key(&*property.name) || case.position == 0 && property.inclusion == Inclusion::Default
+            listed.contains_key(&*property.name)
+                || case.position == 0 && property.inclusion == Inclusion::Default
         })?;
-        let found: BTreeMap<&str, &Answer> = answers.iter().map(|answer| (&*answer.property.name, answer)).collect();
+        let found: BTreeMap<&str, &Answer> =
+            answers.iter().map(|answer| (&*answer.property.name, answer)).collect();
         let properties = answers.iter().map(|answer| &*answer.property.name).chain(listed.keys().copied());
         for property in properties.unique() {
             let (expectation, answer) = (listed.get(property).copied(), found.get(property).copied());
@@ -171,14 +189,25 @@ impl Tester<'_> {
 }
 
 /// Loads the model of a case, and checks the wanted properties.
-fn check(session: &mut Session, path: &Path, case: &Case, is_wanted: &dyn Fn(&Property) -> bool) -> Result<Vec<Answer>, Error> {
+fn check(
+    session: &mut Session,
+    path: &Path,
+    case: &Case,
+    is_wanted: &dyn Fn(&Property) -> bool,
+) -> Result<Vec<Answer>, Error> {
     let configuration = &case.configuration;
     let language = driver::language_of(session.languages, &case.file, None)?;
-    let input = Input { path: path.to_owned(), language, is_language_known: true, settings: configuration.settings.clone() };
+    let input = Input {
+        path: path.to_owned(),
+        language,
+        is_language_known: true,
+        settings: configuration.settings.clone(),
+    };
     session.begin(&input);
     let Subject { info, model, .. } = Subject::load(session, &input)?;
     let properties = model.properties().iter().positions(is_wanted).map(PropertyId::new).collect_vec();
-    let searches = model.properties().iter().filter(|property| is_wanted(property)).map(|property| property.group);
+    let searches =
+        model.properties().iter().filter(|property| is_wanted(property)).map(|property| property.group);
     let searches = u32::try_from(searches.unique().count()).unwrap_or(u32::MAX);
     let options = Options {
         max_states: configuration.max_states,
@@ -190,7 +219,13 @@ fn check(session: &mut Session, path: &Path, case: &Case, is_wanted: &dyn Fn(&Pr
     };
     let results = session.search(|_, budget| {
         let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
-        driver::check_all(&*model, &properties, &Plan::default(), &options, limited.as_ref().unwrap_or(budget))
+        driver::check_all(
+            &*model,
+            &properties,
+            &Plan::default(),
+            &options,
+            limited.as_ref().unwrap_or(budget),
+        )
     })?;
     Ok(results.into_iter().collect::<Result<_, _>>()?)
 }

@@ -42,7 +42,9 @@ fn files(folder: &str, extensions: &[&str]) -> Vec<String> {
     let mut found = Vec::new();
     walk(&root().join(folder), &mut found);
     let is_wanted = |path: &Path| {
-        path.extension().and_then(|extension| extension.to_str()).is_some_and(|extension| extensions.contains(&extension))
+        path.extension()
+            .and_then(|extension| extension.to_str())
+            .is_some_and(|extension| extensions.contains(&extension))
     };
     found.retain(|path| is_wanted(path));
     found.sort();
@@ -87,11 +89,18 @@ fn shown(diagnostic: &Value) -> String {
 
 #[test]
 fn diagnostics_are_those_of_the_command_line() {
-    let folders = ["examples/labs", "examples/rcheck", "tests/cases/bad", "tests/cases/emulation/bad", "tests/cases/labs"];
+    let folders = [
+        "examples/labs",
+        "examples/rcheck",
+        "tests/cases/bad",
+        "tests/cases/emulation/bad",
+        "tests/cases/labs",
+    ];
     let mut paths: Vec<String> = folders.iter().flat_map(|folder| files(folder, &EXTENSIONS)).collect();
     // Parameters have no values in an editor.
     paths.retain(|path| !text(path).contains("extern"));
-    let arguments: Vec<&str> = ["--json", "--list"].into_iter().chain(paths.iter().map(String::as_str)).collect();
+    let arguments: Vec<&str> =
+        ["--json", "--list"].into_iter().chain(paths.iter().map(String::as_str)).collect();
     let document = json(&arguments);
     let reports = document["files"].as_array().unwrap();
     assert_eq!(reports.len(), paths.len());
@@ -100,7 +109,8 @@ fn diagnostics_are_those_of_the_command_line() {
     for (path, report) in paths.iter().zip(reports) {
         let text = text(path);
         let found: Vec<String> = editor.open(path, &text).iter().map(shown).collect();
-        let expected = report["diagnostics"].as_array().unwrap().iter().map(|diagnostic| as_shown(diagnostic, &text));
+        let expected =
+            report["diagnostics"].as_array().unwrap().iter().map(|diagnostic| as_shown(diagnostic, &text));
         assert_eq!(found, Vec::from_iter(expected), "{path}");
         errors += usize::from(found.iter().any(|diagnostic| diagnostic.starts_with("error")));
         editor.close(path);

@@ -17,7 +17,7 @@ mod walk;
 
 pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, check, check_all};
 pub use declaration::Declaration;
-pub use load::{language_of, load, parse_parameter, require, validate};
+pub use load::{language_of, load, parse_parameter, require, validate, validate_settings};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};
 pub use select::{Problem, Request, Selected, property, select};
 pub use walk::{Walk, with_simulator};

@@ -20,7 +20,8 @@ impl Entry {
 
 fn entries() -> impl Iterator<Item = Entry> {
     let rows = GLOSSARY.lines().skip_while(|line| !line.starts_with("| term")).skip(2);
-    rows.map_while(|row| row.strip_prefix("| ")?.split(" | ").next_tuple()).map(|(term, meaning)| Entry { term, meaning })
+    rows.map_while(|row| row.strip_prefix("| ")?.split(" | ").next_tuple())
+        .map(|(term, meaning)| Entry { term, meaning })
 }
 
 /// The names of all terms.
@@ -37,8 +38,9 @@ pub(in crate::cli) fn define(word: &str) -> Option<String> {
     // Options name some terms by their first word only.
     let spellings = ["", " set", " pair", " interaction"].map(|noun| format!("{word}{noun}"));
     let is_named = |entry: &Entry, spelling: &str| entry.names().any(|name| name.to_lowercase() == spelling);
-    let entry = (entries().find(|entry| entry.term.to_lowercase() == word))
-        .or_else(|| spellings.iter().find_map(|spelling| entries().find(|entry| is_named(entry, spelling))))?;
+    let entry = (entries().find(|entry| entry.term.to_lowercase() == word)).or_else(|| {
+        spellings.iter().find_map(|spelling| entries().find(|entry| is_named(entry, spelling)))
+    })?;
     let definition = wrap(&format!("{}: {}", entry.term, without_links(entry.meaning)));
     let title = entry.term.split(" (").next();
     let mut sections = GLOSSARY.split("\n### ").skip(1).filter_map(|section| section.split_once('\n'));

@@ -7,7 +7,8 @@ use toml_edit::{Array, DocumentMut, InlineTable, Item, TableLike, Value, table};
 use crate::cli::expected::Outcome;
 
 /// The start of a new file.
-const HEADER: &str = "# The expected result for each property of each model. `paramcheck test` checks them.\n\n";
+const HEADER: &str =
+    "# The expected result for each property of each model. `paramcheck test` checks them.\n\n";
 
 /// A change to the cases of one model.
 pub(super) enum Edit {
@@ -35,7 +36,11 @@ pub(super) fn apply(text: &str, edits: &[Edit]) -> Result<String, Bug> {
                     Item::ArrayOfTables(cases) => cases.get_mut(*case).map(|case| case as &mut dyn TableLike),
                     item => item.as_table_like_mut(),
                 };
-                set(table.ok_or_else(|| Bug::new(format!("`{file}` has no case {case}")))?, property, outcome.as_ref());
+                set(
+                    table.ok_or_else(|| Bug::new(format!("`{file}` has no case {case}")))?,
+                    property,
+                    outcome.as_ref(),
+                );
                 // An inline table has no comments, and its spacing depends on which entry is last.
                 document.get_mut(file).and_then(Item::as_inline_table_mut).map(InlineTable::fmt);
             }

@@ -159,7 +159,10 @@ fn it_says_why_it_can_not_go_on() {
         (b"Content-Length: 9999999999\r\n\r\n{}", "a message of 9999999999 bytes is longer than 256 MiB"),
         (b"Content-Type: x\r\n\r\n{}", "has no `Content-Length`"),
         (b"\x00\xff\xfe\n\n", "has no `Content-Length`"),
-        (b"Content-Length: \x1b[31m\xff\r\n\r\n", "`Content-Length: \\u{1b}[31m\u{fffd}` is not a valid length"),
+        (
+            b"Content-Length: \x1b[31m\xff\r\n\r\n",
+            "`Content-Length: \\u{1b}[31m\u{fffd}` is not a valid length",
+        ),
         (b"Content-Len", "ended within the header"),
         (b"Content-Length: 2\r\n", "ended within the header"),
         (b"Content-Length: 100\r\n\r\n{}", "after 2 of its 100 bytes"),

@@ -152,6 +152,9 @@ fn a_property_out_of_time_is_unknown() {
     let titles: Vec<String> =
         lenses.iter().map(|lens| timeless(lens["command"]["title"].as_str().unwrap())).collect();
     assert_eq!(titles.len(), 2);
-    assert!(titles.iter().all(|title| title.starts_with("unknown") && title.contains("time limit")), "{titles:?}");
+    assert!(
+        titles.iter().all(|title| title.starts_with("unknown") && title.contains("time limit")),
+        "{titles:?}"
+    );
     editor.end();
 }
