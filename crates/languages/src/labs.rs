@@ -7,6 +7,7 @@ mod checker;
 mod editor;
 mod emit;
 mod load;
+mod pictures;
 mod semantics;
 mod sliver;
 mod trace;
@@ -62,6 +63,7 @@ static INFO: Info = Info {
     reductions: &verdict::REDUCTIONS,
     has_bounded_runs: true,
     formats: emit::FORMATS,
+    pictures: pictures::PICTURES,
     templates: &[Template {
         name: "agents",
         help: "Workers that take tasks and share their progress",
@@ -213,7 +215,7 @@ impl Model for LabsModel {
         emit::emit(self, format, about, budget)
     }
 
-    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
-        Err(INFO.no_such_output(picture))
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        pictures::draw(picture, self.texts(), about, budget)
     }
 }

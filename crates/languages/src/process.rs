@@ -5,6 +5,7 @@ mod editor;
 mod emit;
 mod judge;
 mod model;
+mod pictures;
 mod semantics;
 
 use std::sync::Arc;
@@ -33,6 +34,7 @@ pub(crate) static CCS: Processes = Processes {
         title: "CCS",
         extensions: &["ccs"],
         formats: emit::FORMATS.split_at(emit::FORMATS.len() - 1).0,
+        pictures: pictures::PICTURES,
         templates: &[Template {
             name: "process",
             help: "CCS processes that synchronize",
@@ -55,6 +57,7 @@ pub(crate) static CHOREOGRAPHY: Processes = Processes {
         title: "choreographies",
         extensions: &["chor"],
         formats: emit::FORMATS,
+        pictures: pictures::PICTURES,
         templates: &[Template {
             name: "choreography",
             help: "A choreography of several peers",

@@ -5,6 +5,7 @@ mod disabled;
 mod editor;
 mod emit;
 mod model;
+mod pictures;
 mod semantics;
 
 use std::sync::Arc;
@@ -42,6 +43,7 @@ static INFO: Info = Info {
     ],
     engines: &ENGINES,
     formats: emit::FORMATS,
+    pictures: pictures::PICTURES,
     templates: &[Template {
         name: "team",
         help: "R-CHECK agents that communicate on channels",

@@ -1,6 +1,6 @@
 //! The reference semantics of LAbS, on process terms.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -13,10 +13,12 @@ use paramcheck_labs::semantics::explore::{holds_in, initial_values};
 use paramcheck_labs::semantics::judge::{Judgement, judge};
 use paramcheck_labs::semantics::run::{self, Ending, MAX_OUTCOMES, NoRun, replay_all};
 use paramcheck_labs::semantics::step::{Label, Outcome, State, Stepper};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
 use paramcheck_verdict::labs::formulas;
 
+use super::pictures::Atlas;
 use super::trace::{Recorder, Slot, formula_fault};
 use super::{LabsModel, Meaning};
 
@@ -49,6 +51,7 @@ pub(super) struct Reference<'a> {
     stepper: RefCell<Stepper<'a>>,
     /// The latest result of [`Reference::successors`].
     cached: Option<Rc<Successors>>,
+    atlas: OnceCell<Atlas>,
     budget: Budget,
 }
 
@@ -60,6 +63,7 @@ impl<'a> Reference<'a> {
             recorder: Recorder::new(model, None),
             stepper,
             cached: None,
+            atlas: OnceCell::new(),
             budget: budget.clone(),
         }
     }
@@ -119,6 +123,11 @@ impl<'a> Reference<'a> {
     fn span(&self, from: &State, step: &Transition) -> Option<Span> {
         let Label::Act(agent) = step.label else { return None };
         self.stepper.borrow_mut().place_of(from, agent, &step.outcome)
+    }
+
+    fn atlas(&self) -> &Atlas {
+        self.atlas
+            .get_or_init(|| Atlas::new(&self.model.system, self.stepper.borrow_mut().control(), &self.budget))
     }
 
     fn meaning(&self, property: PropertyId) -> Result<&'a Meaning, Halt> {
@@ -191,7 +200,17 @@ impl Semantics for Reference<'_> {
 
     fn event(&self, from: &State, step: &Transition) -> Event {
         let to = (*step.outcome).as_ref().unwrap_or(from);
-        self.recorder.event(&step.label, self.span(from, step), &from.store, &to.store)
+        let mut event = self.recorder.event(&step.label, self.span(from, step), &from.store, &to.store);
+        if let (Label::Act(agent), Ok(_)) = (&step.label, &*step.outcome) {
+            let [before, after] = [from, to].map(|state| state.terms[agent.index()]);
+            event.keys.extend(self.atlas().edge(self.model.system.agents[*agent], before, after, event.span));
+            event.handles.clone_from(&event.keys);
+        }
+        event
+    }
+
+    fn locations(&self, state: &State) -> Vec<String> {
+        self.atlas().locations(&self.model.system, state)
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<State>, Halt> {

@@ -194,7 +194,7 @@ impl Model for ProcessModel {
         emit::emit(self, format, about, budget)
     }
 
-    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
-        Err(self.info.no_such_output(picture))
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        super::pictures::draw(picture, &self.system, about, budget)
     }
 }

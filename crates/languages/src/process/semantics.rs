@@ -1,6 +1,7 @@
 //! The reference semantics of processes. A trace has one variable per agent, whose value is the process that the
 //! agent still has to execute, and under round-robin one for the turn.
 
+use std::cell::{OnceCell, RefCell};
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
@@ -20,6 +21,7 @@ use paramcheck_text::limits::Budget;
 
 use super::judge;
 use super::model::ProcessModel;
+use super::pictures::Atlas;
 
 /// The approximate length in bytes at which the text of a process is cut. [`Execution`] uses the same.
 const MAX_SHOWN: usize = 100;
@@ -27,7 +29,8 @@ const MAX_SHOWN: usize = 100;
 /// The semantics of one model.
 pub(super) struct Rules<'a, 'b> {
     pub(super) model: &'a ProcessModel,
-    interpreter: &'a mut Interpreter<'b>,
+    interpreter: RefCell<&'a mut Interpreter<'b>>,
+    atlas: OnceCell<Atlas>,
 }
 
 /// A state.
@@ -69,18 +72,22 @@ impl Move {
 
 impl<'a, 'b> Rules<'a, 'b> {
     pub(super) fn new(model: &'a ProcessModel, interpreter: &'a mut Interpreter<'b>) -> Self {
-        Rules { model, interpreter }
+        Rules { model, interpreter: RefCell::new(interpreter), atlas: OnceCell::new() }
+    }
+
+    fn atlas(&self) -> &Atlas {
+        self.atlas.get_or_init(|| Atlas::new(&self.model.system, &mut self.interpreter.borrow_mut()))
     }
 
     /// The steps that the schedule allows, in no particular order.
     pub(super) fn moves(&mut self, state: &State) -> Result<Vec<Move>, Halt> {
-        let mut steps = self.interpreter.steps(&state.behaviours)?;
+        let mut steps = self.interpreter.get_mut().steps(&state.behaviours)?;
         let turn = state.turn.and_then(|turn| take_turn(&mut steps, turn, state.behaviours.len()));
         Ok(steps.into_iter().map(|step| Move { step, turn }).collect())
     }
 
     fn show(&self, behaviour: BehaviourId) -> String {
-        self.interpreter.show(behaviour, MAX_SHOWN)
+        self.interpreter.borrow().show(behaviour, MAX_SHOWN)
     }
 }
 
@@ -98,8 +105,22 @@ impl Semantics for Rules<'_, '_> {
         processes.chain(turn).map(Value::Text).collect()
     }
 
-    fn event(&self, _: &State, step: &Move) -> Event {
-        event(self.model, step.step.label, step.step.via, step.agents())
+    fn event(&self, from: &State, step: &Move) -> Event {
+        let keys = self.atlas().edges(
+            &self.model.system,
+            &mut self.interpreter.borrow_mut(),
+            &from.behaviours,
+            &step.step,
+        );
+        Event {
+            handles: keys.clone(),
+            keys,
+            ..event(self.model, step.step.label, step.step.via, step.agents())
+        }
+    }
+
+    fn locations(&self, state: &State) -> Vec<String> {
+        self.atlas().locations(&mut self.interpreter.borrow_mut(), &state.behaviours)
     }
 
     fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
@@ -124,7 +145,7 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn is_terminated(&self, state: &State) -> bool {
-        self.interpreter.is_terminated(&state.behaviours)
+        self.interpreter.borrow().is_terminated(&state.behaviours)
     }
 
     fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {

@@ -170,7 +170,7 @@ impl Model for RcheckModel {
         emit::emit(self, format, about, budget)
     }
 
-    fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
-        Err(INFO.no_such_output(picture))
+    fn draw(&self, picture: &str, about: &About<'_>, _: &Budget) -> Result<String, Failure> {
+        super::pictures::draw(picture, &self.system, &self.source.text, about)
     }
 }

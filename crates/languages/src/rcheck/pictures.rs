@@ -30,7 +30,7 @@ pub(super) fn draw(picture: &str, system: &System, text: &str, about: &About<'_>
 }
 
 /// The label of a command's edge, as in `warn!`.
-pub(super) fn action(agent: &Agent, command: usize) -> String {
+fn action(agent: &Agent, command: usize) -> String {
     agent.command_name(command) + if agent.commands[command].action.produces() { "!" } else { "?" }
 }
 

@@ -19,7 +19,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::rcheck::{self as verdict, Goal, RunStep, Violation, no_start};
 
 use super::model::RcheckModel;
-use super::{INFO, disabled, parser_options};
+use super::{INFO, disabled, parser_options, pictures};
 
 /// The semantics of one model.
 pub(super) struct Rules<'a> {
@@ -80,7 +80,8 @@ impl Semantics for Rules<'_> {
 
     fn header(&self) -> Trace {
         let variables = self.system.instances.enumerate().flat_map(|(id, instance)| {
-            let location = Variable { agent: instance.name.clone(), ..Variable::default() };
+            let colors = pictures::colors(self.system.agent_of(id));
+            let location = Variable { agent: instance.name.clone(), colors, ..Variable::default() };
             let locals = self.system.agent_of(id).locals.iter().map(|local| Variable {
                 agent: instance.name.clone(),
                 name: Some(local.name.clone()),
@@ -131,13 +132,19 @@ impl Semantics for Rules<'_> {
             );
         }
         let (id, command) = message.producer;
+        let keys = pictures::edges(system, message);
         Event {
             label,
             participants: once(sender).chain(receivers).collect(),
             form: if message.channel == Some(BROADCAST) { Form::Broadcast } else { Form::Message },
             span: Some(system.agent_of(id).commands[command].span),
-            ..Event::default()
+            handles: keys.clone(),
+            keys,
         }
+    }
+
+    fn locations(&self, state: &State) -> Vec<String> {
+        pictures::locations(self.system, &state.locations)
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<State>, Halt> {

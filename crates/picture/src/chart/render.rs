@@ -115,11 +115,8 @@ impl Chart<'_> {
         let number = row.steps.end;
         canvas.begin_keyed("step", &key::steps(number - 1..number), &format!("{number}. {}", event.label));
         canvas.text(&number.to_string(), point(-14.0, y + 4.0), Anchor::End, NUMBER);
-        // The actions of the participants do not show the content of a message.
-        if event.form != Form::Rendezvous && (event.form != Form::Local || event.participants.len() != 1) {
-            let at = point(-14.0 - NUMBER.width("000"), y + 4.0);
-            canvas.text(&font::truncated(&event.label, MAX_LINE / 2), at, Anchor::End, Font::NOTE);
-        }
+        let at = point(-14.0 - NUMBER.width("000"), y + 4.0);
+        canvas.text(&font::truncated(message(event), MAX_LINE / 2), at, Anchor::End, Font::NOTE);
         let moves = positioned(heads, row);
         let xs = moves.iter().map(|&(x, _)| x).collect_vec();
         if let (Form::Rendezvous, itertools::MinMaxResult::MinMax(&left, &right)) =
@@ -177,6 +174,16 @@ impl Chart<'_> {
         canvas.text("forever", point(far + 7.0, (top + bottom) / 2.0 + 4.0), Anchor::Start, MARKED);
         canvas.end();
     }
+}
+
+/// The content of a message: its label without the participants and the sender's action, which the chart shows
+/// elsewhere.
+fn message(event: &Event) -> &str {
+    let (Form::Message | Form::Broadcast, Some(sender)) = (event.form, event.participants.first()) else {
+        return "";
+    };
+    let label = event.label.rsplit_once(" -> ").map_or(event.label.as_str(), |(sent, _)| sent);
+    label.strip_prefix(&format!("{}: {}", sender.agent, sender.action)).unwrap_or(label).trim_start()
 }
 
 /// The moves of a row whose agents are drawn, each with the x coordinate of its lifeline.
