@@ -125,7 +125,7 @@ impl Semantics for Rules<'_, '_> {
 
     fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
         let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
-        Ok(Start::State(State { behaviours: self.interpreter.initial(), turn, last: None }))
+        Ok(Start::State(State { behaviours: self.interpreter.get_mut().initial(), turn, last: None }))
     }
 
     fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {

@@ -18,7 +18,7 @@ use paramcheck_verdict::rcheck::{Counted, Goal, count};
 use paramcheck_verdict::{temporal_fairness, verifiers};
 
 use super::semantics::Rules;
-use super::{INFO, check, emit, parser_options};
+use super::{check, emit, parser_options};
 
 /// A system under fixed settings.
 pub(super) struct RcheckModel {
