@@ -112,7 +112,15 @@ impl Arguments {
         } else {
             subject.narrow(&self.scope)?;
         }
-        let properties = subject.select(session, &self.properties)?;
+        let mut requests = self.properties.clone();
+        if self.scope.marking.is_some() && requests.is_given() {
+            requests.errors.push("marking".to_owned());
+        }
+        let selected = subject.select_valid(session, &requests);
+        if selected.has_errors() && selected.properties.is_empty() {
+            return Err(Error::Reported);
+        }
+        let properties = selected.properties;
         if self.list {
             return list(session, &subject);
         }

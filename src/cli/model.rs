@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_driver::{self as driver, Request};
+use paramcheck_driver::{self as driver, Request, Selected};
 use paramcheck_interface::{
     Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Schedule, Selection, Settings,
 };
@@ -208,15 +208,20 @@ impl Subject {
         session: &mut Session,
         options: &PropertyOptions,
     ) -> Result<Vec<PropertyId>, Error> {
+        let selected = self.select_valid(session, options);
+        if selected.has_errors() { Err(Error::Reported) } else { Ok(selected.properties) }
+    }
+
+    /// Like [`Subject::select`], but keeps the valid properties after it has reported the others.
+    pub(super) fn select_valid(&mut self, session: &mut Session, options: &PropertyOptions) -> Selected {
         let errors =
             options.errors.iter().map(|text| Request { text: text.clone(), kind: Some(Kind::Error) });
         let others = options.properties.iter().map(|text| Request { text: text.clone(), kind: None });
         let selected = driver::select(&mut *self.model, &errors.chain(others).collect_vec());
+        for problem in &selected.problems {
+            session.diagnostic(&problem.diagnostic, Some(&problem.source));
+        }
         selected
-            .problems
-            .iter()
-            .for_each(|problem| session.diagnostic(&problem.diagnostic, Some(&problem.source)));
-        if selected.has_errors() { Err(Error::Reported) } else { Ok(selected.properties) }
     }
 }
 

@@ -175,7 +175,7 @@ pub(super) fn add_languages(mut command: clap::Command, languages: Languages) ->
 }
 
 /// `--property` and `--error`.
-#[derive(Args, Default)]
+#[derive(Args, Clone, Default)]
 pub(super) struct PropertyOptions {
     /// Select a property by its name, or declare one as in the model (repeatable)
     #[arg(long = "property", short = 'p', value_name = "PROPERTY", help_heading = PROPERTIES)]

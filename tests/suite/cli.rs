@@ -15,15 +15,12 @@ mod cluster;
 mod collective_steps;
 mod commands;
 mod crosscheck;
-mod documents;
 mod draw;
 mod emit;
 mod engines;
 mod evidence;
 mod explore;
 mod figures;
-#[cfg(unix)]
-mod inputs;
 mod instances;
 mod interpreter;
 mod json;
@@ -47,7 +44,6 @@ mod rcheck_dialect;
 mod replay;
 #[cfg(target_os = "linux")]
 mod report;
-mod rerun;
 mod runs;
 mod schema;
 mod serve;
@@ -59,6 +55,7 @@ mod supervisor;
 mod text;
 mod transcripts;
 mod warnings;
+mod watch;
 mod why;
 
 pub(super) use program::{

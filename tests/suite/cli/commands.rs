@@ -1,219 +1,56 @@
-//! `fmt`, `explain`, `certify`, `completions`, `man`, and streams that end early.
+//! The shape of the command line, its generated help, and streams that end early.
 
+use std::collections::BTreeMap;
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
-use insta::assert_snapshot;
+use super::{MUX, command, folder, run};
 
-use super::{HERMAN, MUX, RING, THIEF, command, file, folder, run, run_with};
-
-/// The question whether a multiplexer deadlocks, as a formula.
 const EMIT: [&str; 4] = ["emit", MUX, "--as", "formula"];
 
-const UNTIDY: &str = "component N{states a;init a;a-t->a;}S()<-new x.<t(x)>(N(x)); // end\n";
-
 #[test]
-fn fmt_prints() {
-    let text = run_with(&["fmt", "-"], UNTIDY).output_of(0);
-    assert_snapshot!(text, @r#"
-    component N {
-        states a;
-        init a;
-        a -t-> a;
+fn there_are_few_commands_and_each_option_has_one_definition() {
+    let program = paramcheck::cli::definition(paramcheck_languages::ALL);
+    let listed = program.get_subcommands().filter(|command| !command.is_hide_set()).count();
+    assert!((10..=16).contains(&listed), "{listed} commands");
+    let mut options = BTreeMap::new();
+    for command in program.get_subcommands() {
+        for option in command.get_arguments().filter(|option| !option.is_positional()) {
+            let texts = [option.get_help(), option.get_long_help()].map(|text| text.map(ToString::to_string));
+            assert!(texts[0].is_some(), "{option:?} has no help");
+            let definition =
+                (texts, option.get_default_values(), option.get_short(), option.get_value_names());
+            let first = options.entry(option.get_long().unwrap()).or_insert_with(|| definition.clone());
+            assert_eq!(*first, definition, "--{} in `{}`", option.get_id(), command.get_name());
+        }
     }
-
-    S() <- new x . <t(x)> (N(x)); // end
-    "#);
-    assert_eq!(run_with(&["fmt", "-"], &text).output_of(0), text);
+    assert!((40..=60).contains(&options.len()), "{:?}", options.keys());
+    program.debug_assert();
 }
 
 #[test]
-fn fmt_checks_and_writes() {
-    let folder = folder("fmt");
-    let (tidy, untidy) = (file(&folder, "tidy.rs", ""), file(&folder, "untidy.rs", UNTIDY));
-    fs::write(&tidy, run_with(&["fmt", "-"], UNTIDY).output).unwrap();
-    let check = |paths: &[&String]| {
-        let words: Vec<&str> =
-            ["fmt", "--check"].into_iter().chain(paths.iter().map(|path| path.as_str())).collect();
-        run(&words)
-    };
-    assert_eq!(check(&[&tidy]).output_of(0), "");
-    assert_eq!(check(&[&tidy, &untidy]).output_of(1), format!("{untidy}: not in canonical form\n"));
-    assert_eq!(fs::read_to_string(&untidy).unwrap(), UNTIDY);
-    assert_eq!(run(&["fmt", "--write", &untidy, &tidy]).output_of(0), "");
-    assert_eq!(fs::read_to_string(&untidy).unwrap(), fs::read_to_string(&tidy).unwrap());
-    assert_eq!(check(&[&tidy, &untidy]).output_of(0), "");
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn fmt_shows_what_it_would_change() {
-    let folder = folder("fmt-diff");
-    let tidy = run_with(&["fmt", "-"], UNTIDY).output;
-    let same = super::file(&folder, "same.rs", &tidy);
-    assert_eq!(run(&["fmt", "--diff", &same]).output_of(0), "");
-    let diff = run_with(&["fmt", "--diff", "-"], UNTIDY).output_of(1);
-    assert!(diff.starts_with("--- <stdin>\n+++ <stdin> (canonical)\n@@ -1"), "{diff}");
-    // What is left and what is taken away make the text; what is left and what is added the canonical one.
-    let side = |without: char, with: char| -> String {
-        let lines = diff.lines().skip(2).filter(|line| !line.starts_with(['@', '\\', without]));
-        lines.map(|line| format!("{}\n", line.strip_prefix([' ', with]).unwrap())).collect()
-    };
-    assert_eq!(side('-', '+'), tidy);
-    assert_eq!(side('+', '-').trim_end(), UNTIDY.trim_end());
-    let errors = run(&["fmt", "--diff", "--write", &same]).errors_of(2);
-    assert!(errors.contains("cannot be used with"), "{errors}");
-}
-
-/// A mark at the beginning of a file is part of what changes: else the difference would not fit the file.
-#[test]
-fn fmt_takes_away_the_mark_of_utf_8() {
-    let folder = folder("fmt-mark");
-    let tidy = run_with(&["fmt", "-"], UNTIDY).output;
-    for (name, text) in [("untidy.rs", UNTIDY), ("tidy.rs", &tidy)] {
-        let path = super::file(&folder, name, format!("\u{feff}{text}"));
-        let diff = run(&["fmt", "--diff", &path]).output_of(1);
-        let first = text.lines().next().unwrap();
-        assert!(diff.contains(&format!("\n-\u{feff}{first}\n")), "{diff}");
-        assert!(!diff.replace("-\u{feff}", "").contains('\u{feff}'), "{diff}");
-        // Where the program `patch` is, it takes the difference.
-        let patched = super::file(&folder, "patched.rs", format!("\u{feff}{text}"));
-        let patch = super::file(&folder, "difference", diff);
-        let status = Command::new("patch").args(["--silent", &patched, &patch]).status();
-        assert!(status.is_err() || fs::read_to_string(&patched).unwrap() == tidy, "{name}");
-        assert!(run(&["fmt", "--check", &path]).output_of(1).contains("not in canonical form"));
-        assert_eq!(run(&["fmt", &path]).output_of(0), tidy);
-        run(&["fmt", "--write", &path]).output_of(0);
-        assert_eq!(fs::read_to_string(&path).unwrap(), tidy);
-        run(&["fmt", "--check", &path]).output_of(0);
+fn every_old_spelling_is_rejected_with_its_replacement() {
+    let rows = include_str!("../../../src/cli/renamed.md").lines().filter_map(|row| row.strip_prefix("| `"));
+    let rows: Vec<_> = rows.map(|row| row.trim_end_matches(" |").split_once("` | ").unwrap()).collect();
+    assert!(rows.len() > 30);
+    for (old, new) in rows {
+        let call: Vec<&str> = old.split(' ').chain([MUX]).collect();
+        assert!(run(&call).errors_of(2).contains(new), "{old}");
     }
+    // An old option is also recognized after a command, with a value, and before an old command.
+    assert!(run(&["emit", MUX, "--steps=3"]).errors_of(2).contains("--max-steps"));
+    assert!(run(&["--color", "never", "emulate", MUX]).errors_of(2).contains("emit"));
 }
 
 #[test]
-fn fmt_leaves_broken_files_alone() {
-    let folder = folder("fmt-broken");
-    let (broken, untidy) = (file(&folder, "broken.rs", "component {"), file(&folder, "untidy.rs", UNTIDY));
-    let run = run(&["fmt", "--write", &broken, &untidy]);
-    assert_eq!(run.code, 2);
-    assert!(run.errors.contains("broken.rs"), "{}", run.errors);
-    assert_eq!(fs::read_to_string(&broken).unwrap(), "component {");
-    assert_ne!(fs::read_to_string(&untidy).unwrap(), UNTIDY);
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn fmt_is_told_the_language() {
-    let process = "system a.0|'a.0;";
-    let tidy = run_with(&["fmt", "-", "--language", "ccs"], process).output_of(0);
-    assert_eq!(tidy, "system a.0 | 'a.0;\n");
-    let errors = run_with(&["fmt", "-"], process).errors_of(2);
-    assert!(errors.contains("`--language ccs` or `--language chor`"), "{errors}");
-    let folder = folder("fmt-language");
-    let (named, unnamed) = (file(&folder, "a.txt", process), file(&folder, "a.rs", "component {"));
-    assert!(run(&["fmt", &named]).errors_of(2).contains("--language"));
-    assert_eq!(run(&["fmt", "--write", "--language", "ccs", &named]).output_of(0), "");
-    assert_eq!(fs::read_to_string(&named).unwrap(), tidy);
-    // What ends in `.rs` is a rewriting system.
-    assert!(!run(&["fmt", &unnamed]).errors_of(2).contains("--language"));
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn explain() {
-    assert_snapshot!("explain", run(&["explain", "e0004"]).output_of(0));
-    let list = run(&["explain"]).output_of(0);
-    // Behind the codes stand the words.
-    let (list, words) = list.split_once("\n\nWords: ").unwrap();
-    assert!(words.contains("trap,") && words.contains("mutex,"), "{words}");
-    let codes: Vec<&str> = list.lines().map(|line| line.split(' ').next().unwrap()).collect();
-    assert!(codes.len() > 20, "{list}");
-    for letter in ["E", "W"] {
-        assert!(codes.iter().filter(|code| code.starts_with(letter)).is_sorted(), "{list}");
+fn options_may_precede_their_command() {
+    let expected = run(&["explore", MUX, "--size", "3", "-q"]).output_of(0);
+    for call in [["-q", "--size", "3", "explore", MUX], ["--size=3", "-q", "--color=never", "explore", MUX]] {
+        assert_eq!(run(&call).output_of(0), expected);
     }
-    for code in codes {
-        let text = run(&["explain", code]).output_of(0);
-        assert!(text.starts_with(code) && text.lines().count() > 3, "{text}");
-    }
-    assert_snapshot!(run(&["explain", "E9999"]).errors_of(2), @r#"
-    error: there is no code `E9999`
-      `paramcheck explain` lists all codes and words
-    "#);
-}
-
-#[test]
-fn certificates_come_and_go() {
-    let folder = folder("certify");
-    let path = folder.join("lost.json");
-    let name = path.to_str().unwrap();
-    run(&["-q", THIEF, "--error", "lost", "--certificate", name]).output_beside_warnings(0);
-    assert_snapshot!(run(&["certify", THIEF, name]).output_of(0), @"accepted: no instance of Ring reaches `lost` (#Node.t + #First.t == 0)");
-    let text = fs::read_to_string(&path).unwrap();
-    // The certificate of another model.
-    let refused = run_with(&["certify", MUX, "-"], &text).output_of(1);
-    assert!(refused.starts_with("refused: "), "{refused}");
-    assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
-
-    let spoilt = text.replacen("\"marked\": 1", "\"marked\": 0", 1);
-    assert_ne!(spoilt, text);
-    let run_spoilt = run_with(&["certify", THIEF, "-"], spoilt);
-    assert!(run_spoilt.output.starts_with("refused: "), "{}", run_spoilt.output);
-    assert_eq!(run_spoilt.code, 1);
-
-    assert_snapshot!(run_with(&["certify", THIEF, "-"], "{\n  \"format\": 1\n}").errors_of(2), @r#"
-    error[E0015]: `<stdin>` is no certificate: invalid type: integer `1`, expected a string
-     --> <stdin>:2:13
-      |
-    2 |   "format": 1
-      |             ^ here
-      |
-      = help: docs/certificate.md says what stands where
-    "#);
-    let empty = run_with(&["certify", THIEF, "-"], "").errors_of(2);
-    assert!(empty.contains("E0015") && empty.contains("the text ends too early"), "{empty}");
-    assert_eq!(run(&["certify", "no-such-file.rs", name]).code, 2);
-    assert_eq!(run(&["certify", THIEF, "no-such-file.json"]).code, 2);
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn certificates_of_errors_defined_on_the_spot() {
-    let folder = folder("certify-defined");
-    let model = file(&folder, "ring.rs", RING);
-    let certificate = folder.join("two.json");
-    let certificate = certificate.to_str().unwrap();
-    run(&["-q", &model, "--error", "two = #busy >= 2", "--certificate", certificate]).output_of(0);
-    // Its own definition is what it claims.
-    assert_snapshot!(run(&["certify", &model, certificate]).output_of(0), @"accepted: no instance of Ring reaches `two` (#Node.busy >= 2); the certificate defines this error, the model does not");
-    let text = fs::read_to_string(certificate).unwrap();
-    let other = text.replace("#Node.busy >= 2", "#Node.busy >= 1");
-    assert_ne!(text, other);
-    let refused = run_with(&["certify", &model, "-"], &other).output_of(1);
-    assert!(refused.starts_with("refused") && refused.contains("the certificate defines"), "{refused}");
-    let unknown = run_with(&["certify", &model, "-"], text.replace("#Node.busy", "#Node.bussy"));
-    assert_eq!(unknown.code, 2, "{}", unknown.output);
-    let run_defined = run(&["certify", &model, certificate, "--error", "two = #busy >= 2"]);
-    assert_snapshot!(run_defined.output_of(0), @"accepted: no instance of Ring reaches `two` (#Node.busy >= 2)");
-    assert_eq!(run(&["certify", &model, certificate, "--error", "two = #busy >= 1"]).code, 1);
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn no_certificate_without_proof() {
-    let folder = folder("no-proof");
-    let path = folder.join("one.json");
-    let run = run(&["-q", HERMAN, "--error", "one", "--certificate", path.to_str().unwrap()]);
-    assert_eq!(run.code, 1);
-    assert!(run.errors.contains("no certificate written"), "{}", run.errors);
-    assert!(!path.exists());
-    fs::remove_dir_all(folder).unwrap();
-}
-
-#[test]
-fn certificates_that_cannot_be_written() {
-    let run = run(&["-q", MUX, "--error", "lost", "--certificate", "no-such-folder/lost.json"]);
-    assert_eq!(run.code, 2);
-    assert!(run.output.starts_with("proved"), "{}", run.output);
-    assert!(run.errors.contains("no-such-folder/lost.json"), "{}", run.errors);
+    // Here the word is a value, and a file.
+    assert!(run(&["-p", "explore", MUX]).errors_of(2).contains("no property `explore`"));
+    assert!(run(&["-q", "--", "explore"]).errors_of(2).contains("cannot read `explore`"));
 }
 
 #[test]
@@ -240,7 +77,7 @@ fn the_manual_page_has_every_command() {
         assert!(pages.contains(&format!(".TH {name} 1 ")), "{name}: {pages}");
     }
     // An option of the program and one of a command.
-    assert!(pages.contains("certificate") && pages.contains("standalone"), "{pages}");
+    assert!(pages.contains("certificate") && pages.contains("shape"), "{pages}");
 }
 
 #[test]
@@ -266,7 +103,7 @@ fn a_reader_that_has_seen_enough_is_no_failure() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_told() {
+fn a_full_disk_is_reported() {
     for call in [
         &["explain"][..],
         &[MUX],
@@ -289,19 +126,16 @@ fn a_full_disk_is_told() {
     }
 }
 
-/// What only shows after parsing is reported with the same usage as what the parser finds.
+/// A mistake that is found after parsing gets the same usage line as one that the parser finds.
 #[test]
-fn mistakes_are_told_with_the_usage_of_their_command() {
+fn mistakes_are_reported_with_the_usage_of_their_command() {
     let ring = "examples/ring.rs";
-    let calls: [(&str, &[&str]); 9] = [
+    let calls: [(&str, &[&str]); 6] = [
         ("", &["-", "-"]),
         ("", &[ring, "--certificate", "x.json"]),
         (" crosscheck", &["-", "-", "--max-size", "3"]),
-        (" draw", &[ring, "--what", "trace"]),
-        (" emit", &[ring, "--as", "dot"]),
-        (" explore", &[ring]),
+        (" emit", &[ring, "--output", "x.smv"]),
         (" instances", &[ring]),
-        (" step", &[ring]),
         (" step", &["-", "--size", "3"]),
     ];
     for (command, words) in calls {

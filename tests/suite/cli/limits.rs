@@ -101,7 +101,7 @@ fn time_runs_out_in_every_phase() {
     // While the many successors of one state, each of many components, are put in order for symmetry.
     let model = "tests/cases/found/limit-count.rs";
     let (code, output, _) = ends(&["-q", model, "--error", "many", "--time-limit", "3"]);
-    assert!(code == 3 && output.contains("time limit reached") || code == 1, "{code}: {output}");
+    assert!(code == 3 && output.contains("time limit was reached") || code == 1, "{code}: {output}");
 }
 
 /// The same for larger models of these kinds: what looks at no limit would go on for hours.
@@ -159,7 +159,7 @@ fn search(model: &str) -> [&str; 7] {
 fn no_time_at_all() {
     let run = run(&["-q", THIEF, "--time-limit", "0"]);
     assert_eq!(run.code, 3, "{}", run.output);
-    assert!(run.output.lines().all(|line| line.contains("time limit reached")), "{}", run.output);
+    assert!(run.output.lines().all(|line| line.contains("time limit was reached")), "{}", run.output);
 }
 
 #[cfg(target_os = "linux")]
@@ -169,13 +169,13 @@ fn time_runs_out() {
     let model = file(&folder, "endless.rs", endless());
     let run = run(&[&search(&model)[..], &["--time-limit", "0.5"]].concat());
     assert_eq!(run.code, 3, "{}", run.output);
-    assert!(run.output.contains("time limit reached"), "{}", run.output);
+    assert!(run.output.contains("time limit was reached"), "{}", run.output);
 }
 
-/// A question that takes all the time it gets leaves some to those that come later, and stands before them.
+/// A property that uses all its time leaves some for later ones, and is still reported first.
 #[cfg(target_os = "linux")]
 #[test]
-fn each_question_has_a_share_of_the_time() {
+fn each_property_has_a_share_of_the_time() {
     let folder = folder("shares");
     let model = file(&folder, "endless.rs", endless() + "error ticks = #s1 >= 1;\n");
     let call = |limit: &str| {
@@ -186,16 +186,16 @@ fn each_question_has_a_share_of_the_time() {
     let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
     let verdict = |number: usize| {
         let result = &document["results"][number];
-        (result["error"].as_str().unwrap(), result["verdict"].as_str().unwrap())
+        (result["property"].as_str().unwrap(), result["verdict"].as_str().unwrap())
     };
     assert_eq!([verdict(0), verdict(1)], [("two", "unknown"), ("ticks", "violated")]);
-    assert_eq!(document["results"][0]["reason"]["code"], "time-limit");
+    assert_eq!(document["results"][0]["unknown"]["reason"], "time-limit");
 }
 
-/// What would help with a question that stays open is looked for after the others; the answers keep their order.
+/// Advice for an unknown result is computed last, but the results keep their order.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_hard_question_does_not_starve_easy_ones() {
+fn a_hard_property_does_not_starve_easy_ones() {
     let folder = folder("starving");
     let easy = "error gone = #lies == 0;\nerror none = #none + #token == 0;\n";
     let model = file(&folder, "endless.rs", endless() + easy);
@@ -208,7 +208,7 @@ fn a_hard_question_does_not_starve_easy_ones() {
     let answers: Vec<(&str, &str)> = (run.output.lines())
         .filter(|line| line.starts_with("  ") && !line.starts_with("   "))
         .filter_map(|line| line.trim().split_once(' '))
-        .filter_map(|(verdict, rest)| Some((rest.split_whitespace().next()?, verdict)))
+        .filter_map(|(verdict, rest)| Some((rest.trim().split([' ', ',']).next()?, verdict)))
         .collect();
     let wanted = [("gone", "proved"), ("two", "unknown"), ("none", "proved")];
     assert_eq!(answers, wanted, "{}", run.output);
@@ -221,7 +221,7 @@ fn memory_runs_out() {
     let model = file(&folder, "endless.rs", endless());
     let run = run(&[&search(&model)[..], &["--memory-limit", "32"]].concat());
     assert_eq!(run.code, 3, "{}", run.output);
-    assert!(run.output.contains("memory limit reached"), "{}", run.output);
+    assert!(run.output.contains("memory limit was reached"), "{}", run.output);
 }
 
 /// A bound that only large instances reach: what is made of these counts too.
@@ -231,7 +231,7 @@ fn memory_runs_out_with_large_instances() {
     let call = ["-q", "tests/cases/found/limit-count.rs", "--error", "many", "--memory-limit", "60"];
     let (code, output, peak) = ends(&call);
     assert_eq!(code, 3, "{output}");
-    assert!(output.contains("memory limit reached"), "{output}");
+    assert!(output.contains("memory limit was reached"), "{output}");
     // Half as much again for evidence, and what is taken between two looks, on a busy machine.
     assert!(peak < 200 * 1024, "{peak} KiB");
 }
@@ -277,7 +277,7 @@ pub(super) fn press(child: &std::process::Child) {
 fn ctrl_c_keeps_what_was_found() {
     use std::io::{BufRead, BufReader, Read};
 
-    // The first question is answered before the key is pressed: its line has been read.
+    // The first property is decided before the key is pressed: its line has been read.
     let folder = folder("interrupt");
     let model = file(&folder, "endless.rs", endless());
     let mut call = vec!["-q", &model, "--error", "none = #lies == 0"];
@@ -307,7 +307,7 @@ fn ctrl_c_still_gives_a_document() {
     child.stdout.take().unwrap().read_to_string(&mut output).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130));
     let document: serde_json::Value = serde_json::from_str(&output).unwrap();
-    assert_eq!(document["results"][0]["reason"]["code"], "interrupted");
+    assert_eq!(document["results"][0]["unknown"]["reason"], "interrupted");
 }
 
 #[cfg(target_os = "linux")]
@@ -330,24 +330,20 @@ fn ctrl_c_ends_the_wait_for_input() {
     assert!(status.code() == Some(130) || is_killed, "{status:?}");
 }
 
-/// How far the smallest instances are explored can be set, and the two limits are distinguished.
+#[cfg(target_os = "linux")]
 #[test]
-fn small_instances_are_explored_up_to_a_size_or_a_number_of_states() {
-    let fifo = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/chains/fifo.rs");
-    let explored = |limits: &[&str]| {
-        let call = [&["--json", fifo, "--error", "overtaken", "--invariants", "all"], limits].concat();
-        let document: serde_json::Value = serde_json::from_str(&run(&call).output_of(3)).unwrap();
-        let result = document["results"][0].clone();
-        assert!(result["candidates"].as_array().unwrap().len() > 1, "{result}");
-        assert_eq!(result["candidates"][0]["marking"], result["marking"]);
-        assert_eq!(result["candidates"][0]["explored"], "not-reached");
-        // The smallest instance has three components, and there is one of each size.
-        let instances = result["explored"]["instances"].as_u64().unwrap();
-        assert_eq!(result["explored"]["up_to_size"], instances + 2, "{result}");
-        instances
+fn a_property_that_exhausts_memory_does_not_stop_the_next() {
+    let model = file(&folder("memory-next"), "endless.rs", endless());
+    let rest = ["--error", "gone = #lies == 0", "--memory-limit", "120", "-q"];
+    let output = run(&[&search(&model)[..], &rest].concat()).output;
+    assert!(output.contains("memory limit was reached") && output.contains("proved    gone"), "{output}");
+}
+
+#[test]
+fn the_state_limit_bounds_the_exploration_of_small_instances() {
+    let call = |limit| {
+        let call = ["-q", "examples/chains/fifo.rs", "--error", "overtaken", "--invariants", "all"];
+        run(&[&call[..], &["--max-states", limit]].concat()).output_of(3)
     };
-    assert_eq!(explored(&["--max-size", "6"]), 4);
-    assert_eq!(explored(&["--budget", "0"]), 0);
-    assert!(explored(&["--budget", "1000"]) < explored(&["--budget", "10_000"]));
-    assert_eq!(run(&[fifo, "--max-size", "many"]).code, 2);
+    assert_ne!(call("1000"), call("100_000"));
 }

@@ -26,20 +26,21 @@ fn names_in_rewriting_systems_may_be_long() {
     ];
     for (number, text) in models.iter().enumerate() {
         let path = file(&folder, &format!("{number}.rs"), text);
-        for call in [&[&path[..]][..], &["explore", &path, "--size", "2"], &["verify", &path, "--size", "2"]]
-        {
+        for call in [&[&path[..]][..], &[&path, "--size", "2"]] {
             run(call).output_of(1);
         }
         for call in [
             &["crosscheck", &path, "--max-size", "2"][..],
+            &["explore", &path, "--size", "2"],
+            &[&path, "--list"],
             &["instances", &path, "--size", "2"],
             &["draw", &path, "--size", "2"],
-            &["emulate", &path, "--size", "2", "--as", "triples"],
+            &["emit", &path, "--size", "2", "--as", "triples"],
             &["emit", &path, "--size", "2", "--as", "smv"],
         ] {
             run(call).output_of(0);
         }
-        run_with(&["step", &path, "--size", "2"], "1\nlist\nmarking\nerrors\nback\n").output_of(0);
+        run_with(&["step", &path, "--size", "2"], "1\nlist\nstate\nproperties\nback\n").output_of(0);
     }
 }
 
@@ -62,11 +63,11 @@ fn names_and_terms_of_processes_may_be_long() {
     for (number, (extension, text)) in texts.iter().enumerate() {
         let path = file(&folder, &format!("{number}{extension}"), text);
         for more in [&[][..], &["--quiet"], &["--schedule", "round-robin"]] {
-            run(&[&["verify", &path], more].concat()).output_of(1);
+            run(&[&[&path[..]], more].concat()).output_of(1);
         }
-        let formats = ["triples", "dot", "lts", "c", "chc", "promela", "smv", "peers"];
+        let formats = ["triples", "triples-dot", "lts", "c", "chc", "promela", "smv", "peers"];
         for format in formats.iter().filter(|format| *extension == ".chor" || **format != "peers") {
-            run(&["emulate", &path, "--as", format]).output_of(0);
+            run(&["emit", &path, "--as", format]).output_of(0);
         }
     }
 }
@@ -78,7 +79,7 @@ fn projections_are_written_whole_or_not_at_all() {
     let definitions: String = (1..=40).map(definition).collect();
     let text = format!("P0 = a@x + b@[x, y];\n{definitions}system P40;");
     let path = file(&folder("long-peers"), "doubling.chor", text);
-    let refused = run(&["emulate", &path, "--as", "peers"]);
+    let refused = run(&["emit", &path, "--as", "peers"]);
     assert_eq!((refused.code, refused.output.as_str()), (3, ""));
     assert!(refused.errors.contains("longer than 64 MiB"), "{}", refused.errors);
 }

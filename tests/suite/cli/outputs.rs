@@ -15,8 +15,8 @@ use super::{RING, Run, command, file, finish, folder};
 const WRITERS: [(&str, &[&str], &str); 26] = [
     ("ring.rs --error exclusion --certificate OUT", &["ring.rs"], "json"),
     ("ring.rs --error moved --trace OUT", &["ring.rs"], "json"),
-    ("ring.rs --error exclusion --candidate OUT", &["ring.rs"], "json"),
-    ("verify m.rcp --trace OUT", &["m.rcp"], "json"),
+    ("m.ccs -p e --trace OUT", &["m.ccs"], "json"),
+    ("m.rcp --trace OUT", &["m.rcp"], "json"),
     ("draw ring.rs -o OUT", &["ring.rs"], "svg"),
     ("draw ring.rs --as dot -o OUT", &["ring.rs"], "gv"),
     ("draw ring.rs --trace trace.json -o OUT", &["ring.rs", "trace.json"], "svg"),
@@ -26,13 +26,13 @@ const WRITERS: [(&str, &[&str], &str); 26] = [
     ("emit ring.rs --as mona -o OUT", &["ring.rs"], "mona"),
     ("emit ring.rs --as pnml --size 2 -o OUT", &["ring.rs"], "xml"),
     ("emit m.rcp --as smv -o OUT", &["m.rcp"], "smv"),
-    ("emulate ring.rs --size 2 --as triples -o OUT", &["ring.rs"], "txt"),
-    ("emulate m.ccs --as lts -o OUT", &["m.ccs"], "aut"),
-    ("emulate m.labs --as triples -o OUT", &["m.labs"], "txt"),
-    ("emulate m.labs --as c -o OUT", &["m.labs"], "c"),
-    ("emulate m.rcp --as dot -o OUT", &["m.rcp"], "dot"),
+    ("emit ring.rs --size 2 --as triples -o OUT", &["ring.rs"], "txt"),
+    ("emit m.ccs --as lts -o OUT", &["m.ccs"], "aut"),
+    ("emit m.labs --as triples -o OUT", &["m.labs"], "txt"),
+    ("emit m.labs --as c -o OUT", &["m.labs"], "c"),
+    ("emit m.rcp --as triples-dot -o OUT", &["m.rcp"], "dot"),
     ("report ring.rs m.labs -o OUT", &["ring.rs", "m.labs"], "html"),
-    ("report d --format markdown -o OUT", &["d/README.md", "d/served.rs"], "md"),
+    ("report d --as markdown -o OUT", &["d/README.md", "d/served.rs"], "md"),
     ("report d -o OUT", &["d/README.md", "d/served.rs"], "MD"),
     ("step ring.rs --size 2 <<< save OUT", &["ring.rs"], "json"),
     ("step ring.rs --trace trace.json <<< save OUT", &["trace.json"], "json"),
@@ -49,9 +49,9 @@ fn inputs(name: &str) -> PathBuf {
     file(&folder, "d/README.md", "## Mine\n");
     file(&folder, "d/served.rs", include_str!("../../cases/found-3/attack-served.rs"));
     file(&folder, "m.labs", include_str!("../../cases/found-3/attack-overwritten.labs"));
-    file(&folder, "m.ccs", include_str!("../../../templates/process.ccs"));
+    file(&folder, "m.ccs", "system a.0; check e = always !did a;");
     file(&folder, "m.rcp", format!("{}\nSPEC G false;\n", include_str!("../../../templates/agents.rcp")));
-    for line in ["ring.rs --error moved --trace trace.json", "verify m.rcp --trace run.json"] {
+    for line in ["ring.rs --error moved --trace trace.json", "m.rcp --trace run.json"] {
         let run = call(&folder, line, Stdio::null());
         assert_eq!(run.code, 1, "{run:?}");
     }
@@ -129,7 +129,6 @@ fn an_input_is_protected_however_it_is_read() {
         "draw - -o /dev/stdin",
         "draw link.rs -o hard",
         "draw m.labs --trace - -o hard",
-        "draw m.labs --candidate ring.rs -o hard",
         "emit - --as mona -o hard",
         "report - -o hard",
         "report m.labs ring.rs -o site",
@@ -153,15 +152,10 @@ fn an_extension_must_not_contradict_the_format() {
         for right in [format!("out.{extension}"), "out.unheard-of".to_owned()] {
             let run = call(&folder, &line.replace("OUT", &right), Stdio::null());
             assert!(run.code != 2, "{line}: {run:?}");
-            // A proved property has no candidate.
-            assert!(
-                fs::remove_file(folder.join(right)).is_ok() || line.contains("--candidate"),
-                "{line}: {run:?}"
-            );
+            assert!(fs::remove_file(folder.join(right)).is_ok(), "{line}: {run:?}");
         }
     }
-    for line in ["draw ring.rs -o x.dot", "draw ring.rs --as dot -o x.svg", "report d --format html -o x.md"]
-    {
+    for line in ["draw ring.rs -o x.dot", "draw ring.rs --as dot -o x.svg", "report d --as html -o x.md"] {
         assert_rejected(&folder, line, Stdio::null(), "has the extension");
     }
 }

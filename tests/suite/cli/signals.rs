@@ -95,7 +95,7 @@ fn signals_leave_no_half_of_what_is_written() {
     let calls = [
         &["emit", MUX, "--as", "pnml", "--size", "9", "--output", output][..],
         &["emit", MUX, "--as", "mona", "--output", output],
-        &["emulate", MUX, "--as", "c", "--size", "9", "--error", "lost", "--output", output],
+        &["emit", MUX, "--as", "c", "--size", "9", "--error", "lost", "--output", output],
         &["draw", MUX, "--output", output],
         &[MUX, "--error", "lost", "--certificate", certificate],
     ];
@@ -124,10 +124,10 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
         &["explore", "-", "--size", "3"],
         &["instances", pipe, "--size", "3"],
         &["crosscheck", "-", "--max-size", "3"],
-        &["verify", "-", "--language", "ccs"],
-        &["verify", "-", "--size", "3"],
-        &["emulate", "-", "--as", "triples", "--language", "ccs"],
-        &["emulate", "-", "--as", "triples", "--size", "3"],
+        &["-", "--language", "ccs"],
+        &["-", "--size", "3"],
+        &["emit", "-", "--as", "triples", "--language", "ccs"],
+        &["emit", "-", "--as", "triples", "--size", "3"],
     ] {
         let mut child = command(&[call, &limit].concat()).stdin(Stdio::piped()).spawn().unwrap();
         // Held open here; a text that has begun makes no difference.
@@ -153,13 +153,13 @@ fn input_that_does_not_come_is_part_of_a_document_that_is_interrupted() {
     let calls: [&[&str]; 9] = [
         &["-"],
         &["-", "--time-limit", "1000"],
-        &["why", "-"],
+        &["-", "--why"],
         &["explore", "-", "--size", "3"],
         &["instances", "-", "--size", "3"],
-        &["verify", "-", "--language", "ccs"],
-        &["emulate", "-", "--as", "triples", "--size", "3"],
+        &["-", "--language", "ccs"],
+        &["replay", MUX, "-"],
         &["certify", MUX, "-"],
-        &["fmt", "-"],
+        &["crosscheck", "-", "--max-size", "3"],
     ];
     for (round, call) in calls.into_iter().enumerate() {
         for json in [&["--json"][..], &[]] {

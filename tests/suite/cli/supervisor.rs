@@ -33,21 +33,20 @@ fn hostile_inputs() -> Vec<PathBuf> {
 /// Every command that processes a model, which is named `MODEL` here.
 const CALLS: &[&str] = &[
     "MODEL --json",
-    "why MODEL",
-    "verify MODEL --json",
-    "verify MODEL --size 40",
-    "labs MODEL --simulate 100 --steps 100",
+    "MODEL --why",
+    "MODEL --size 40",
+    "MODEL --simulate 100 --max-steps 100",
     "explore MODEL --json",
     "explore MODEL --max-size 60",
     "instances MODEL --max-size 500 --json",
     "crosscheck MODEL --max-size 60 --json",
-    "step MODEL --json",
+    "step MODEL",
     "step MODEL --size 40",
     "draw MODEL -o out.svg",
     "emit MODEL --as smv -o out.smv",
-    "emit MODEL --as mona --json",
-    "emulate MODEL --as lts",
-    "emulate MODEL --as promela -o out.pml",
+    "emit MODEL --as mona",
+    "emit MODEL --as lts",
+    "emit MODEL --as promela -o out.pml",
     "replay MODEL /dev/zero",
     "certify MODEL /dev/zero --json",
     "report MODEL -o out.html",
@@ -158,18 +157,38 @@ fn results_of_earlier_files_survive() {
     let call = |limit: &str| run(&[MUX, &stuck, HERMAN, "--error", "lost", "--json", "--time-limit", limit]);
     let run = with_enough_time(call, |run| run.output.contains("\"proved\""));
     let document: Value = serde_json::from_str(&run.output_of(3)).unwrap();
-    assert_eq!(document["stopped"]["code"], "time-limit");
+    assert_eq!(document["stopped"]["reason"], "time-limit");
     assert_eq!(document["results"][0]["verdict"], "proved");
     assert_eq!(document["files"][1]["diagnostics"][0]["code"], "E0504");
     assert_eq!(document["files"][2]["file"], HERMAN);
 }
 
 #[test]
-fn a_checked_verdict_survives_although_its_report_is_incomplete() {
+fn results_survive_although_they_are_not_reported_yet() {
     let stuck = pipe(&folder("supervisor-verdict"), "trace.json");
-    let call = |limit: &str| run(&[HERMAN, "-q", "--error", "one", "--trace", &stuck, "--time-limit", limit]);
-    let output = with_enough_time(call, |run| run.code == 1).output_of(1);
-    assert_eq!(output, "violated  one  (time limit reached before the details could be printed)\n");
+    let call = |limit: &str, style| {
+        run(&[
+            HERMAN,
+            style,
+            "--error",
+            "one",
+            "--error",
+            "deadlock",
+            "--trace",
+            &stuck,
+            "--time-limit",
+            limit,
+        ])
+    };
+    let output = with_enough_time(|limit| call(limit, "-q"), |run| run.code == 1).output_of(1);
+    let lines: Vec<&str> = output.lines().collect();
+    assert!(lines[0].starts_with("violated  one is reachable"), "{output}");
+    assert_eq!(lines[1..], ["unknown   deadlock, for all sizes: the time limit was reached"]);
+    let output = with_enough_time(|limit| call(limit, "--json"), |run| run.code == 1).output_of(1);
+    let document: Value = serde_json::from_str(&output).unwrap();
+    schema::assert_valid(&document);
+    assert!(document["results"][0]["trace"]["steps"].is_array(), "{output}");
+    assert_eq!(document["results"][1]["unknown"]["reason"], "time-limit");
 }
 
 #[test]
@@ -185,7 +204,7 @@ fn a_report_that_cannot_be_finished_prints_its_verdicts() {
 fn a_document_with_very_many_open_properties_is_well_formed() {
     let errors: String = (0..60_000).map(|number| format!("error e{number} = #busy >= 2;\n")).collect();
     let model = file(&folder("supervisor-many"), "many.rs", format!("{}{errors}", super::RING));
-    // `run` checks the document against the schema.
+    // `run` parses the document.
     let run = run(&[&model, "--json", "--time-limit", "1"]);
     assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}", run.errors);
 }

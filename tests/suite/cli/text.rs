@@ -21,16 +21,16 @@ struct Model {
 }
 
 const PROCESS_CALLS: &[&str] = &[
-    "verify @",
-    "verify @ --json",
-    "verify @ --list",
+    "@",
+    "@ --json",
+    "@ --list",
     "draw @",
-    "emulate @ --as triples",
-    "emulate @ --as dot",
-    "emulate @ --as c --check e",
-    "emulate @ --as chc --check e",
-    "emulate @ --as promela --check e",
-    "emulate @ --as smv --check e",
+    "emit @ --as triples",
+    "emit @ --as triples-dot",
+    "emit @ --as c -p e",
+    "emit @ --as chc -p e",
+    "emit @ --as promela -p e",
+    "emit @ --as smv -p e",
 ];
 
 const MODELS: [Model; 5] = [
@@ -41,19 +41,19 @@ const MODELS: [Model; 5] = [
         calls: &[
             "@ --verbose",
             "@ --json",
-            "why @",
+            "@ --why",
             "step @ --size 3",
             "explore @ --size 3",
             "instances @ --max-size 3",
             "crosscheck @ --max-size 3",
-            "verify @ --size 3",
+            "@ --size 3",
             "draw @ --size 3",
             "draw @ --size 3 --as dot",
             "emit @ --as mona --error moved",
             "emit @ --as pnml --size 3",
             "emit @ --as promela --size 3",
             "emit @ --as smv --size 3",
-            "emulate @ --as c --size 3 --error moved",
+            "emit @ --as c --size 3 --error moved",
         ],
     },
     Model {
@@ -74,22 +74,22 @@ const MODELS: [Model; 5] = [
                check { E = always x of 0 < 1 }\n",
         comment: "#",
         calls: &[
-            "verify @",
-            "verify @ --json",
-            "verify @ --list",
+            "@",
+            "@ --json",
+            "@ --list",
             "step @",
             "explore @",
             "draw @",
-            "emulate @ --as triples",
-            "emulate @ --as dot",
-            "emulate @ --as lts",
-            "emulate @ --as c",
-            "emulate @ --as c --standalone",
-            "emulate @ --as chc",
-            "emulate @ --as promela",
-            "emulate @ --as smv",
-            "emulate @ --as lnt",
-            "emulate @ --as mcl",
+            "emit @ --as triples",
+            "emit @ --as triples-dot",
+            "emit @ --as lts",
+            "emit @ --as c",
+            "emit @ --as c-standalone",
+            "emit @ --as chc",
+            "emit @ --as promela",
+            "emit @ --as smv",
+            "emit @ --as lnt",
+            "emit @ --as mcl",
         ],
     },
     Model {
@@ -99,27 +99,20 @@ const MODELS: [Model; 5] = [
                SPEC G ! n0-x;\n",
         comment: "//",
         calls: &[
-            "verify @",
-            "verify @ --json",
-            "verify @ --list",
+            "@",
+            "@ --json",
+            "@ --list",
             "step @",
             "explore @",
             "draw @",
             "emit @ --as smv",
-            "emulate @ --as triples",
-            "emulate @ --as dot",
-            "emulate @ --as c",
-            "emulate @ --as promela",
+            "emit @ --as triples",
+            "emit @ --as triples-dot",
+            "emit @ --as c",
+            "emit @ --as promela",
         ],
     },
 ];
-
-impl Model {
-    /// The command that decides the properties.
-    fn check(&self) -> &'static str {
-        if self.extension == "rws" { "@" } else { "verify @" }
-    }
-}
 
 /// Runs `call` with `path` in place of `@`. `step` is given some commands.
 fn call_on(call: &str, path: &str) -> Run {
@@ -139,9 +132,9 @@ fn assert_harmless(run: &Run, what: &str) {
 
 #[test]
 fn a_comment_is_no_verdict_line() {
-    let output = run(&["verify", "tests/cases/found-3/attack-comment-line.rcp", "--quiet"]).output_of(1);
+    let output = run(&["tests/cases/found-3/attack-comment-line.rcp", "--quiet"]).output_of(1);
     assert_eq!(output.lines().count(), 1, "{output}");
-    assert!(output.contains("G n0-x") && !output.contains("proved"), "{output}");
+    assert!(!output.contains("proved"), "{output}");
 }
 
 #[test]
@@ -159,10 +152,10 @@ fn line_endings_change_no_output_and_are_kept_by_fmt() {
         let name = format!("m.{}", model.extension);
         let outputs = |ending: &str| {
             let path = file(&folder, &name, format!("{text}\n  ? {comment} c\nx\n").replace('\n', ending));
-            let errors = call_on(model.check(), &path).errors_of(2);
-            let json: Value = serde_json::from_str(&call_on("fmt @ --json", &path).output).unwrap();
+            let errors = call_on("@", &path).errors_of(2);
+            let json: Value = serde_json::from_str(&call_on("@ --json", &path).output).unwrap();
             file(&folder, &name, text.replace('\n', ending));
-            let verdicts = call_on(model.check(), &path).output;
+            let verdicts = call_on("@", &path).output;
             assert!(verdicts.contains("violated"), "{verdicts}");
             let canonical = call_on("fmt @", &path).output_of(0);
             call_on("fmt @ --write", &path).output_of(0);
@@ -205,7 +198,7 @@ fn comments_and_file_names_cannot_forge_output() {
         assert_harmless(&diff, "fmt --diff");
         // Diagnostics show the lines of the source, comments included.
         file(&folder, &name, format!("{gap}?{gap}"));
-        for call in [model.check(), "fmt @ --json"] {
+        for call in ["@", "@ --json", "fmt @"] {
             let run = call_on(call, &path);
             assert_eq!(run.code, 2, "{run:?}");
             assert_harmless(&run, call);
@@ -257,8 +250,9 @@ fn traces_certificates_and_expectations_cannot_forge_output() {
                 run(&[&path, "--error", error, option, &evidence]);
                 forge_each_string(&folder, &fs::read_to_string(&evidence).unwrap(), command, &path);
             }
-        } else if matches!(model.extension, "labs" | "rcp") {
-            forge_each_string(&folder, &call_on("verify @ --json", &path).output, "replay", &path);
+        } else {
+            run(&[&path, "--trace", &evidence]);
+            forge_each_string(&folder, &fs::read_to_string(&evidence).unwrap(), "replay", &path);
         }
     }
     let key = Value::from(FORGED).to_string().replace('\u{7f}', "\\u007f");
@@ -277,8 +271,8 @@ fn traces_certificates_and_expectations_cannot_forge_output() {
 #[test]
 fn a_formula_on_the_command_line_is_quoted_on_one_line() {
     let path = file(&folder("forged-formula"), "m.rws", RING);
-    let formula = format!("f = G /*{FORGED}*/ (Node#1.idle\n| Node#1.busy)");
-    let output = run(&["verify", &path, "--size", "2", "--ltl", &formula, "--quiet"]).output_of(0);
+    let formula = format!("ltl f = G /*{FORGED}*/ (Node#1.idle\n| Node#1.busy)");
+    let output = run(&[&path, "--size", "2", "-p", &formula, "--quiet"]).output_of(0);
     assert!(output.lines().count() == 1 && !output.contains("FORGED"), "{output}");
 }
 

@@ -1,4 +1,4 @@
-//! `--watch`, by a real process: it answers, a file changes, it answers again, Ctrl-C ends it.
+//! `--watch`, by a real process: it checks again after each change, until a signal ends it.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -68,12 +68,12 @@ fn it_answers_again_after_every_change() {
     let folder = folder("rerun");
     let path = file(&folder, "ring.rs", RING);
     let watching = Watching::start(&[&path, "--error", "exclusion", "--quiet", "--watch"]);
-    assert_eq!(watching.line(), "proved    exclusion  for every size, by mutex");
-    assert_eq!(watching.note(), format!("waiting for a change of {path}; Ctrl-C ends it"));
+    assert_eq!(watching.line(), "proved    exclusion is unreachable, for all sizes");
+    assert_eq!(watching.note(), format!("waiting for a change of {path}; press Ctrl-C to stop"));
     // Written in place.
     fs::write(&path, RING.replace("Node(x), Node[busy](y)", "Node[busy](x), Node[busy](y)")).unwrap();
     assert_eq!(watching.note(), format!("{path} has changed"));
-    assert!(watching.line().starts_with("violated  exclusion  2 components, at the start"));
+    assert!(watching.line().starts_with("violated  exclusion is reachable with 2 Node"));
     // A new file in its place, as editors do.
     let new = file(&folder, "new", RING);
     fs::rename(new, &path).unwrap();
@@ -101,32 +101,6 @@ fn other_signals_than_ctrl_c_are_interruptions() {
 }
 
 #[test]
-fn other_commands_watch_too() {
-    let folder = folder("rerun-others");
-    let path = file(&folder, "ring.rs", RING);
-    let tidy = run(&["fmt", &path]).output_of(0);
-    let watching = Watching::start(&["fmt", "--check", &path, "--watch"]);
-    assert_eq!(watching.line(), format!("{path}: not in canonical form"));
-    watching.note();
-    fs::write(&path, &tidy).unwrap();
-    assert_eq!(watching.note(), format!("{path} has changed"));
-    assert_eq!(watching.end(), Some(0));
-    let watching = Watching::start(&["explore", &path, "--size", "3", "--quiet", "--watch"]);
-    let answers: Vec<String> = (0..3).map(|_| watching.line()).collect();
-    assert!(answers[0].contains("not-reached") || answers[0].contains("not reached"), "{answers:?}");
-    watching.note();
-    assert_eq!(watching.end(), Some(0));
-}
-
-#[test]
-fn what_can_not_be_watched_is_refused() {
-    for (call, reason) in [
-        (&["-", "--watch"][..], "does not change"),
-        (&["fmt", "-", "--check", "--watch"], "does not change"),
-        (&["fmt", "examples/ring.rs", "--watch"], "give --check or --diff"),
-        (&["fmt", "examples/ring.rs", "--watch", "--write"], "cannot be used with"),
-    ] {
-        let errors = run(call).errors_of(2);
-        assert!(errors.contains(reason), "{errors}");
-    }
+fn standard_input_cannot_be_watched() {
+    assert!(run(&["-", "--watch"]).errors_of(2).contains("does not change"));
 }
