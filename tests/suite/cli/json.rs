@@ -6,7 +6,7 @@ use super::schema::assert_valid;
 use super::{HERMAN, MUX, RING, Run, THIEF, file, folder, run, run_with};
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
-const LEADER: &str = "examples/labs/leader.labs";
+const LEADER: &str = "tests/cases/labs/examples/leader.labs";
 
 /// The document of a run of checking.
 #[track_caller]
@@ -20,7 +20,7 @@ pub(super) fn document_of(command: &str, run: &Run, code: i32) -> Value {
     assert_eq!((run.code, run.errors.as_str()), (code, ""), "{}", run.output);
     let document: Value = serde_json::from_str(&run.output).unwrap();
     assert_eq!(document["command"], command);
-    assert_valid(&document);
+    assert_valid("Document", &document);
     document
 }
 

@@ -182,7 +182,7 @@ fn input_that_does_not_come_is_part_of_a_document_that_is_interrupted() {
                 continue;
             }
             let document = serde_json::from_slice(&output.stdout).unwrap();
-            super::schema::assert_valid(&document);
+            super::schema::assert_valid("Document", &document);
             let found = &document["files"][0]["diagnostics"][0];
             assert_eq!(found["code"], "E0504", "{call:?}: {document}");
             assert!(found["message"].as_str().unwrap().contains("interrupted"), "{call:?}: {document}");

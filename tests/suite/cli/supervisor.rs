@@ -111,7 +111,7 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
     assert!(used.seconds < 3 && used.peak_mib < 2 * MEMORY_MIB + 30, "{context}");
     let output = fs::read_to_string(streams.join("output")).unwrap();
     if call.contains("--json") && !output.is_empty() {
-        schema::assert_valid(&serde_json::from_str(&output).expect(&context));
+        schema::assert_valid("Document", &serde_json::from_str(&output).expect(&context));
     }
     if call.starts_with("api") {
         assert!(output.lines().all(|line| serde_json::from_str::<Value>(line).is_ok()), "{context}");
@@ -186,7 +186,7 @@ fn results_survive_although_they_are_not_reported_yet() {
     assert_eq!(lines[1..], ["unknown   deadlock, for all sizes: the time limit was reached"]);
     let output = with_enough_time(|limit| call(limit, "--json"), |run| run.code == 1).output_of(1);
     let document: Value = serde_json::from_str(&output).unwrap();
-    schema::assert_valid(&document);
+    schema::assert_valid("Document", &document);
     assert!(document["results"][0]["trace"]["steps"].is_array(), "{output}");
     assert_eq!(document["results"][1]["unknown"]["reason"], "time-limit");
 }
