@@ -1,0 +1,324 @@
+//! Advice for unknown results: changes to the model or to the options that would lead to a verdict.
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{Advice, Answer, Detail, Kind, Options, Property};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_model::component::print::print_component;
+use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::error::print::print_formula;
+use paramcheck_model::error::{ErrorFormula, NamedError};
+use paramcheck_model::history::History;
+use paramcheck_model::system::System;
+use paramcheck_nets::explore::symmetry::is_symmetric;
+use paramcheck_nets::instance::enumerate::{nearest_sizes, trees_within};
+use paramcheck_nets::instance::select::MAX_TRANSITIONS;
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_nets::instance::unfold::try_unfold;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::advice::{self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion};
+use paramcheck_verdict::live::LiveUnknown;
+use paramcheck_verdict::{Candidate, Reach, Reason, Status, Tuning, Unresolved};
+
+use super::{Core, Evidence, words};
+
+/// The greatest distance from the explored sizes at which a larger instance is suggested.
+const MAX_GAP: usize = 64;
+
+/// The number of component types whose states are suggested for a history.
+const MAX_TYPES: usize = 2;
+
+/// Adds advice to an unknown result for all sizes, the most useful first.
+pub(super) fn advise(core: &Core, answer: &mut Answer, options: &Options<'_>, budget: &Budget) {
+    let (Some(evidence), Ok(tuning)) = (Evidence::of(answer), Tuning::new(options)) else { return };
+    let advisor = Advisor { system: &core.system, property: &answer.property, budget };
+    let (mut all, mut details) = (Vec::from_iter(answer.stop().and_then(after_limit)), Vec::new());
+    match evidence {
+        Evidence::Safety(verdict) => {
+            let Status::Unknown(unresolved) = &verdict.status else { return };
+            let tuning = Tuning { budget: budget.clone(), ..tuning };
+            let found = advice::advise(&core.system, &verdict.error, unresolved, &tuning);
+            if all.is_empty() {
+                all.extend(advisor.other_engine(unresolved));
+            }
+            if let Some(candidate) = &unresolved.candidate {
+                let nearest = found.nearest.as_ref();
+                details.extend(nearest.map(|nearest| nearest_state(&core.system, candidate, nearest)));
+                let suggestions = found.suggestions.iter();
+                all.extend(suggestions.map(|one| advisor.suggestion(one, &verdict.error, candidate, nearest)));
+                all.push(advisor.inspect(candidate));
+            }
+        }
+        Evidence::Liveness(verdict) => match &verdict.status {
+            Status::Unknown(unresolved) if all.is_empty() => all = advisor.liveness(unresolved, options),
+            _ => {}
+        },
+    }
+    // It belongs directly below the potential counterexample.
+    let position = answer.details.len().min(1);
+    answer.details.splice(position..position, details);
+    answer.advice.extend(all);
+}
+
+fn plain(text: impl Into<String>) -> Advice {
+    Advice { text: text.into(), command: Vec::new() }
+}
+
+fn after_limit(stop: Stop) -> Option<Advice> {
+    let fewer = "fewer kinds of invariants (`--invariants trap,mutex`)";
+    match stop {
+        Stop::Time => Some(plain(format!("raise `--time-limit`, or try {fewer}"))),
+        Stop::Memory => Some(plain(format!("raise `--memory-limit`, lower `--max-states`, or try {fewer}"))),
+        Stop::Interrupted | Stop::Work | Stop::Lost => None,
+    }
+}
+
+/// The differences between a potential counterexample and the most similar reachable state.
+fn nearest_state(system: &System, Candidate { net, marking, .. }: &Candidate, nearest: &Nearest) -> Detail {
+    let differences = nearest.differing.iter().map(|&id| {
+        let [reached, potential] = [&nearest.marking, marking].map(|state| words::state(system, net, state, id));
+        format!("{} in `{reached}` instead of `{potential}`", net.components()[id].name)
+    });
+    let which = if nearest.is_of_all { "" } else { " that was found" };
+    let text = format!("the most similar reachable state{which} has {}", words::listed(&differences.collect_vec()));
+    Detail::new("nearest", text).with_value(words::marking_argument(system, net, &nearest.marking))
+}
+
+struct Advisor<'a> {
+    system: &'a System,
+    property: &'a Property,
+    budget: &'a Budget,
+}
+
+impl Advisor<'_> {
+    /// Advice with a command about the property. The command defines the property if the model does not.
+    fn run(&self, text: impl Into<String>, command: &str, options: &[&str]) -> Advice {
+        let Property { name, formula, kind, .. } = self.property;
+        let is_declared = self.system.error_named(name).is_some() || self.system.live_named(name).is_some();
+        let option = if *kind == Kind::Error { "--error" } else { "-p" };
+        let property = if is_declared { name.clone() } else { format!("{name} = {formula}") };
+        let start = [command, option, &property];
+        Advice { text: text.into(), command: start.iter().chain(options).map(|&word| word.to_owned()).collect() }
+    }
+
+    fn default_invariants(&self) -> Advice {
+        self.run("omit `--invariants`: the default tries more kinds", "check", &[])
+    }
+
+    fn larger_instances(&self, size: usize, options: &[&str]) -> Advice {
+        let text = format!("check all instances with up to {}", words::size(self.system, size));
+        self.run(text, "check", &[&["--max-size", &size.to_string()], options].concat())
+    }
+
+    fn liveness(&self, unresolved: &LiveUnknown, options: &Options<'_>) -> Vec<Advice> {
+        if unresolved.limit.is_some() && options.invariants.is_some() {
+            return vec![self.default_invariants()];
+        }
+        let next_size = nearest_sizes(self.system, unresolved.explored.up_to_size, MAX_GAP, self.budget);
+        let larger = next_size.ok().and_then(|(_, above)| above).map(|size| self.larger_instances(size, &[]));
+        let draw = || self.run("draw the potential counterexample", "draw", &["--what", "limit", "-o", "limit.svg"]);
+        larger.into_iter().chain(unresolved.limit.is_some().then(draw)).collect()
+    }
+
+    fn other_engine(&self, unresolved: &Unresolved) -> Option<Advice> {
+        match unresolved.reason {
+            Reason::MonaFailed { .. } | Reason::NoFormula(_) => {
+                Some(self.run("try the direct engine", "check", &["--engine", "direct"]))
+            }
+            Reason::Unsupported(_) => {
+                Some(plain("try `--engine mona`, or express the property by counts, local patterns or `deadlock`"))
+            }
+            Reason::Spurious | Reason::CandidateTooLarge | Reason::Stopped(_) => None,
+        }
+    }
+
+    /// The command that shows a potential counterexample, or decides whether it is reachable.
+    fn inspect(&self, Candidate { tree, net, marking, reach }: &Candidate) -> Advice {
+        let (tree, marking) = (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
+        let state = ["--tree", &tree, "--marking", &marking];
+        if *reach == Reach::Unreached {
+            return self.run("draw the potential counterexample", "draw", &[&state[..], &["-o", "state.svg"]].concat());
+        }
+        let command = ["check"].iter().chain(&state).chain(&["-p", "marking"]).map(|&word| word.to_owned());
+        Advice { command: command.collect(), ..plain("check whether the potential counterexample is reachable") }
+    }
+
+    fn suggestion(
+        &self,
+        suggestion: &Suggestion,
+        error: &NamedError,
+        candidate: &Candidate,
+        nearest: Option<&Nearest>,
+    ) -> Advice {
+        match suggestion {
+            Suggestion::History(settling) => self.history(settling),
+            Suggestion::SplitPorts(split) => plain(self.split_ports(split)),
+            Suggestion::NeverFired(found) => plain(self.never_fired(found)),
+            Suggestion::PortPerPartner(shared) => plain(self.port_per_partner(shared)),
+            Suggestion::Order(memorable) => plain(self.order(memorable, candidate, nearest)),
+            Suggestion::DefaultInvariants => self.default_invariants(),
+            Suggestion::Invariants(kinds) => {
+                let text = "try stronger invariants, which exclude this potential counterexample";
+                self.run(text, "check", &["--invariants", &invariants_argument(kinds)])
+            }
+            Suggestion::States(states) => {
+                let text = "explore more states of the potential counterexample's instance";
+                self.run(text, "check", &["--max-states", &states.to_string()])
+            }
+            Suggestion::Stubborn => {
+                let text = "explore that instance with partial-order reduction, which preserves deadlocks";
+                self.run(text, "check", &["--tree", &print_term(self.system, &candidate.tree), "--reduction", "all"])
+            }
+            Suggestion::Sizes(size) => match self.is_symmetric(error, *size) {
+                Some(false) => self.larger_instances(*size, &[]),
+                _ => self.larger_instances(*size, &["--reduction", "symmetry"]),
+            },
+        }
+    }
+
+    /// Whether the first of the largest instances up to `size` has symmetries. Otherwise the reduction only costs time.
+    fn is_symmetric(&self, error: &NamedError, size: usize) -> Option<bool> {
+        let Advisor { system, budget, .. } = *self;
+        let tree = (1..=size).rev().find_map(|size| trees_within(system, size, budget).ok()?.next())?;
+        let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget).ok()?;
+        is_symmetric(system, &net, &error.formula, budget).ok()
+    }
+
+    /// The history states with which the property is proved, with the new component types if they suffice.
+    fn history(&self, settling: &Settling) -> Advice {
+        let Settling { memories, kinds, system, error } = settling;
+        let changes = memories.iter().map(|memory| self.memory(memory)).join("; and ");
+        let (name, kinds) = (&self.property.name, kinds.iter().join(" + "));
+        let mut text = format!("{changes}. Then `{name}` is proved, by {kinds}");
+        if error.formula.has_structure() {
+            text += ". In its formula, replace each state by all its copies";
+        }
+        // A pattern in a rule names one state, so it would have to be changed, too.
+        let is_split = |&(component, state): &(TypeId, StateId)| {
+            memories.iter().any(|memory| memory.component == component && memory.split.contains(&state))
+        };
+        let patterns = self.system.rules.iter().flat_map(|rule| &rule.patterns);
+        if patterns.flat_map(|pattern| &pattern.conditions).flat_map(|(_, states)| states).any(is_split) {
+            return plain(text);
+        }
+        for memory in memories {
+            text = format!("{text}\n{}", print_component(system, memory.component).trim_end());
+        }
+        let formula = print_formula(system, &error.formula);
+        if error.formula.has_structure() {
+            return plain(text);
+        } else if formula == self.property.formula {
+            return self.run(text, "check", &[]);
+        } else if has_pattern(&error.formula) {
+            return plain(text);
+        }
+        let mut name = name.clone();
+        while self.system.error_named(&name).is_some() || self.system.live_named(&name).is_some() {
+            name += "_history";
+        }
+        Advice { text, command: vec!["check".to_owned(), "--error".to_owned(), format!("{name} = {formula}")] }
+    }
+
+    fn memory(&self, memory: &Memory) -> String {
+        let name = &self.system.types[memory.component].name;
+        let states = |states: &[StateId]| words::states(self.system, memory.component, states);
+        match memory.history {
+            History::Visited(visited) => format!(
+                "add history states: let each {name} remember that it has been in {}, with copies of {}",
+                states(&[visited]),
+                states(&memory.split),
+            ),
+            History::CameBy(split) => format!(
+                "split {} of {name} into one state for each incoming transition ({})",
+                states(&[split]),
+                self.incoming(memory.component, split),
+            ),
+        }
+    }
+
+    fn incoming(&self, component: TypeId, state: StateId) -> String {
+        let incoming = self.system.types[component].transitions.enumerate().filter(|(_, one)| one.to == state);
+        incoming.map(|(id, _)| words::transition(self.system, (component, id), None)).join(", ")
+    }
+
+    /// The advice if no invariant excludes the potential counterexample, and no single history state helps.
+    fn order(&self, memorable: &[(TypeId, Vec<StateId>)], candidate: &Candidate, nearest: Option<&Nearest>) -> String {
+        let differing = nearest.map_or(&[][..], |nearest| &nearest.differing);
+        let differs = |component| differing.iter().any(|&id| candidate.net.components()[id].component_type == component);
+        let types = memorable.iter().sorted_by_key(|(component, _)| !differs(*component)).take(MAX_TYPES);
+        let mut types = types.map(|(component, states)| {
+            format!("{} has been in {}", self.system.types[*component].name, words::states(self.system, *component, states))
+        });
+        let remedy = match memorable {
+            [] => "add an observer that takes part in these events and records them".to_owned(),
+            _ => format!("add several history states, for example to record whether {}", types.join("; or whether ")),
+        };
+        format!(
+            "no invariant of any kind excludes the potential counterexample, and no history state that was tried \
+             helps. It may be unreachable because of the order of several events: {remedy}"
+        )
+    }
+
+    fn port_per_partner(&self, SharedPort { component, port, rule, partners }: &SharedPort) -> String {
+        let (rule, port) = (&self.system.rules[*rule], &self.system.ports[*port]);
+        format!(
+            "{} uses the port `{port}` for {} in rule {}, so it counts them but cannot distinguish them. Try one port \
+             for each ({}), and states that record which came first",
+            self.system.types[*component].name,
+            partners.iter().map(|&partner| &rule.variables[partner].name).join(" and "),
+            rule.label,
+            (1..=partners.len()).map(|number| format!("`{port}{number}`")).join(", "),
+        )
+    }
+
+    fn split_ports(&self, SplitPorts { never_fired, ports, phases, kinds }: &SplitPorts) -> String {
+        let replacement = |(port, names): &(PortId, Vec<String>)| {
+            format!("`{}` into {}", self.system.ports[*port], names.iter().map(|name| format!("`{name}`")).join("/"))
+        };
+        let mut example = never_fired.example.combination.iter().filter_map(|&part| {
+            Some(words::transition(self.system, part, Some(&phases.port_of(self.system, part)?)))
+        });
+        format!(
+            "{}. Give each phase its own port: split {} (as in {}). Then `{}` is proved, by {}. The behavior is the \
+             same if these combinations never fire in larger instances either",
+            self.never_fired(never_fired),
+            ports.iter().map(replacement).join(", "),
+            example.join(", "),
+            self.property.name,
+            kinds.iter().join(" + "),
+        )
+    }
+
+    fn never_fired(&self, found: &NeverFired) -> String {
+        let NeverFired { rule, interaction, all, never, example, others, up_to_size } = found;
+        let others = match others {
+            0 => String::new(),
+            _ => format!("; there are such combinations in {}", plural(*others, "other interaction")),
+        };
+        format!(
+            "{never} of the {all} combinations of transitions for {} never fire with up to {}, such as {}{others}",
+            words::interaction(self.system, *rule, *interaction),
+            words::size(self.system, *up_to_size),
+            words::combination(self.system, example),
+        )
+    }
+}
+
+fn has_pattern(formula: &ErrorFormula) -> bool {
+    match formula {
+        ErrorFormula::Pattern(_) => true,
+        ErrorFormula::Not(inner) => has_pattern(inner),
+        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(has_pattern),
+        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
+            false
+        }
+    }
+}
+
+/// The value of `--invariants` for these kinds, with dead interactions and pairs.
+fn invariants_argument(kinds: &[InvariantKind]) -> String {
+    let all = InvariantKind::all_up_to(2);
+    let has_all = all.iter().all(|kind| kinds.contains(kind));
+    let others = kinds.iter().filter(|kind| !(has_all && all.contains(kind))).map(InvariantKind::to_string);
+    has_all.then(|| "all".to_owned()).into_iter().chain(others).chain(["dead,pairs".to_owned()]).join(",")
+}

@@ -1,0 +1,110 @@
+//! Certificates as files: writing one, and checking one against a model.
+
+use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::live::{Heading, LiveCertificate};
+use paramcheck_interface::{Answer, Certified, CheckedBy, Extent, Failure, Kind, Proof};
+use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_model::live::print;
+use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::printable;
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::Status;
+use paramcheck_verdict::live::strongest;
+use serde_json::error::Category;
+
+use super::{Core, Evidence, Goal, liveness, safety};
+
+/// The text of a proof's certificate.
+pub(super) fn write(answer: &Answer) -> Option<String> {
+    let text = match Evidence::of(answer)? {
+        Evidence::Safety(verdict) => {
+            let Status::Proved(proved) = &verdict.status else { return None };
+            serde_json::to_string_pretty(proved.certificate.as_ref()?)
+        }
+        Evidence::Liveness(verdict) => {
+            let Status::Proved(proved) = &verdict.status else { return None };
+            serde_json::to_string_pretty(&proved.certificate)
+        }
+    };
+    Some(text.ok()? + "\n")
+}
+
+/// A certificate of either kind.
+enum Document {
+    Safety(Box<Certificate>),
+    Liveness(Box<LiveCertificate>),
+}
+
+/// Checks a certificate. The claim is always stated in the model's terms, never in those of the certificate.
+pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+    let document = read(file)?;
+    let (name, formula, kind) = match &document {
+        Document::Safety(certificate) => (&certificate.error, &certificate.formula, Kind::Error),
+        Document::Liveness(certificate) => (&certificate.live, &certificate.property, Kind::Liveness),
+    };
+    // A property that was defined on the command line is defined again from the certificate.
+    let mut core = core.clone();
+    let declared = core.find(name);
+    let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
+    let Some(id) = declared.or_else(|| core.define(&definition, Some(kind)).property) else {
+        let message = format!("the certificate is about `{name}`, which the model does not define");
+        return Err(Failure::input(&BAD_CERTIFICATE, message, "check that this is the right model"));
+    };
+    let (system, (property, goal)) = (&*core.system, core.get(id)?);
+    let (outcome, mut answer) = match (&document, goal) {
+        (Document::Safety(certificate), Goal::Error(error)) => {
+            let scope = safety::scope(&core, Extent::AllSizes);
+            let answer = Answer::new(property.clone(), scope, proof(certificate).into());
+            (check::check(system, error, certificate, budget), answer)
+        }
+        (Document::Liveness(certificate), Goal::Live(live)) => {
+            let granted = core.fairness();
+            let scope = liveness::scope(&core, live, Extent::AllSizes, strongest(&granted));
+            let mut answer = Answer::new(property.clone(), scope, liveness::proof(certificate).into());
+            let assumed = print::fairness(system, &granted);
+            if !live.form.is_possibility() && !assumed.is_empty() {
+                answer.remarks.push(format!("the fairness assumption is `{assumed}`"));
+            }
+            (check::live::check(system, live, &granted, certificate, budget), answer)
+        }
+        _ => return Ok(Certified::Rejected(format!("the model's `{name}` is another kind of property"))),
+    };
+    if declared.is_none() {
+        let (name, formula) = (&property.name, &property.formula);
+        answer.remarks.push(format!("`{name} = {formula}` is defined by the certificate, not by the model"));
+    }
+    match outcome {
+        Ok(()) => Ok(Certified::Accepted(Box::new(answer))),
+        Err(Rejection::Stopped(stop)) if stop != Stop::Work => Err(stop.into()),
+        Err(rejection) => Ok(Certified::Rejected(rejection.to_string())),
+    }
+}
+
+fn read(file: &SourceFile) -> Result<Document, Failure> {
+    // Strings from the file are quoted in messages, so they must not contain control characters.
+    let json = printable::blank_json(&file.text);
+    let (document, page) = match serde_json::from_str(&json) {
+        Ok(Heading { live: Some(_) }) => {
+            (serde_json::from_str(&json).map(Document::Liveness), "docs/certificate-live.md")
+        }
+        _ => (serde_json::from_str(&json).map(Document::Safety), "docs/certificate.md"),
+    };
+    document.map_err(|error| {
+        let help = match error.classify() {
+            Category::Eof => "the file is incomplete".to_owned(),
+            _ => format!("`paramcheck MODEL -p NAME --certificate PATH` writes one; {page} describes the format"),
+        };
+        Failure::input(&BAD_CERTIFICATE, format!("`{}` is not a certificate: {error}", file.name), help)
+    })
+}
+
+fn proof(certificate: &Certificate) -> Proof {
+    let sets = certificate.proofs().flat_map(|proof| &proof.sets);
+    let kinds = InvariantChoice::only(sets.filter_map(|set| set.kind.parse().ok())).kinds();
+    let has_pairs = !certificate.exclusive.is_empty() || certificate.tables().next().is_some();
+    let invariants = safety::kind_names(&kinds, has_pairs);
+    let method = safety::invariants_phrase(&invariants).unwrap_or_else(|| "certificate".to_owned());
+    Proof { method, invariants, checked_by: CheckedBy::Certificate }
+}

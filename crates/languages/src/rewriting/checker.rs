@@ -1,0 +1,116 @@
+//! The engines for all sizes, `direct` and `mona`, behind [`Checker`].
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use paramcheck_interface::{
+    Answer, Bug, Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Unknown,
+};
+use paramcheck_text::diagnostic::codes::backend::MISSING_BACKEND;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::{Decider, EngineChoice, MonaSetup, Tuning, live, reconcile};
+use paramcheck_wsks::mona::{self, MonaFailure, Worker};
+use rustc_hash::FxHashMap;
+
+use super::{Core, Evidence, Goal, liveness, safety};
+
+pub(super) const DIRECT: &str = "direct";
+pub(super) const MONA: &str = "mona";
+
+/// The time that rechecking a counterexample may take after the budget is exhausted.
+const EVIDENCE_TIME: Duration = Duration::from_millis(500);
+
+/// The latest results of `direct` and of `mona` for each error condition. The driver compares verdicts only, but the
+/// engines also contradict each other if one has a proof and the other a potential counterexample.
+#[derive(Default)]
+pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Evidence>>; 2]>>);
+
+impl Results {
+    /// Stores a result, and compares it with that of the other engine.
+    fn add(&self, id: PropertyId, engine: &EngineChoice, evidence: &Arc<Evidence>) -> Result<(), Bug> {
+        let mut results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let pair = results.entry(id).or_default();
+        pair[usize::from(*engine != EngineChoice::Direct)] = Some(evidence.clone());
+        match pair.each_ref().map(Option::as_deref) {
+            [Some(Evidence::Safety(direct)), Some(Evidence::Safety(mona))] => {
+                reconcile(direct, mona).map_err(Bug::new)
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// One engine, with the invariants that it has learned.
+pub(super) struct AllSizesChecker<'a> {
+    core: &'a Core,
+    results: &'a Results,
+    decider: Decider<'a>,
+    tuning: Tuning,
+}
+
+impl<'a> AllSizesChecker<'a> {
+    pub fn new(core: &'a Core, results: &'a Results, engine: &str, options: &Options<'_>) -> Result<Self, Failure> {
+        let engine = match engine {
+            DIRECT => EngineChoice::Direct,
+            MONA => EngineChoice::Mona(mona_setup(options)?),
+            _ => {
+                let message = format!("the engine `{engine}` does not check all sizes");
+                return Err(Failure::unsupported(message, "select an instance, as in `--size 4`"));
+            }
+        };
+        let tuning = Tuning { engine, ..Tuning::new(options)? };
+        Ok(AllSizesChecker { core, results, decider: Decider::new(&core.system), tuning })
+    }
+
+    fn decide_one(&self, id: PropertyId) -> Decided {
+        let (core, tuning, budget) = (self.core, &self.tuning, &self.tuning.budget);
+        let (property, goal) = core.get(id)?;
+        let evidence = Arc::new(match goal {
+            Goal::Error(error) => Evidence::Safety(self.decider.decide(error, tuning).map_err(Bug::new)?.into()),
+            Goal::Live(goal) => {
+                let verdict = live::decide(&core.system, goal, core.settings.fairness, tuning);
+                Evidence::Liveness(verdict.map_err(Bug::new)?.into())
+            }
+            Goal::Ltl(_) => {
+                let text = "LTL properties are checked on instances only; add --size";
+                let scope = Scope::new(Extent::AllSizes, &core.settings);
+                return Ok(Answer::new(property.clone(), scope, Unknown::new(Reason::Unsupported, text).into()));
+            }
+        });
+        let mut answer = match &*evidence {
+            Evidence::Safety(verdict) => {
+                self.results.add(id, &tuning.engine, &evidence)?;
+                verdict.status.record(&property.name, budget);
+                safety::answer(core, property, verdict, budget)?
+            }
+            Evidence::Liveness(verdict) => {
+                verdict.status.record(&property.name, budget);
+                let mut answer = liveness::answer(core, property, verdict, budget)?;
+                if tuning.engine != EngineChoice::Direct {
+                    answer.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
+                }
+                answer
+            }
+        };
+        answer.evidence = Some(evidence);
+        Ok(answer)
+    }
+}
+
+impl Checker for AllSizesChecker<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        self.tuning.budget = Budget { most_evidence: Some(EVIDENCE_TIME), ..budget.clone() };
+        Ok(properties.iter().map(|&id| self.decide_one(id)).collect())
+    }
+}
+
+/// MONA runs in a second process of this program, whose `main` calls `mona_worker`.
+fn mona_setup(options: &Options<'_>) -> Result<MonaSetup, Failure> {
+    let missing = |message: String| Failure::input(&MISSING_BACKEND, message, "use `--engine direct`");
+    if !mona::IS_BUILT {
+        return Err(missing(MonaFailure::NotBuilt.to_string()));
+    }
+    let program =
+        std::env::current_exe().map_err(|error| missing(format!("cannot start a process for MONA: {error}")))?;
+    Ok(MonaSetup { worker: Worker { program }, memory: options.memory })
+}

@@ -1,0 +1,229 @@
+//! The explanation of a result for all sizes, for `--why` and the web page.
+
+mod invariants;
+
+use itertools::Itertools;
+use paramcheck_certificate::data::Certificate;
+use paramcheck_explanation::live::{self, LiveExplanation};
+use paramcheck_explanation::{self as explanation, Explained, NotExplained, ShownSet};
+use paramcheck_interface::{Answer, Explanation, Failure, Picture, Selection};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::net::Marking;
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_picture::TooLarge;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::advice::nearest;
+use paramcheck_verdict::live::{LiveUnknown, LiveVerdict};
+use paramcheck_verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
+
+use super::instance::Instance;
+use super::pictures::{self, Scene};
+use super::{Evidence, words};
+
+/// Kinds of invariants that may give a proof that is easier to follow, the clearest first.
+const CLEAR: [&[InvariantKind]; 3] =
+    [&[InvariantKind::MUTEX], &[InvariantKind::SIPHON], &[InvariantKind::TRAP, InvariantKind::MUTEX]];
+
+/// The maximum number of join operations for each of these proofs.
+const MAX_EFFORT: u64 = 100_000;
+
+/// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
+pub(super) fn explain(
+    system: &System,
+    answer: &Answer,
+    shown: &Selection,
+    with_pictures: bool,
+    budget: &Budget,
+) -> Result<Explanation, Failure> {
+    let is_chosen = *shown != Selection::Typical;
+    let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
+    let explainer = Explainer { system, with_pictures, budget };
+    match Evidence::of(answer) {
+        Some(Evidence::Safety(verdict)) => match &verdict.status {
+            Status::Proved(proved) => explainer.safety_proof(verdict, proved, chosen),
+            Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
+            Status::Violated(_) => Ok(Explanation::default()),
+        },
+        Some(Evidence::Liveness(verdict)) => explainer.liveness(verdict, chosen),
+        None => Ok(Explanation::default()),
+    }
+}
+
+struct Explainer<'a> {
+    system: &'a System,
+    with_pictures: bool,
+    budget: &'a Budget,
+}
+
+impl Explainer<'_> {
+    /// An explanation in the instance of `tree`, without invariants or pictures.
+    fn within(&self, tree: &RewritingTree, remarks: Vec<String>) -> Explanation {
+        let (instance, size) = (Some(print_term(self.system, tree)), Some(tree.size()));
+        Explanation { instance, size, remarks, ..Explanation::default() }
+    }
+
+    fn picture(&self, kind: &str, title: &str, draw: impl FnOnce() -> Result<String, TooLarge>) -> Option<Picture> {
+        let drawn = self.with_pictures.then(draw)?;
+        let missing = drawn.as_ref().err().map(TooLarge::to_string);
+        Some(Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing })
+    }
+
+    /// The instance with the states of an invariant highlighted.
+    fn invariant_picture(&self, instance: &Instance, title: &str, weights: &[Vec<i64>]) -> Option<Picture> {
+        self.picture("proof", title, || {
+            let (tree, net) = (&instance.tree, &instance.net);
+            pictures::invariant(Scene { system: self.system, tree, net, marking: &net.initial() }, weights)
+        })
+    }
+
+    /// The initial state of an instance, for an explanation that has only remarks.
+    fn initial_picture(&self, instance: &Instance) -> Option<Picture> {
+        self.picture("architecture", "The instance", || {
+            let (tree, net) = (&instance.tree, &instance.net);
+            pictures::framed(Scene { system: self.system, tree, net, marking: &net.initial() }, &[])
+        })
+    }
+
+    fn safety_proof(
+        &self,
+        verdict: &Verdict,
+        proved: &Proved,
+        chosen: Option<Instance>,
+    ) -> Result<Explanation, Failure> {
+        let remark = |text: String| Ok(Explanation { remarks: vec![text], ..Explanation::default() });
+        let Some(certificate) = &proved.certificate else {
+            return remark("MONA does not report invariants; `--engine direct` does".to_owned());
+        };
+        // Explaining the proof without regard to the chosen instance gives the same invariants for every size. The
+        // instance is needed only if it uses rules that this explanation does not cover.
+        let mut explained = self.clearest(verdict, proved, certificate, None);
+        if let Some(Instance { tree, .. }) = &chosen {
+            let is_used = |label: &String| tree.nodes.iter().any(|node| self.system.rules[node.rule].label == *label);
+            if explained.as_ref().map_or(true, |found| found.explanation.missing_rules.iter().any(is_used)) {
+                explained = self.clearest(verdict, proved, certificate, Some(tree)).or(explained);
+            }
+        }
+        match explained {
+            Ok(explained) => self.invariants(&explained, chosen),
+            Err(reason) => remark(format!("the proof is in the certificate, but was not explained: {reason}")),
+        }
+    }
+
+    /// Explains the certificate, or another proof that is easier to follow if the user has not chosen the invariants.
+    fn clearest(
+        &self,
+        verdict: &Verdict,
+        proved: &Proved,
+        certificate: &Certificate,
+        tree: Option<&RewritingTree>,
+    ) -> Result<Explained, NotExplained> {
+        let (system, error, budget) = (self.system, &verdict.error, self.budget);
+        let mut best = explanation::explain(system, error, certificate, tree, budget);
+        let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
+        if is_clear || verdict.allowed != InvariantChoice::default() {
+            return best;
+        }
+        for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
+            let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
+            let is_new = |kind: &InvariantKind| {
+                !proved.invariants.contains(kind)
+                    && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
+            };
+            if !kinds.iter().any(is_new) {
+                continue;
+            }
+            let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
+            if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
+                other.explanation.instead = Some(kinds.iter().join(" + "));
+                best = Ok(other);
+            }
+        }
+        best
+    }
+
+    fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
+        let Some(candidate) = &unresolved.candidate else { return Explanation::default() };
+        let (system, tree, net) = (self.system, &candidate.tree, &candidate.net);
+        let remark = format!(
+            "the state {} satisfies `{}`, and no invariant that was found excludes it",
+            words::marking(system, net, &candidate.marking),
+            verdict.error.name,
+        );
+        let nearest = self.with_pictures.then(|| nearest(candidate, self.budget)).flatten();
+        let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
+        let picture = |title, marking: &Marking| {
+            self.picture("architecture", title, || pictures::framed(Scene { system, tree, net, marking }, differing))
+        };
+        let reachable = nearest.as_ref().and_then(|one| picture("The most similar reachable state", &one.marking));
+        let pictures = picture("The potential counterexample", &candidate.marking).into_iter().chain(reachable);
+        Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
+    }
+
+    fn liveness(&self, verdict: &LiveVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+        let Explainer { system, budget, .. } = *self;
+        let proved = match &verdict.status {
+            Status::Proved(proved) => proved,
+            Status::Unknown(LiveUnknown { limit: Some(limit), .. }) => {
+                let remark = "no invariant or ranking that was found excludes the potential counterexample";
+                let draw = || pictures::limit(system, &verdict.live, limit, false);
+                let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
+                return Ok(Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) });
+            }
+            _ => return Ok(Explanation::default()),
+        };
+        let (claim, tree) = ((&verdict.live.form, &proved.fairness), chosen.as_ref().map(|one| &one.tree));
+        let explained = live::explain(system, claim, &proved.certificate, tree, budget)?;
+        let remarks = liveness_argument(&explained);
+        let instance = match (chosen, explained.instance) {
+            (Some(instance), _) => instance,
+            (None, Some(term)) => Instance::select(system, &Selection::Tree(term), budget)?,
+            (None, None) => return Ok(Explanation { remarks, ..Explanation::default() }),
+        };
+        let pictures = Vec::from_iter(self.initial_picture(&instance));
+        Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
+    }
+}
+
+/// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts half, then
+/// the number of lines.
+fn difficulty(explained: &Explained) -> (usize, usize) {
+    let reasons = || invariants::reasons(&explained.explanation);
+    let weight = |set: &ShownSet| {
+        let each = if set.kind == InvariantKind::MUTEX.to_string() { 1 } else { 2 };
+        each * (1 + set.alike.len())
+    };
+    let sets = || reasons().flat_map(|reason| &reason.sets);
+    let others: usize = reasons().map(|reason| 2 * (reason.exclusive.len() + reason.enabled.len())).sum();
+    (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.places.len()).sum())
+}
+
+/// A sentence followed by a list, one item on each line.
+fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let list: String = items.into_iter().flat_map(|item| ["\n- ".to_owned(), item.as_ref().to_owned()]).collect();
+    if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
+}
+
+fn liveness_argument(explained: &LiveExplanation) -> Vec<String> {
+    let LiveExplanation { ending, never, rankings, subtrees, instance, argument, is_whole } = explained;
+    let mut remarks = Vec::from_iter(ending.clone());
+    let lists = [
+        ("these states, or combinations of states, are unreachable in every instance", never),
+        ("some rankings are sums over several components", rankings),
+        ("no infinite fair run violates the property. In such a run, for every size", subtrees),
+    ];
+    remarks.extend(lists.iter().filter(|(_, items)| !items.is_empty()).map(|(head, items)| with_list(head, *items)));
+    let Some(instance) = instance else {
+        remarks.push("the instance is too large to show the argument; select a smaller one".to_owned());
+        return remarks;
+    };
+    let mut sentences = argument.iter().map(|one| format!("\n{}- {}", "  ".repeat(one.depth), one.text));
+    if !argument.is_empty() {
+        remarks.push(format!("for example, in {instance}:{}", sentences.join("")));
+    }
+    if !is_whole {
+        remarks.push("some cases are omitted here; the certificate covers them".to_owned());
+    }
+    remarks
+}

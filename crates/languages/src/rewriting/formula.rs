@@ -1,0 +1,78 @@
+//! The verification condition for all sizes, as a WSkS formula.
+
+use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
+use paramcheck_verdict::parse_invariants;
+use paramcheck_wsks::emit;
+use paramcheck_wsks::encoding::EncodeError;
+use paramcheck_wsks::question::{self, question};
+
+use super::{Core, Goal};
+
+const MONA: Output = Output {
+    name: "mona",
+    help: "the verification condition for all sizes, as input for MONA",
+    extensions: &["mona"],
+    needs: Needs::Nothing,
+};
+
+pub(super) const FORMATS: [Output; 2] = [
+    MONA,
+    Output {
+        name: "formula",
+        help: "the same WSkS formula, in mathematical notation",
+        extensions: &[],
+        needs: Needs::Nothing,
+    },
+];
+
+/// The formula for the selected error condition, by default for `deadlock`.
+pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {
+    let selected = match about.properties {
+        [] => core.properties.first().zip(core.goals.first()),
+        [id] => Some(core.get(*id)?),
+        _ => None,
+    };
+    let Some((property, Goal::Error(error))) = selected else {
+        return Err(Failure::unsupported("a formula is about one error condition", "select one with `--error`"));
+    };
+    let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
+        // The paper's method.
+        None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
+        Some(choice) if choice.dead_interactions || choice.exclusive => {
+            return Err(Failure::invalid("`dead` and `pairs` have no formula", "remove them from --invariants"));
+        }
+        Some(choice) => choice.kinds(),
+    };
+    let no_formula = |reason: String, help| {
+        Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
+    };
+    let check_it = "`paramcheck check` also decides properties that have no formula";
+    let question = question(&core.system, question::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+        let help = match reason {
+            EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
+            EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
+            _ => check_it,
+        };
+        no_formula(reason.to_string(), help)
+    })?;
+    let definition = if property.formula == error.name { String::new() } else { format!(" = {}", property.formula) };
+    let heading = format!(
+        "model:       {}, system {}\n\
+         error:       {}{definition}\n\
+         invariants:  {}\n\
+         logic:       {}\n\
+         Satisfiable if an instance of some size has a state that satisfies the error condition and every\n\
+         invariant of these kinds.\n",
+        core.source.name,
+        core.system.name(),
+        error.name,
+        itertools::join(&kinds, ", "),
+        if question.kappa == 1 { "WS1S (words)" } else { "WS2S (binary trees)" },
+    );
+    if format != MONA.name {
+        return Ok(emit::formula(&question, &heading));
+    }
+    emit::mona(&question, &heading).map_err(|reason| no_formula(reason.to_string(), check_it))
+}

@@ -1,0 +1,173 @@
+//! The result for a liveness property and all sizes, as an [`Answer`].
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_certificate::data::live::{LiveCertificate, RANK};
+use paramcheck_interface::{
+    Answer, Bug, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings, Unknown,
+};
+use paramcheck_invariants::direct::live::Limit;
+use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_model::live::{NamedLive, Strength, print};
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::Status;
+use paramcheck_verdict::live::{LiveReason, LiveUnknown, LiveVerdict, MoreFairness, level, strongest};
+use serde_json::json;
+
+use super::instance::{self, Recorder};
+use super::safety::{certificate_size, invariants_phrase, kind_names};
+use super::{Core, words};
+
+/// The maximum number of steps that are listed for a potential counterexample.
+const MAX_RECURRING: usize = 12;
+
+/// The scope of a result that assumes fairness up to `strength`.
+pub(super) fn scope(core: &Core, live: &NamedLive, extent: Extent, strength: Strength) -> Scope {
+    let fairness = (!live.form.is_possibility()).then(|| level(strength));
+    Scope::new(extent, &Settings { fairness, ..core.settings.clone() })
+}
+
+pub(super) fn answer(
+    core: &Core,
+    property: &Property,
+    verdict: &LiveVerdict,
+    budget: &Budget,
+) -> Result<Answer, Bug> {
+    let (system, live, granted) = (&*core.system, &verdict.live, core.fairness());
+    let new = |extent, fairness, status| {
+        Answer::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
+    };
+    let mut answer = match &verdict.status {
+        Status::Proved(proved) => {
+            let mut answer = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
+            if proved.is_vacuous {
+                answer.remarks.push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
+            }
+            if let Some(&(strength, None)) = verdict.rungs.last() {
+                let under = under(strength);
+                answer.remarks.push(format!("it may also hold {under}: a brief attempt was inconclusive"));
+            }
+            let LiveCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
+            answer.details.push(certificate_size(never_proof.iter().chain(ending), configurations.len(), sets.len()));
+            answer
+        }
+        Status::Violated(violated) => {
+            let (tree, net) = (&violated.tree, &violated.net);
+            let recorder = Recorder { system, settings: &core.settings, tree, net };
+            let trace = recorder.lasso(property, &violated.lasso, budget)?;
+            let mut answer = new(instance::extent(system, tree, net), &granted, trace.into());
+            answer.remarks.push(instance::starvation(live, net, &violated.lasso));
+            answer.remarks.extend(violated.more.map(|more| more_fairness(system, more)));
+            answer
+        }
+        Status::Unknown(unresolved) => {
+            let mut answer = new(Extent::AllSizes, &granted, unknown(system, unresolved).into());
+            let is_spurious = unresolved.reason == LiveReason::Spurious;
+            answer.details.extend(unresolved.limit.iter().map(|found| limit(system, found, is_spurious)));
+            answer.details.push(words::explored(unresolved.explored));
+            answer
+        }
+    };
+    if !matches!(verdict.status, Status::Violated(_)) {
+        answer.details.extend(weaker_levels(system, verdict));
+    }
+    // The scope names the greatest strength, which the model may grant to some transitions only.
+    if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
+        let is_verbose = matches!(verdict.status, Status::Proved(_));
+        answer.details.push(Detail { is_verbose, ..Detail::new("fairness", print::fairness(system, &granted)) });
+    }
+    answer.details.push(words::smallest(system, &verdict.smallest));
+    Ok(answer)
+}
+
+/// The method of a proof, apart from the reasoning that every liveness proof uses.
+pub(super) fn proof(certificate: &LiveCertificate) -> Proof {
+    let safety = || certificate.never_proof.iter().chain(&certificate.ending);
+    let sets = safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
+    let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
+    let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
+    let has_pairs = safety().any(|one| !one.exclusive.is_empty() || one.tables().next().is_some());
+    let invariants = kind_names(&kinds, has_pairs);
+    let ranking = names.contains(RANK).then(|| "ranking".to_owned());
+    let method = ranking.into_iter().chain(invariants_phrase(&invariants)).reduce(|a, b| format!("{a}, {b}"));
+    let method = method.unwrap_or_else(|| "cycle analysis".to_owned());
+    Proof { method, invariants, checked_by: CheckedBy::Certificate }
+}
+
+fn under(strength: Strength) -> String {
+    match level(strength) {
+        Level::None => "without fairness".to_owned(),
+        level => format!("under {} fairness", level.name()),
+    }
+}
+
+/// The fairness levels at which a counterexample was found.
+fn weaker_levels(system: &System, verdict: &LiveVerdict) -> Option<Detail> {
+    let violated = || verdict.rungs.iter().filter_map(|&(strength, size)| Some((strength, size?)));
+    let text = violated().map(|(strength, size)| format!("{} with {}", under(strength), words::size(system, size)));
+    let text = itertools::join(text, ", and ");
+    let value: serde_json::Map<_, _> =
+        violated().map(|(strength, size)| (level(strength).name().to_owned(), size.into())).collect();
+    (!value.is_empty()).then(|| Detail::new("less-fairness", format!("violated {text}")).with_value(value))
+}
+
+fn more_fairness(system: &System, more: MoreFairness) -> String {
+    match more {
+        MoreFairness::MayHelp(strength) => {
+            format!("more fairness may help: this instance has the property with `--fairness {}`", level(strength).name())
+        }
+        MoreFairness::InVain(size) => {
+            format!("fairness does not help: it is violated with {} even with `--fairness strong`", words::size(system, size))
+        }
+    }
+}
+
+fn unknown(system: &System, unresolved: &LiveUnknown) -> Unknown {
+    let Unknown { reason, text } = match &unresolved.reason {
+        LiveReason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
+        LiveReason::TooLarge => Unknown::new(Reason::StateLimit, "not proved"),
+        LiveReason::Effort => Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)"),
+        LiveReason::Stopped(stop) => (*stop).into(),
+        LiveReason::Unsupported(why) => Unknown::new(Reason::Unsupported, format!("not supported: {why}")),
+    };
+    Unknown::new(reason, words::unknown(system, &text, unresolved.explored))
+}
+
+/// The long-run behavior that no invariant or ranking excludes.
+fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
+    let net = unfold(system, &limit.tree);
+    let status = if is_spurious { "spurious: this instance has the property" } else { "not explored completely" };
+    let mut lines = vec![format!("with {} ({status})", instance::components(system, &net))];
+    let starving = limit.waiting.map(|id| &net.components()[id].name);
+    lines.extend(starving.map(|name| format!("{name} starves")));
+    let state = words::marking(system, &net, &limit.marking);
+    lines.push(match limit.recurring.len() {
+        0 => format!("the run ends in {state}"),
+        _ => format!("from {state}, these steps repeat forever, in some order:"),
+    });
+    let steps = limit.recurring.iter().map(|&id| {
+        let moves = net.transitions()[id].moves.iter().map(|one| {
+            let component = &net.components()[one.component];
+            let states = &system.types[component.component_type].states;
+            format!("{} {} -> {}", component.name, states[one.from].name, states[one.to].name)
+        });
+        itertools::join(moves, ", ")
+    });
+    let steps = steps.collect_vec();
+    lines.extend(steps.iter().take(MAX_RECURRING).map(|step| format!("  {step}")));
+    if steps.len() > MAX_RECURRING {
+        lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
+    }
+    Detail::new("potential-counterexample", lines.join("\n")).with_value(json!({
+        "instance": print_term(system, &limit.tree),
+        "size": limit.tree.size(),
+        "marking": words::marking_argument(system, &net, &limit.marking),
+        "spurious": is_spurious,
+        "starving": starving,
+        "recurring": steps,
+    }))
+}

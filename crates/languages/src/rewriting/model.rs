@@ -1,0 +1,183 @@
+//! A rewriting system as a model of all sizes. Whatever concerns particular instances is forwarded to [`instance`].
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family, Grown,
+    Growth, Instances, Kind, Model, Options, Property, Scope, Selection, Simulator, StateSpace, Summary,
+};
+use paramcheck_model::rule::{PredicateId, Rule};
+use paramcheck_model::statistics::Statistics;
+use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::checker::{AllSizesChecker, DIRECT, MONA, Results};
+use super::{Core, advice, certificate, explain, formula, instance, words};
+
+/// The title of a system with more rules does not list component types, because finding them takes quadratic time.
+const MAX_TITLE_RULES: usize = 200;
+
+/// A rewriting system with all its instances.
+pub(super) struct AllSizes {
+    core: Core,
+    results: Results,
+}
+
+impl AllSizes {
+    pub fn new(core: Core) -> Self {
+        AllSizes { core, results: Results::default() }
+    }
+}
+
+impl Model for AllSizes {
+    fn summary(&self) -> Summary {
+        let system = &self.core.system;
+        let title = match unbounded_types(system).as_slice() {
+            [] => system.name().to_owned(),
+            types => format!("{}, any number of {}", system.name(), words::listed(types)),
+        };
+        let details = vec![Detail::verbose("system", Statistics::of(system).to_string())];
+        Summary { title, scope: Scope::new(Extent::AllSizes, &self.core.settings), details }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.core.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        self.core.define(text, kind)
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        vec![DIRECT, MONA]
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        Ok(Box::new(AllSizesChecker::new(&self.core, &self.results, engine, options)?))
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        instance::explore(&self.core, options, budget, each)
+    }
+
+    fn simulate(
+        &self,
+        budget: &Budget,
+        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
+    ) -> Result<(), Failure> {
+        instance::simulate(&self.core, budget, with)
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        if formula::FORMATS.iter().any(|output| output.name == format) {
+            return formula::emit(&self.core, format, about);
+        }
+        instance::emit(&self.core, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        instance::draw(&self.core, picture, about, budget)
+    }
+
+    fn family(&self) -> Option<&dyn Family> {
+        Some(self)
+    }
+}
+
+impl Family for AllSizes {
+    fn select(
+        &self,
+        which: &Selection,
+        marking: Option<&str>,
+        budget: &Budget,
+    ) -> Result<Box<dyn Model>, Failure> {
+        instance::select(&self.core, which, marking, budget)
+    }
+
+    fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        instance::list(&self.core, which, limit, budget)
+    }
+
+    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
+        instance::grow(&self.core, partial, budget)
+    }
+
+    fn certificate(&self, answer: &Answer) -> Option<String> {
+        certificate::write(answer)
+    }
+
+    fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+        certificate::certify(&self.core, certificate, budget)
+    }
+
+    fn advise(&self, answer: &mut Answer, options: &Options<'_>, budget: &Budget) {
+        advice::advise(&self.core, answer, options, budget);
+    }
+
+    fn explain(
+        &self,
+        answer: &Answer,
+        shown: &Selection,
+        with_pictures: bool,
+        budget: &Budget,
+    ) -> Result<Explanation, Failure> {
+        explain::explain(&self.core.system, answer, shown, with_pictures, budget)
+    }
+
+    fn crosscheck(
+        &self,
+        answers: &[Answer],
+        max_size: usize,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Crosscheck {
+        instance::crosscheck(&self.core, answers, max_size, options, budget)
+    }
+}
+
+/// The names of the component types whose number is unbounded: those that a rule creates, itself or through another
+/// call, beside a recursive call.
+fn unbounded_types(system: &System) -> Vec<&str> {
+    if system.rules.len() > MAX_TITLE_RULES {
+        return Vec::new();
+    }
+    let below = system.predicates.indices().map(|predicate| rules_below(system, predicate)).collect_vec();
+    let mut is_unbounded = vec![false; system.types.len()];
+    for rule in &below[system.root.index()] {
+        let calls = rule.predicate_atoms().map(|call| &below[call.predicate.index()]).collect_vec();
+        let is_recursive = |rules: &&Vec<&Rule>| rules.iter().any(|other| other.head == rule.head);
+        let recursive = calls.iter().positions(is_recursive).collect_vec();
+        if recursive.is_empty() {
+            continue;
+        }
+        let beside = calls.iter().enumerate().filter(|(position, _)| recursive != [*position]);
+        let repeated = beside.flat_map(|(_, rules)| rules.iter()).chain([rule]);
+        for atom in repeated.flat_map(|rule| rule.instance_atoms()) {
+            is_unbounded[atom.component.index()] = true;
+        }
+    }
+    let types = system.types.iter().zip(is_unbounded);
+    types.filter(|(_, is_unbounded)| *is_unbounded).map(|(definition, _)| definition.name.as_str()).collect()
+}
+
+/// The rules that may occur in a tree whose root rewrites `start`.
+fn rules_below(system: &System, start: PredicateId) -> Vec<&Rule> {
+    let mut is_seen = vec![false; system.predicates.len()];
+    let (mut rules, mut pending) = (Vec::new(), vec![start]);
+    while let Some(predicate) = pending.pop() {
+        if std::mem::replace(&mut is_seen[predicate.index()], true) {
+            continue;
+        }
+        for rule in system.predicates[predicate].rules.iter().map(|&id| &system.rules[id]) {
+            pending.extend(rule.predicate_atoms().map(|call| call.predicate));
+            rules.push(rule);
+        }
+    }
+    rules
+}

@@ -1,0 +1,234 @@
+//! The result for an error condition and all sizes, as an [`Answer`].
+
+use itertools::Itertools;
+use paramcheck_certificate::data::Certificate;
+use paramcheck_driver::text::{grouped, plural, time};
+use paramcheck_interface::{
+    Answer, Bug, CheckedBy, Detail, Extent, Proof, Property, Reason, Scope, Settings, Unknown,
+};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_invariants::outcome::MonaFailure;
+use paramcheck_invariants::record::{Finding, QueryRecord};
+use paramcheck_invariants::strategy::Subject;
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::{
+    self as verdict, Candidate, Proved, Reach, Remark, Status, Unresolved, UpTo, Vacuous, Verdict,
+};
+use serde_json::json;
+
+use super::instance::{self, Recorder};
+use super::{Core, words};
+
+/// The number of MONA's automata that are listed for a formula.
+const MAX_AUTOMATA: usize = 8;
+
+/// The scope of a result about `extent`. Fairness does not affect reachability.
+pub(super) fn scope(core: &Core, extent: Extent) -> Scope {
+    Scope::new(extent, &Settings { fairness: None, ..core.settings.clone() })
+}
+
+pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict, budget: &Budget) -> Result<Answer, Bug> {
+    let system = &*core.system;
+    let new = |extent, status| Answer::new(property.clone(), scope(core, extent), status);
+    let mut answer = match &verdict.status {
+        Status::Proved(proved) => Answer {
+            remarks: proved.vacuous.iter().flat_map(|vacuous| vacuity(system, vacuous)).collect(),
+            details: proof_details(proved),
+            ..new(Extent::AllSizes, proof(proved).into())
+        },
+        Status::Violated(violated) => {
+            let (tree, net) = (&violated.tree, &violated.net);
+            let recorder = Recorder { system, settings: &core.settings, tree, net };
+            let trace = recorder.error(property, &verdict.error.formula, &violated.trace, budget)?;
+            let mut remarks = violated.remarks.iter().map(|one| remark(system, net, one)).collect_vec();
+            remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
+            Answer { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
+        }
+        Status::Unknown(unresolved) => Answer {
+            details: unknown_details(system, unresolved),
+            ..new(Extent::AllSizes, unknown(system, unresolved).into())
+        },
+    };
+    answer.details.push(words::smallest(system, &verdict.smallest));
+    let queries = verdict.engines.iter().flat_map(|run| &run.queries);
+    answer.details.extend(queries.map(|query| formula(system, &property.name, query)));
+    Ok(answer)
+}
+
+/// `trap invariant`, `trap and mutex invariants`; `None` if there are none.
+pub(super) fn invariants_phrase(invariants: &[String]) -> Option<String> {
+    let names = invariants.iter().map(|name| if name == "pairs" { "clause" } else { name }).collect_vec();
+    let noun = if names.len() == 1 { "invariant" } else { "invariants" };
+    (!names.is_empty()).then(|| format!("{} {noun}", words::listed(&names)))
+}
+
+/// The words of `--invariants` for these kinds.
+pub(super) fn kind_names(kinds: &[InvariantKind], has_pairs: bool) -> Vec<String> {
+    kinds.iter().map(InvariantKind::to_string).chain(has_pairs.then(|| "pairs".to_owned())).collect()
+}
+
+fn proof(proved: &Proved) -> Proof {
+    let invariants = kind_names(&proved.invariants, proved.exclusive > 0);
+    let method = invariants_phrase(&invariants).unwrap_or_else(|| "no state satisfies it".to_owned());
+    match proved.certificate {
+        Some(_) => Proof { method, invariants, checked_by: CheckedBy::Certificate },
+        None => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::Nobody },
+    }
+}
+
+fn proof_details(proved: &Proved) -> Vec<Detail> {
+    let mut details = Vec::from_iter(dropped(proved.dropped));
+    if proved.exclusive > 0 {
+        details.push(Detail::verbose("lemmas", grouped(proved.exclusive)).with_value(proved.exclusive));
+    }
+    details.extend(proved.certificate.iter().map(|certificate| certificate_size([certificate], 0, 0)));
+    details
+}
+
+fn dropped(count: usize) -> Option<Detail> {
+    let text = format!("{} that provably never fire", plural(count, "transition"));
+    (count > 0).then(|| Detail::verbose("dropped", text).with_value(count))
+}
+
+/// The total size of some certificates, plus further `configurations` and `sets`.
+pub(super) fn certificate_size<'a>(
+    certificates: impl IntoIterator<Item = &'a Certificate>,
+    mut configurations: usize,
+    mut sets: usize,
+) -> Detail {
+    let mut parts = 0;
+    for proof in certificates.into_iter().flat_map(Certificate::proofs) {
+        configurations += proof.configurations.len();
+        sets += proof.sets.len();
+        parts += proof.parts.len();
+    }
+    let text = [plural(configurations, "configuration"), plural(sets, "set"), plural(parts, "part")].join(", ");
+    Detail::verbose("certificate", text)
+        .with_value(json!({ "configurations": configurations, "sets": sets, "parts": parts }))
+}
+
+/// The reasons why a proof may be vacuous.
+fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
+    let extent = |up_to| match up_to {
+        UpTo::EverySize => "in any instance".to_owned(),
+        UpTo::Size(size) => format!("in any instance with up to {}", words::size(system, size)),
+    };
+    // One remark for each extent, those that are proved first.
+    let remarks = |items: Vec<(UpTo, String)>, singular: &str, plural: &str| {
+        let groups = items.into_iter().into_group_map().into_iter().sorted().rev();
+        let remarks = groups.map(|(up_to, names)| {
+            let verb = if names.len() == 1 { singular } else { plural };
+            format!("{} {verb} {}", words::listed(&names), extent(up_to))
+        });
+        remarks.collect_vec()
+    };
+    let states = vacuous.states.iter();
+    let states = states.map(|&((owner, state), up_to)| (up_to, format!("`{}`", system.state_name(owner, state))));
+    let mut all = remarks(states.collect(), "is never entered", "are never entered");
+    if vacuous.all_interactions {
+        let up_to = vacuous.interactions.iter().map(|&(_, up_to)| up_to).min();
+        all.extend(up_to.map(|up_to| format!("no interaction ever fires {}", extent(up_to))));
+    } else {
+        let idle = vacuous.interactions.iter();
+        let idle = idle.map(|&((rule, id), up_to)| (up_to, words::interaction(system, rule, id)));
+        all.extend(remarks(idle.collect(), "never fires", "never fire"));
+    }
+    all.into_iter().map(|remark| format!("possibly vacuous: {remark}")).collect()
+}
+
+/// The reason why the instance of a counterexample looks unintended.
+fn remark(system: &System, net: &Net, remark: &Remark) -> String {
+    match remark {
+        Remark::NoTransition => "this instance has no transitions; the rules may allow it by mistake".to_owned(),
+        Remark::Idle(idle) => {
+            let names = idle.iter().filter_map(|&position| Some(&net.components().as_slice().get(position)?.name));
+            let names = words::listed(&names.collect_vec());
+            format!("no transition involves {names}; the rules may allow this instance by mistake")
+        }
+        Remark::NotFinal(states) => {
+            let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state)));
+            let (names, them) = (words::listed(&names.collect_vec()), if states.len() == 1 { "it" } else { "them" });
+            format!("no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock")
+        }
+    }
+}
+
+fn unknown(system: &System, unresolved: &Unresolved) -> Unknown {
+    let Unknown { reason, text } = match &unresolved.reason {
+        verdict::Reason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
+        verdict::Reason::CandidateTooLarge => Unknown::new(Reason::StateLimit, "not proved"),
+        verdict::Reason::Stopped(stop) => (*stop).into(),
+        verdict::Reason::MonaFailed { what: MonaFailure::Time, .. } => Stop::Time.into(),
+        verdict::Reason::MonaFailed { what: MonaFailure::Memory, .. } => Stop::Memory.into(),
+        verdict::Reason::MonaFailed { what: MonaFailure::Interrupted, .. } => Stop::Interrupted.into(),
+        verdict::Reason::MonaFailed { what, .. } => {
+            Unknown::new(Reason::EngineFailed, format!("MONA failed: {what}"))
+        }
+        verdict::Reason::NoFormula(why) => Unknown::new(Reason::Unsupported, format!("no formula for MONA: {why}")),
+        verdict::Reason::Unsupported(what) => Unknown::new(Reason::Unsupported, format!("not supported: {what}")),
+    };
+    Unknown::new(reason, words::unknown(system, &text, unresolved.explored))
+}
+
+fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
+    let mut details = Vec::new();
+    if let verdict::Reason::MonaFailed { at: Some(subformula), .. } = &unresolved.reason {
+        details.push(Detail::new("subformula", subformula));
+    }
+    for (position, found) in unresolved.candidate.iter().chain(&unresolved.others).enumerate() {
+        details.push(Detail { is_verbose: position > 0, ..potential_counterexample(system, found) });
+    }
+    let tried = kind_names(&unresolved.tried, unresolved.exclusive);
+    if !tried.is_empty() {
+        details.push(Detail::new("tried", tried.join(", ")).with_value(tried));
+    }
+    details.extend(dropped(unresolved.dropped.len()));
+    details.push(words::explored(unresolved.explored));
+    details
+}
+
+fn potential_counterexample(system: &System, Candidate { tree, net, marking, reach }: &Candidate) -> Detail {
+    let is_spurious = *reach == Reach::Unreached;
+    let status = if is_spurious { "spurious: it is unreachable" } else { "not explored completely" };
+    let (components, state) = (instance::components(system, net), words::marking(system, net, marking));
+    Detail::new("potential-counterexample", format!("with {components} ({status})\n{state}")).with_value(json!({
+        "instance": print_term(system, tree),
+        "size": tree.size(),
+        "marking": words::marking_argument(system, net, marking),
+        "spurious": is_spurious,
+    }))
+}
+
+/// A formula that MONA has decided, with the automata that took longest.
+fn formula(system: &System, error: &str, query: &QueryRecord) -> Detail {
+    let subject = match &query.subject {
+        Subject::Error => error.to_owned(),
+        Subject::Enabled(firing) => format!("{} is enabled", words::combination(system, firing)),
+    };
+    let kinds = kind_names(&query.kinds, false);
+    let result = match query.finding {
+        Finding::Unsatisfiable => "unsatisfiable",
+        Finding::Satisfiable => "satisfiable",
+        Finding::Failed(_) => "failed",
+    };
+    let invariants = invariants_phrase(&kinds).unwrap_or_else(|| "no invariant".to_owned());
+    let size = plural(query.subformulas, "subformula");
+    let mut lines = vec![format!("{subject}, with {invariants}: {result} ({size}, {})", time(query.time))];
+    let slowest = query.automata.iter().sorted_by_key(|automaton| std::cmp::Reverse(automaton.time));
+    lines.extend(slowest.take(MAX_AUTOMATA).map(|automaton| {
+        let subformula = automaton.subformula.as_deref().unwrap_or("conjuncts so far");
+        let (states, nodes) = (automaton.states, automaton.nodes);
+        format!("{states:>6} states {nodes:>7} nodes {:>7}  {subformula}", time(automaton.time))
+    }));
+    Detail::verbose("formula", lines.join("\n")).with_value(json!({
+        "subject": subject,
+        "invariants": kinds,
+        "dropped": query.dropped,
+        "subformulas": query.subformulas,
+        "automata": query.automata.len(),
+        "result": result,
+    }))
+}

@@ -1,0 +1,109 @@
+//! Phrases for the states, interactions and instances of a rewriting system.
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::Detail;
+use paramcheck_invariants::firing::InteractionFiring;
+use paramcheck_model::collective::print::print_interaction;
+use paramcheck_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_model::rule::{InteractionId, RuleId};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::net::{ComponentId, Marking, Net};
+use paramcheck_nets::instance::term::print_term;
+use paramcheck_verdict::Explored;
+use serde_json::json;
+
+/// The maximum number of items that [`listed`] names.
+const MAX_LISTED: usize = 4;
+
+/// `a, b and c`, or `a, b, c, d and 3 more`.
+pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
+    let joined = |items: &[_]| items.iter().map(AsRef::as_ref).join(", ");
+    match items {
+        [] | [_] => joined(items),
+        _ if items.len() > MAX_LISTED + 1 => {
+            format!("{} and {} more", joined(&items[..MAX_LISTED]), items.len() - MAX_LISTED)
+        }
+        [first @ .., last] => format!("{} and {}", joined(first), last.as_ref()),
+    }
+}
+
+/// `5 Node` if the system has one component type, otherwise `5 components`.
+pub(super) fn size(system: &System, size: usize) -> String {
+    match system.types.as_slice() {
+        [only] => format!("{size} {}", only.name),
+        _ => plural(size, "component"),
+    }
+}
+
+/// The name of the state that a component has in `marking`.
+pub(super) fn state<'a>(system: &'a System, net: &Net, marking: &Marking, id: ComponentId) -> &'a str {
+    &system.types[net.components()[id].component_type].states[marking[id]].name
+}
+
+/// States of one type, each in backticks.
+pub(super) fn states(system: &System, component: TypeId, states: &[StateId]) -> String {
+    listed(&states.iter().map(|&state| format!("`{}`", system.types[component].states[state].name)).collect_vec())
+}
+
+/// A state of an instance, as in `Phil#1..#3 wait, Fork#1 busy`.
+pub(super) fn marking(system: &System, net: &Net, marking: &Marking) -> String {
+    let by_type = net.components().enumerate().sorted_by_key(|(_, component)| component.component_type);
+    let runs = by_type.chunk_by(|(id, component)| (component.component_type, marking[*id]));
+    let runs = runs.into_iter().filter_map(|(_, mut run)| {
+        let (id, first) = run.next()?;
+        let last = run.last().and_then(|(_, last)| last.name.rsplit_once('#'));
+        let range = last.map_or(String::new(), |(_, number)| format!("..#{number}"));
+        Some(format!("{}{range} {}", first.name, state(system, net, marking, id)))
+    });
+    itertools::join(runs, ", ")
+}
+
+/// A state of an instance as the value of `--marking`: the components that have left their initial states.
+pub(super) fn marking_argument(system: &System, net: &Net, marking: &Marking) -> String {
+    let moved = net.components().enumerate().filter(|(id, component)| component.initial != marking[*id]);
+    moved.map(|(id, component)| format!("{}={}", component.name, state(system, net, marking, id))).join(", ")
+}
+
+/// `` `out(x) in(y)` in rule Ring.1 ``
+pub(super) fn interaction(system: &System, rule: RuleId, interaction: InteractionId) -> String {
+    let rule = &system.rules[rule];
+    format!("`{}` in rule {}", print_interaction(system, rule, &rule.interactions[interaction]), rule.label)
+}
+
+/// `` `Leaf work -up-> done` ``; `port` replaces the name of the transition's own port.
+pub(super) fn transition(system: &System, (component, id): (TypeId, TransitionId), port: Option<&str>) -> String {
+    let definition = &system.types[component];
+    let transition = &definition.transitions[id];
+    let port = port.or(transition.port.map(|port| system.ports[port].as_str()));
+    let arrow = port.map_or("->".to_owned(), |port| format!("-{port}->"));
+    let [from, to] = [transition.from, transition.to].map(|state| &definition.states[state].name);
+    format!("`{} {from} {arrow} {to}`", definition.name)
+}
+
+/// The transition of each participant of an interaction.
+pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String {
+    firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
+}
+
+/// The text of an unknown result for all sizes: the reason, and the sizes that have no counterexample.
+pub(super) fn unknown(system: &System, reason: &str, explored: Explored) -> String {
+    match explored.instances {
+        0 => reason.to_owned(),
+        _ => format!("{reason}; no counterexample with up to {}", size(system, explored.up_to_size)),
+    }
+}
+
+/// The extent of bounded exploration.
+pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> Detail {
+    Detail::verbose("explored", format!("{}, {}", plural(instances, "instance"), plural(states, "state")))
+        .with_value(json!({ "max_size": up_to_size, "instances": instances, "states": states }))
+}
+
+/// The smallest instance of a system.
+pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
+    let term = print_term(system, tree);
+    Detail::verbose("smallest-instance", format!("{}, {term}", size(system, tree.size())))
+        .with_value(json!({ "instance": term, "size": tree.size() }))
+}
