@@ -19,6 +19,10 @@ pub use words::{decimal, grouped, plural, progress, time};
 /// The indentation of the lines below a verdict.
 const INDENT: usize = 6;
 
+/// The number of invariants, and of lines for each invariant or remark, that an explanation shows by default.
+const MAX_INVARIANTS: usize = 8;
+const MAX_LINES: usize = 24;
+
 /// The amount and the look of the output.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Style {
@@ -155,20 +159,32 @@ pub fn state_space(space: &StateSpace, style: &Style) -> String {
     format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style.verbose) })
 }
 
-/// The explanation of a result.
-pub fn explanation(explanation: &Explanation) -> String {
+/// The explanation of a result. Unless it `is_full`, long lists are cut.
+pub fn explanation(explanation: &Explanation, is_full: bool) -> String {
+    let limit = |most| if is_full { usize::MAX } else { most };
+    let omitted = |count, noun| format!("{} omitted; --full shows all", plural(count, noun));
+    let paragraph = |label: &str, text: &str| {
+        let mut lines = text.lines();
+        let shown = lines.by_ref().take(limit(MAX_LINES)).join("\n");
+        match lines.count() {
+            0 => labeled(label, &shown),
+            count => labeled(label, &format!("{shown}\n({})", omitted(count, "line"))),
+        }
+    };
     let mut text = String::new();
-    for (number, invariant) in (1..).zip(&explanation.invariants) {
-        let mut lines = vec![invariant.summary.clone()];
-        lines.extend(invariant.alike.iter().map(|alike| format!("likewise: {alike}")));
-        lines.push(format!("because: {}", invariant.because));
-        lines.extend(
-            invariant.members.iter().map(|member| format!("for example: {}", member.places.join(", "))),
-        );
-        text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"));
+    if let (Some(instance), false) = (&explanation.instance, explanation.invariants.is_empty()) {
+        text += &labeled("instance", &format!("{instance}; [c s] is 1 if the component c is in the state s"));
     }
-    text.extend(explanation.instance.iter().map(|instance| labeled("instance", instance)));
-    text + &explanation.remarks.iter().map(|remark| labeled("why", remark)).join("")
+    for (number, invariant) in (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants) {
+        let mut lines = vec![invariant.summary.clone(), format!("because {}", invariant.because)];
+        lines.extend(invariant.members.iter().map(|member| format!("here: {}", member.formula)));
+        lines.extend(invariant.alike.iter().map(|alike| format!("likewise, {alike}")));
+        text += &paragraph(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"));
+    }
+    if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
+        text += &labeled("note", &omitted(count, "invariant"));
+    }
+    text + &explanation.remarks.iter().map(|remark| paragraph("why", remark)).join("")
 }
 
 /// The details that are shown at this verbosity.

@@ -213,6 +213,8 @@ pub struct Invariant {
 pub struct InvariantMember {
     /// The local states that it counts, as in `Node#1 busy`.
     pub places: Vec<String>,
+    /// The statement, as in `[Node#1 busy] + [Node#2 busy] = 1`. A bracket is 1 if the component is in that state.
+    pub formula: String,
     /// The instance with these states highlighted.
     pub picture: Option<Picture>,
 }

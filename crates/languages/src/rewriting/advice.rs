@@ -202,7 +202,7 @@ impl Advisor<'_> {
             return plain(text);
         }
         for memory in memories {
-            text = format!("{text}\n{}", print_component(system, memory.component).trim_end());
+            text.extend(print_component(system, memory.component).lines().flat_map(|line| ["\n  ", line]));
         }
         let formula = print_formula(system, &error.formula);
         if error.formula.has_structure() {

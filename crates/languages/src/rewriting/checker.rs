@@ -6,7 +6,7 @@ use std::time::Duration;
 use paramcheck_interface::{
     Answer, Bug, Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Unknown,
 };
-use paramcheck_text::diagnostic::codes::backend::MISSING_BACKEND;
+use paramcheck_text::diagnostic::codes::process::calls::MISSING_BACKEND;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{Decider, EngineChoice, MonaSetup, Tuning, live, reconcile};
 use paramcheck_wsks::mona::{self, MonaFailure, Worker};
@@ -71,8 +71,8 @@ impl<'a> AllSizesChecker<'a> {
                 let verdict = live::decide(&core.system, goal, core.settings.fairness, tuning);
                 Evidence::Liveness(verdict.map_err(Bug::new)?.into())
             }
-            Goal::Ltl(_) => {
-                let text = "LTL properties are checked on instances only; add --size";
+            Goal::Ltl(_) | Goal::Marking(_) => {
+                let text = "this property is checked on instances only; add --size";
                 let scope = Scope::new(Extent::AllSizes, &core.settings);
                 return Ok(Answer::new(property.clone(), scope, Unknown::new(Reason::Unsupported, text).into()));
             }
@@ -81,11 +81,11 @@ impl<'a> AllSizesChecker<'a> {
             Evidence::Safety(verdict) => {
                 self.results.add(id, &tuning.engine, &evidence)?;
                 verdict.status.record(&property.name, budget);
-                safety::answer(core, property, verdict, budget)?
+                safety::answer(core, property, verdict)?
             }
             Evidence::Liveness(verdict) => {
                 verdict.status.record(&property.name, budget);
-                let mut answer = liveness::answer(core, property, verdict, budget)?;
+                let mut answer = liveness::answer(core, property, verdict)?;
                 if tuning.engine != EngineChoice::Direct {
                     answer.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
                 }

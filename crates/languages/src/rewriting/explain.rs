@@ -218,7 +218,7 @@ fn liveness_argument(explained: &LiveExplanation) -> Vec<String> {
         remarks.push("the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let mut sentences = argument.iter().map(|one| format!("\n{}- {}", "  ".repeat(one.depth), one.text));
+    let mut sentences = argument.iter().map(|one| format!("\n{}{}", "- ".repeat(one.depth + 1), one.text));
     if !argument.is_empty() {
         remarks.push(format!("for example, in {instance}:{}", sentences.join("")));
     }

@@ -13,7 +13,6 @@ use paramcheck_model::live::{NamedLive, Strength, print};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::live::{LiveReason, LiveUnknown, LiveVerdict, MoreFairness, level, strongest};
 use serde_json::json;
@@ -35,7 +34,6 @@ pub(super) fn answer(
     core: &Core,
     property: &Property,
     verdict: &LiveVerdict,
-    budget: &Budget,
 ) -> Result<Answer, Bug> {
     let (system, live, granted) = (&*core.system, &verdict.live, core.fairness());
     let new = |extent, fairness, status| {
@@ -58,7 +56,7 @@ pub(super) fn answer(
         Status::Violated(violated) => {
             let (tree, net) = (&violated.tree, &violated.net);
             let recorder = Recorder { system, settings: &core.settings, tree, net };
-            let trace = recorder.lasso(property, &violated.lasso, budget)?;
+            let trace = recorder.lasso(property, &violated.lasso)?;
             let mut answer = new(instance::extent(system, tree, net), &granted, trace.into());
             answer.remarks.push(instance::starvation(live, net, &violated.lasso));
             answer.remarks.extend(violated.more.map(|more| more_fairness(system, more)));

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_interface::{
     About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family, Grown,
-    Growth, Instances, Kind, Model, Options, Property, Scope, Selection, Simulator, StateSpace, Summary,
+    Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, Simulator, StateSpace, Summary,
 };
 use paramcheck_model::rule::{PredicateId, Rule};
 use paramcheck_model::statistics::Statistics;
@@ -13,6 +13,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::checker::{AllSizesChecker, DIRECT, MONA, Results};
+use super::pictures::{self, PICTURES};
 use super::{Core, advice, certificate, explain, formula, instance, words};
 
 /// The title of a system with more rules does not list component types, because finding them takes quadratic time.
@@ -27,6 +28,11 @@ pub(super) struct AllSizes {
 impl AllSizes {
     pub fn new(core: Core) -> Self {
         AllSizes { core, results: Results::default() }
+    }
+
+    /// The instance for operations that need one, if the user has selected none.
+    fn typical(&self, budget: &Budget) -> Result<Box<dyn Model>, Failure> {
+        self.select(&Selection::Typical, None, budget)
     }
 }
 
@@ -63,7 +69,7 @@ impl Model for AllSizes {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        instance::explore(&self.core, options, budget, each)
+        self.typical(budget)?.explore(options, budget, each)
     }
 
     fn simulate(
@@ -71,18 +77,21 @@ impl Model for AllSizes {
         budget: &Budget,
         with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
     ) -> Result<(), Failure> {
-        instance::simulate(&self.core, budget, with)
+        self.typical(budget)?.simulate(budget, with)
     }
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
         if formula::FORMATS.iter().any(|output| output.name == format) {
             return formula::emit(&self.core, format, about);
         }
-        instance::emit(&self.core, format, about, budget)
+        self.typical(budget)?.emit(format, about, budget)
     }
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-        instance::draw(&self.core, picture, about, budget)
+        if PICTURES.iter().any(|output| output.name == picture && output.needs == Needs::Instance) {
+            return self.typical(budget)?.draw(picture, about, budget);
+        }
+        pictures::draw(picture, &self.core.system, None, None, about, budget)
     }
 
     fn family(&self) -> Option<&dyn Family> {
@@ -102,6 +111,10 @@ impl Family for AllSizes {
 
     fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
         instance::list(&self.core, which, limit, budget)
+    }
+
+    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
+        instance::sizes(&self.core.system, max_size, budget)
     }
 
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {

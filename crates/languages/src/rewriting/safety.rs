@@ -13,7 +13,7 @@ use paramcheck_invariants::strategy::Subject;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::Stop;
 use paramcheck_verdict::{
     self as verdict, Candidate, Proved, Reach, Remark, Status, Unresolved, UpTo, Vacuous, Verdict,
 };
@@ -30,7 +30,7 @@ pub(super) fn scope(core: &Core, extent: Extent) -> Scope {
     Scope::new(extent, &Settings { fairness: None, ..core.settings.clone() })
 }
 
-pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict, budget: &Budget) -> Result<Answer, Bug> {
+pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict) -> Result<Answer, Bug> {
     let system = &*core.system;
     let new = |extent, status| Answer::new(property.clone(), scope(core, extent), status);
     let mut answer = match &verdict.status {
@@ -42,7 +42,7 @@ pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict, budget
         Status::Violated(violated) => {
             let (tree, net) = (&violated.tree, &violated.net);
             let recorder = Recorder { system, settings: &core.settings, tree, net };
-            let trace = recorder.error(property, &verdict.error.formula, &violated.trace, budget)?;
+            let trace = recorder.error(property, &verdict.error.formula, &violated.trace)?;
             let mut remarks = violated.remarks.iter().map(|one| remark(system, net, one)).collect_vec();
             remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
             Answer { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
