@@ -3,9 +3,8 @@
 mod invariants;
 
 use itertools::Itertools;
-use paramcheck_certificate::data::Certificate;
 use paramcheck_explanation::live::{self, LiveExplanation};
-use paramcheck_explanation::{self as explanation, Explained, NotExplained, ShownSet};
+use paramcheck_explanation::{self as explanation, Explained, ShownSet};
 use paramcheck_interface::{Answer, Explanation, Failure, Picture, Selection};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
@@ -42,7 +41,7 @@ pub(super) fn explain(
     let explainer = Explainer { system, with_pictures, budget };
     match Evidence::of(answer) {
         Some(Evidence::Safety(verdict)) => match &verdict.status {
-            Status::Proved(proved) => explainer.safety_proof(verdict, proved, chosen),
+            Status::Proved(_) => explainer.safety_proof(verdict, chosen),
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
             Status::Violated(_) => Ok(Explanation::default()),
         },
@@ -86,61 +85,14 @@ impl Explainer<'_> {
         })
     }
 
-    fn safety_proof(
-        &self,
-        verdict: &Verdict,
-        proved: &Proved,
-        chosen: Option<Instance>,
-    ) -> Result<Explanation, Failure> {
-        let remark = |text: String| Ok(Explanation { remarks: vec![text], ..Explanation::default() });
-        let Some(certificate) = &proved.certificate else {
-            return remark("MONA does not report invariants; `--engine direct` does".to_owned());
-        };
-        // Explaining the proof without regard to the chosen instance gives the same invariants for every size. The
-        // instance is needed only if it uses rules that this explanation does not cover.
-        let mut explained = self.clearest(verdict, proved, certificate, None);
-        if let Some(Instance { tree, .. }) = &chosen {
-            let is_used = |label: &String| tree.nodes.iter().any(|node| self.system.rules[node.rule].label == *label);
-            if explained.as_ref().map_or(true, |found| found.explanation.missing_rules.iter().any(is_used)) {
-                explained = self.clearest(verdict, proved, certificate, Some(tree)).or(explained);
-            }
-        }
-        match explained {
+    fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+        match explained_for(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget) {
             Ok(explained) => self.invariants(&explained, chosen),
-            Err(reason) => remark(format!("the proof is in the certificate, but was not explained: {reason}")),
-        }
-    }
-
-    /// Explains the certificate, or another proof that is easier to follow if the user has not chosen the invariants.
-    fn clearest(
-        &self,
-        verdict: &Verdict,
-        proved: &Proved,
-        certificate: &Certificate,
-        tree: Option<&RewritingTree>,
-    ) -> Result<Explained, NotExplained> {
-        let (system, error, budget) = (self.system, &verdict.error, self.budget);
-        let mut best = explanation::explain(system, error, certificate, tree, budget);
-        let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
-        if is_clear || verdict.allowed != InvariantChoice::default() {
-            return best;
-        }
-        for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
-            let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
-            let is_new = |kind: &InvariantKind| {
-                !proved.invariants.contains(kind)
-                    && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
-            };
-            if !kinds.iter().any(is_new) {
-                continue;
-            }
-            let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
-            if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
-                other.explanation.instead = Some(kinds.iter().join(" + "));
-                best = Ok(other);
+            Err(reason) => {
+                let remarks = vec![format!("the proof was not explained: {reason}")];
+                Ok(Explanation { remarks, ..Explanation::default() })
             }
         }
-        best
     }
 
     fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
@@ -185,6 +137,58 @@ impl Explainer<'_> {
         Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
     }
 }
+
+/// Like [`explained`], but with the same invariants for every size: `tree` matters only if it uses rules that the
+/// explanation would not cover otherwise.
+fn explained_for(
+    system: &System,
+    verdict: &Verdict,
+    tree: Option<&RewritingTree>,
+    budget: &Budget,
+) -> Result<Explained, String> {
+    let general = explained(system, verdict, None, budget);
+    let Some(tree) = tree else { return general };
+    let is_used = |label: &String| tree.nodes.iter().any(|node| system.rules[node.rule].label == *label);
+    if general.as_ref().is_ok_and(|found| !found.explanation.missing_rules.iter().any(is_used)) {
+        return general;
+    }
+    explained(system, verdict, Some(tree), budget).or(general)
+}
+
+/// The invariants of a safety proof, in the instance of `tree` or else in a small one.
+pub(super) fn explained(
+    system: &System,
+    verdict: &Verdict,
+    tree: Option<&RewritingTree>,
+    budget: &Budget,
+) -> Result<Explained, String> {
+    let Status::Proved(proved @ Proved { certificate: Some(certificate), .. }) = &verdict.status else {
+        return Err("only `--engine direct` reports invariants".to_owned());
+    };
+    let error = &verdict.error;
+    let mut best = explanation::explain(system, error, certificate, tree, budget).map_err(|reason| reason.to_string());
+    // Unless the user has chosen the invariants, another proof may be easier to follow.
+        let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
+        if is_clear || verdict.allowed != InvariantChoice::default() {
+            return best;
+        }
+        for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
+            let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
+            let is_new = |kind: &InvariantKind| {
+                !proved.invariants.contains(kind)
+                    && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
+            };
+            if !kinds.iter().any(is_new) {
+                continue;
+            }
+            let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
+            if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
+                other.explanation.instead = Some(kinds.iter().join(" + "));
+                best = Ok(other);
+            }
+        }
+        best
+    }
 
 /// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts half, then
 /// the number of lines.

@@ -28,7 +28,7 @@ use paramcheck_picture::{key, violation};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-pub(super) use evidence::{invariant, limit, potential, witnesses};
+pub(super) use evidence::{framed, invariant, limit, witnesses};
 
 const ARCHITECTURE: Output = Output {
     name: "architecture",

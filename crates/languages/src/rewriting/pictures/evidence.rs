@@ -26,6 +26,7 @@ use paramcheck_verdict::Status;
 
 use super::{Chip, Scene, View, architecture};
 use crate::rewriting::Evidence;
+use crate::rewriting::explain::explained;
 
 /// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
 /// evaluate.
@@ -89,11 +90,9 @@ fn draw_generously(scene: Scene<'_>, view: View) -> Result<String, TooLarge> {
         .or_else(|_| architecture::draw(scene, &view))
 }
 
-/// Draws a state with the witnesses of an error.
-pub(in crate::rewriting) fn potential(scene: Scene<'_>, error: &NamedError) -> Result<String, TooLarge> {
-    let mut view = View::default();
-    highlight_error(scene, error, &mut view);
-    draw_generously(scene, view)
+/// Draws a state with heavy frames around some components.
+pub(in crate::rewriting) fn framed(scene: Scene<'_>, components: &[ComponentId]) -> Result<String, TooLarge> {
+    draw_generously(scene, View { marked: components.iter().copied().collect(), ..View::default() })
 }
 
 /// Draws an invariant, given as the weight of each state of each component.
@@ -181,7 +180,7 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let Explained { explanation, mut tree, mut net, .. } = explained(system, verdict, tree, budget)?;
+    let Explained { explanation, mut tree, mut net, .. } = explained(system, verdict, tree, budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = &explanation.reason.sets;
     let member = |number: usize, nth: usize| {
         let family = families.get(number - 1)?;
@@ -264,18 +263,4 @@ fn draw_members(
         _ => vec!["each color of frames is one invariant; bold states are initial".to_owned()],
     };
     Ok(architecture::draw(scene, &view)?)
-}
-
-fn explained(
-    system: &System,
-    verdict: &paramcheck_verdict::Verdict,
-    tree: Option<&RewritingTree>,
-    budget: &Budget,
-) -> Result<Explained, Failure> {
-    let Status::Proved(paramcheck_verdict::Proved { certificate: Some(certificate), .. }) = &verdict.status
-    else {
-        return Err(undrawable("the proof has no certificate", "use `--engine direct`"));
-    };
-    paramcheck_explanation::explain(system, &verdict.error, certificate, tree, budget)
-        .map_err(|reason| undrawable(reason.to_string(), "try another instance"))
 }
