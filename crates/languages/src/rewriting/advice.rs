@@ -16,7 +16,9 @@ use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::try_unfold;
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::advice::{self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion};
+use paramcheck_verdict::advice::{
+    self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion,
+};
 use paramcheck_verdict::live::LiveUnknown;
 use paramcheck_verdict::{Candidate, Reach, Reason, Status, Tuning, Unresolved};
 
@@ -45,7 +47,9 @@ pub(super) fn advise(core: &Core, answer: &mut Answer, options: &Options<'_>, bu
                 let nearest = found.nearest.as_ref();
                 details.extend(nearest.map(|nearest| nearest_state(&core.system, candidate, nearest)));
                 let suggestions = found.suggestions.iter();
-                all.extend(suggestions.map(|one| advisor.suggestion(one, &verdict.error, candidate, nearest)));
+                all.extend(
+                    suggestions.map(|one| advisor.suggestion(one, &verdict.error, candidate, nearest)),
+                );
                 all.push(advisor.inspect(candidate));
             }
         }
@@ -76,11 +80,13 @@ fn after_limit(stop: Stop) -> Option<Advice> {
 /// The differences between a potential counterexample and the most similar reachable state.
 fn nearest_state(system: &System, Candidate { net, marking, .. }: &Candidate, nearest: &Nearest) -> Detail {
     let differences = nearest.differing.iter().map(|&id| {
-        let [reached, potential] = [&nearest.marking, marking].map(|state| words::state(system, net, state, id));
+        let [reached, potential] =
+            [&nearest.marking, marking].map(|state| words::state(system, net, state, id));
         format!("{} in `{reached}` instead of `{potential}`", net.components()[id].name)
     });
     let which = if nearest.is_of_all { "" } else { " that was found" };
-    let text = format!("the most similar reachable state{which} has {}", words::listed(&differences.collect_vec()));
+    let text =
+        format!("the most similar reachable state{which} has {}", words::listed(&differences.collect_vec()));
     Detail::new("nearest", text).with_value(words::marking_argument(system, net, &nearest.marking))
 }
 
@@ -98,7 +104,10 @@ impl Advisor<'_> {
         let option = if *kind == Kind::Error { "--error" } else { "-p" };
         let property = if is_declared { name.clone() } else { format!("{name} = {formula}") };
         let start = [command, option, &property];
-        Advice { text: text.into(), command: start.iter().chain(options).map(|&word| word.to_owned()).collect() }
+        Advice {
+            text: text.into(),
+            command: start.iter().chain(options).map(|&word| word.to_owned()).collect(),
+        }
     }
 
     fn default_invariants(&self) -> Advice {
@@ -116,7 +125,8 @@ impl Advisor<'_> {
         }
         let next_size = nearest_sizes(self.system, unresolved.explored.up_to_size, MAX_GAP, self.budget);
         let larger = next_size.ok().and_then(|(_, above)| above).map(|size| self.larger_instances(size, &[]));
-        let draw = || self.run("draw the potential counterexample", "draw", &["--what", "limit", "-o", "limit.svg"]);
+        let draw =
+            || self.run("draw the potential counterexample", "draw", &["--what", "limit", "-o", "limit.svg"]);
         larger.into_iter().chain(unresolved.limit.is_some().then(draw)).collect()
     }
 
@@ -125,22 +135,30 @@ impl Advisor<'_> {
             Reason::MonaFailed { .. } | Reason::NoFormula(_) => {
                 Some(self.run("try the direct engine", "check", &["--engine", "direct"]))
             }
-            Reason::Unsupported(_) => {
-                Some(plain("try `--engine mona`, or express the property by counts, local patterns or `deadlock`"))
-            }
+            Reason::Unsupported(_) => Some(plain(
+                "try `--engine mona`, or express the property by counts, local patterns or `deadlock`",
+            )),
             Reason::Spurious | Reason::CandidateTooLarge | Reason::Stopped(_) => None,
         }
     }
 
     /// The command that shows a potential counterexample, or decides whether it is reachable.
     fn inspect(&self, Candidate { tree, net, marking, reach }: &Candidate) -> Advice {
-        let (tree, marking) = (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
+        let (tree, marking) =
+            (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
         let state = ["--tree", &tree, "--marking", &marking];
         if *reach == Reach::Unreached {
-            return self.run("draw the potential counterexample", "draw", &[&state[..], &["-o", "state.svg"]].concat());
+            return self.run(
+                "draw the potential counterexample",
+                "draw",
+                &[&state[..], &["-o", "state.svg"]].concat(),
+            );
         }
         let command = ["check"].iter().chain(&state).chain(&["-p", "marking"]).map(|&word| word.to_owned());
-        Advice { command: command.collect(), ..plain("check whether the potential counterexample is reachable") }
+        Advice {
+            command: command.collect(),
+            ..plain("check whether the potential counterexample is reachable")
+        }
     }
 
     fn suggestion(
@@ -167,7 +185,11 @@ impl Advisor<'_> {
             }
             Suggestion::Stubborn => {
                 let text = "explore that instance with partial-order reduction, which preserves deadlocks";
-                self.run(text, "check", &["--tree", &print_term(self.system, &candidate.tree), "--reduction", "all"])
+                self.run(
+                    text,
+                    "check",
+                    &["--tree", &print_term(self.system, &candidate.tree), "--reduction", "all"],
+                )
             }
             Suggestion::Sizes(size) => match self.is_symmetric(error, *size) {
                 Some(false) => self.larger_instances(*size, &[]),
@@ -216,7 +238,10 @@ impl Advisor<'_> {
         while self.system.error_named(&name).is_some() || self.system.live_named(&name).is_some() {
             name += "_history";
         }
-        Advice { text, command: vec!["check".to_owned(), "--error".to_owned(), format!("{name} = {formula}")] }
+        Advice {
+            text,
+            command: vec!["check".to_owned(), "--error".to_owned(), format!("{name} = {formula}")],
+        }
     }
 
     fn memory(&self, memory: &Memory) -> String {
@@ -237,21 +262,36 @@ impl Advisor<'_> {
     }
 
     fn incoming(&self, component: TypeId, state: StateId) -> String {
-        let incoming = self.system.types[component].transitions.enumerate().filter(|(_, one)| one.to == state);
+        let incoming =
+            self.system.types[component].transitions.enumerate().filter(|(_, one)| one.to == state);
         incoming.map(|(id, _)| words::transition(self.system, (component, id), None)).join(", ")
     }
 
     /// The advice if no invariant excludes the potential counterexample, and no single history state helps.
-    fn order(&self, memorable: &[(TypeId, Vec<StateId>)], candidate: &Candidate, nearest: Option<&Nearest>) -> String {
+    fn order(
+        &self,
+        memorable: &[(TypeId, Vec<StateId>)],
+        candidate: &Candidate,
+        nearest: Option<&Nearest>,
+    ) -> String {
         let differing = nearest.map_or(&[][..], |nearest| &nearest.differing);
-        let differs = |component| differing.iter().any(|&id| candidate.net.components()[id].component_type == component);
+        let differs = |component| {
+            differing.iter().any(|&id| candidate.net.components()[id].component_type == component)
+        };
         let types = memorable.iter().sorted_by_key(|(component, _)| !differs(*component)).take(MAX_TYPES);
         let mut types = types.map(|(component, states)| {
-            format!("{} has been in {}", self.system.types[*component].name, words::states(self.system, *component, states))
+            format!(
+                "{} has been in {}",
+                self.system.types[*component].name,
+                words::states(self.system, *component, states)
+            )
         });
         let remedy = match memorable {
             [] => "add an observer that takes part in these events and records them".to_owned(),
-            _ => format!("add several history states, for example to record whether {}", types.join("; or whether ")),
+            _ => format!(
+                "add several history states, for example to record whether {}",
+                types.join("; or whether ")
+            ),
         };
         format!(
             "no invariant of any kind excludes the potential counterexample, and no history state that was tried \
@@ -273,7 +313,11 @@ impl Advisor<'_> {
 
     fn split_ports(&self, SplitPorts { never_fired, ports, phases, kinds }: &SplitPorts) -> String {
         let replacement = |(port, names): &(PortId, Vec<String>)| {
-            format!("`{}` into {}", self.system.ports[*port], names.iter().map(|name| format!("`{name}`")).join("/"))
+            format!(
+                "`{}` into {}",
+                self.system.ports[*port],
+                names.iter().map(|name| format!("`{name}`")).join("/")
+            )
         };
         let mut example = never_fired.example.combination.iter().filter_map(|&part| {
             Some(words::transition(self.system, part, Some(&phases.port_of(self.system, part)?)))
@@ -309,9 +353,10 @@ fn has_pattern(formula: &ErrorFormula) -> bool {
         ErrorFormula::Pattern(_) => true,
         ErrorFormula::Not(inner) => has_pattern(inner),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(has_pattern),
-        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Components(_) | ErrorFormula::Structure(_) => {
-            false
-        }
+        ErrorFormula::Deadlock
+        | ErrorFormula::Count(_)
+        | ErrorFormula::Components(_)
+        | ErrorFormula::Structure(_) => false,
     }
 }
 

@@ -94,7 +94,9 @@ fn read(file: &SourceFile) -> Result<Document, Failure> {
     document.map_err(|error| {
         let help = match error.classify() {
             Category::Eof => "the file is incomplete".to_owned(),
-            _ => format!("`paramcheck MODEL -p NAME --certificate PATH` writes one; {page} describes the format"),
+            _ => format!(
+                "`paramcheck MODEL -p NAME --certificate PATH` writes one; {page} describes the format"
+            ),
         };
         Failure::input(&BAD_CERTIFICATE, format!("`{}` is not a certificate: {error}", file.name), help)
     })

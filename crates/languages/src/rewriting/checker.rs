@@ -49,7 +49,12 @@ pub(super) struct AllSizesChecker<'a> {
 }
 
 impl<'a> AllSizesChecker<'a> {
-    pub fn new(core: &'a Core, results: &'a Results, engine: &str, options: &Options<'_>) -> Result<Self, Failure> {
+    pub fn new(
+        core: &'a Core,
+        results: &'a Results,
+        engine: &str,
+        options: &Options<'_>,
+    ) -> Result<Self, Failure> {
         let engine = match engine {
             DIRECT => EngineChoice::Direct,
             MONA => EngineChoice::Mona(mona_setup(options)?),
@@ -66,7 +71,9 @@ impl<'a> AllSizesChecker<'a> {
         let (core, tuning, budget) = (self.core, &self.tuning, &self.tuning.budget);
         let (property, goal) = core.get(id)?;
         let evidence = Arc::new(match goal {
-            Goal::Error(error) => Evidence::Safety(self.decider.decide(error, tuning).map_err(Bug::new)?.into()),
+            Goal::Error(error) => {
+                Evidence::Safety(self.decider.decide(error, tuning).map_err(Bug::new)?.into())
+            }
             Goal::Live(goal) => {
                 let verdict = live::decide(&core.system, goal, core.settings.fairness, tuning);
                 Evidence::Liveness(verdict.map_err(Bug::new)?.into())
@@ -74,7 +81,11 @@ impl<'a> AllSizesChecker<'a> {
             Goal::Ltl(_) | Goal::Marking(_) => {
                 let text = "this property is checked on instances only; add --size";
                 let scope = Scope::new(Extent::AllSizes, &core.settings);
-                return Ok(Answer::new(property.clone(), scope, Unknown::new(Reason::Unsupported, text).into()));
+                return Ok(Answer::new(
+                    property.clone(),
+                    scope,
+                    Unknown::new(Reason::Unsupported, text).into(),
+                ));
             }
         });
         let mut answer = match &*evidence {
@@ -87,7 +98,9 @@ impl<'a> AllSizesChecker<'a> {
                 verdict.status.record(&property.name, budget);
                 let mut answer = liveness::answer(core, property, verdict)?;
                 if tuning.engine != EngineChoice::Direct {
-                    answer.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
+                    answer
+                        .remarks
+                        .push("MONA does not check liveness; the direct engine was used".to_owned());
                 }
                 answer
             }
@@ -110,7 +123,7 @@ fn mona_setup(options: &Options<'_>) -> Result<MonaSetup, Failure> {
     if !mona::IS_BUILT {
         return Err(missing(MonaFailure::NotBuilt.to_string()));
     }
-    let program =
-        std::env::current_exe().map_err(|error| missing(format!("cannot start a process for MONA: {error}")))?;
+    let program = std::env::current_exe()
+        .map_err(|error| missing(format!("cannot start a process for MONA: {error}")))?;
     Ok(MonaSetup { worker: Worker { program }, memory: options.memory })
 }

@@ -63,7 +63,12 @@ impl Explainer<'_> {
         Explanation { instance, size, remarks, ..Explanation::default() }
     }
 
-    fn picture(&self, kind: &str, title: &str, draw: impl FnOnce() -> Result<String, TooLarge>) -> Option<Picture> {
+    fn picture(
+        &self,
+        kind: &str,
+        title: &str,
+        draw: impl FnOnce() -> Result<String, TooLarge>,
+    ) -> Option<Picture> {
         let drawn = self.with_pictures.then(draw)?;
         let missing = drawn.as_ref().err().map(TooLarge::to_string);
         Some(Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing })
@@ -86,7 +91,8 @@ impl Explainer<'_> {
     }
 
     fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
-        match explained_for(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget) {
+        match explained_for(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget)
+        {
             Ok(explained) => self.invariants(&explained, chosen),
             Err(reason) => {
                 let remarks = vec![format!("the proof was not explained: {reason}")];
@@ -106,10 +112,14 @@ impl Explainer<'_> {
         let nearest = self.with_pictures.then(|| nearest(candidate, self.budget)).flatten();
         let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
         let picture = |title, marking: &Marking| {
-            self.picture("architecture", title, || pictures::framed(Scene { system, tree, net, marking }, differing))
+            self.picture("architecture", title, || {
+                pictures::framed(Scene { system, tree, net, marking }, differing)
+            })
         };
-        let reachable = nearest.as_ref().and_then(|one| picture("The most similar reachable state", &one.marking));
-        let pictures = picture("The potential counterexample", &candidate.marking).into_iter().chain(reachable);
+        let reachable =
+            nearest.as_ref().and_then(|one| picture("The most similar reachable state", &one.marking));
+        let pictures =
+            picture("The potential counterexample", &candidate.marking).into_iter().chain(reachable);
         Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
     }
 
@@ -166,29 +176,30 @@ pub(super) fn explained(
         return Err("only `--engine direct` reports invariants".to_owned());
     };
     let error = &verdict.error;
-    let mut best = explanation::explain(system, error, certificate, tree, budget).map_err(|reason| reason.to_string());
+    let mut best =
+        explanation::explain(system, error, certificate, tree, budget).map_err(|reason| reason.to_string());
     // Unless the user has chosen the invariants, another proof may be easier to follow.
-        let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
-        if is_clear || verdict.allowed != InvariantChoice::default() {
-            return best;
-        }
-        for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
-            let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
-            let is_new = |kind: &InvariantKind| {
-                !proved.invariants.contains(kind)
-                    && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
-            };
-            if !kinds.iter().any(is_new) {
-                continue;
-            }
-            let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
-            if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
-                other.explanation.instead = Some(kinds.iter().join(" + "));
-                best = Ok(other);
-            }
-        }
-        best
+    let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
+    if is_clear || verdict.allowed != InvariantChoice::default() {
+        return best;
     }
+    for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
+        let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
+        let is_new = |kind: &InvariantKind| {
+            !proved.invariants.contains(kind)
+                && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
+        };
+        if !kinds.iter().any(is_new) {
+            continue;
+        }
+        let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
+        if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
+            other.explanation.instead = Some(kinds.iter().join(" + "));
+            best = Ok(other);
+        }
+    }
+    best
+}
 
 /// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts half, then
 /// the number of lines.
@@ -205,7 +216,8 @@ fn difficulty(explained: &Explained) -> (usize, usize) {
 
 /// A sentence followed by a list, one item on each line.
 fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    let list: String = items.into_iter().flat_map(|item| ["\n- ".to_owned(), item.as_ref().to_owned()]).collect();
+    let list: String =
+        items.into_iter().flat_map(|item| ["\n- ".to_owned(), item.as_ref().to_owned()]).collect();
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
@@ -217,7 +229,9 @@ fn liveness_argument(explained: &LiveExplanation) -> Vec<String> {
         ("some rankings are sums over several components", rankings),
         ("no infinite fair run violates the property. In such a run, for every size", subtrees),
     ];
-    remarks.extend(lists.iter().filter(|(_, items)| !items.is_empty()).map(|(head, items)| with_list(head, *items)));
+    remarks.extend(
+        lists.iter().filter(|(_, items)| !items.is_empty()).map(|(head, items)| with_list(head, *items)),
+    );
     let Some(instance) = instance else {
         remarks.push("the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;

@@ -12,7 +12,7 @@ use super::{Core, Goal};
 
 const MONA: Output = Output {
     name: "mona",
-    help: "the verification condition for all sizes, as input for MONA",
+    help: "The verification condition for all sizes, as input for MONA",
     extensions: &["mona"],
     needs: Needs::Nothing,
 };
@@ -21,7 +21,7 @@ pub(super) const FORMATS: [Output; 2] = [
     MONA,
     Output {
         name: "formula",
-        help: "the same WSkS formula, in mathematical notation",
+        help: "The same WSkS formula, in mathematical notation",
         extensions: &[],
         needs: Needs::Nothing,
     },
@@ -35,13 +35,19 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         _ => None,
     };
     let Some((property, Goal::Error(error))) = selected else {
-        return Err(Failure::unsupported("a formula is about one error condition", "select one with `--error`"));
+        return Err(Failure::unsupported(
+            "a formula is about one error condition",
+            "select one with `--error`",
+        ));
     };
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
         // The paper's method.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
         Some(choice) if choice.dead_interactions || choice.exclusive => {
-            return Err(Failure::invalid("`dead` and `pairs` have no formula", "remove them from --invariants"));
+            return Err(Failure::invalid(
+                "`dead` and `pairs` have no formula",
+                "remove them from --invariants",
+            ));
         }
         Some(choice) => choice.kinds(),
     };
@@ -49,15 +55,19 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
     };
     let check_it = "`paramcheck check` also decides properties that have no formula";
-    let question = question(&core.system, question::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
-        let help = match reason {
-            EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
-            EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
-            _ => check_it,
-        };
-        no_formula(reason.to_string(), help)
-    })?;
-    let definition = if property.formula == error.name { String::new() } else { format!(" = {}", property.formula) };
+    let question =
+        question(&core.system, question::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+            let help = match reason {
+                EncodeError::Weights(_) => {
+                    "remove `linear` and `modulo`; only the direct engine supports them"
+                }
+                EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
+                _ => check_it,
+            };
+            no_formula(reason.to_string(), help)
+        })?;
+    let definition =
+        if property.formula == error.name { String::new() } else { format!(" = {}", property.formula) };
     let heading = format!(
         "model:       {}, system {}\n\
          error:       {}{definition}\n\

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_certificate::data::live::{LiveCertificate, RANK};
 use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings, Unknown,
+    Answer, Bug, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
+    Unknown,
 };
 use paramcheck_invariants::direct::live::Limit;
 use paramcheck_invariants::strategy::InvariantChoice;
@@ -30,11 +31,7 @@ pub(super) fn scope(core: &Core, live: &NamedLive, extent: Extent, strength: Str
     Scope::new(extent, &Settings { fairness, ..core.settings.clone() })
 }
 
-pub(super) fn answer(
-    core: &Core,
-    property: &Property,
-    verdict: &LiveVerdict,
-) -> Result<Answer, Bug> {
+pub(super) fn answer(core: &Core, property: &Property, verdict: &LiveVerdict) -> Result<Answer, Bug> {
     let (system, live, granted) = (&*core.system, &verdict.live, core.fairness());
     let new = |extent, fairness, status| {
         Answer::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
@@ -43,14 +40,20 @@ pub(super) fn answer(
         Status::Proved(proved) => {
             let mut answer = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
             if proved.is_vacuous {
-                answer.remarks.push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
+                answer
+                    .remarks
+                    .push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
             }
             if let Some(&(strength, None)) = verdict.rungs.last() {
                 let under = under(strength);
                 answer.remarks.push(format!("it may also hold {under}: a brief attempt was inconclusive"));
             }
             let LiveCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
-            answer.details.push(certificate_size(never_proof.iter().chain(ending), configurations.len(), sets.len()));
+            answer.details.push(certificate_size(
+                never_proof.iter().chain(ending),
+                configurations.len(),
+                sets.len(),
+            ));
             answer
         }
         Status::Violated(violated) => {
@@ -76,7 +79,9 @@ pub(super) fn answer(
     // The scope names the greatest strength, which the model may grant to some transitions only.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
-        answer.details.push(Detail { is_verbose, ..Detail::new("fairness", print::fairness(system, &granted)) });
+        answer
+            .details
+            .push(Detail { is_verbose, ..Detail::new("fairness", print::fairness(system, &granted)) });
     }
     answer.details.push(words::smallest(system, &verdict.smallest));
     Ok(answer)
@@ -85,7 +90,8 @@ pub(super) fn answer(
 /// The method of a proof, apart from the reasoning that every liveness proof uses.
 pub(super) fn proof(certificate: &LiveCertificate) -> Proof {
     let safety = || certificate.never_proof.iter().chain(&certificate.ending);
-    let sets = safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
+    let sets =
+        safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
     let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
     let has_pairs = safety().any(|one| !one.exclusive.is_empty() || one.tables().next().is_some());
@@ -106,7 +112,8 @@ fn under(strength: Strength) -> String {
 /// The fairness levels at which a counterexample was found.
 fn weaker_levels(system: &System, verdict: &LiveVerdict) -> Option<Detail> {
     let violated = || verdict.rungs.iter().filter_map(|&(strength, size)| Some((strength, size?)));
-    let text = violated().map(|(strength, size)| format!("{} with {}", under(strength), words::size(system, size)));
+    let text =
+        violated().map(|(strength, size)| format!("{} with {}", under(strength), words::size(system, size)));
     let text = itertools::join(text, ", and ");
     let value: serde_json::Map<_, _> =
         violated().map(|(strength, size)| (level(strength).name().to_owned(), size.into())).collect();
@@ -116,10 +123,16 @@ fn weaker_levels(system: &System, verdict: &LiveVerdict) -> Option<Detail> {
 fn more_fairness(system: &System, more: MoreFairness) -> String {
     match more {
         MoreFairness::MayHelp(strength) => {
-            format!("more fairness may help: this instance has the property with `--fairness {}`", level(strength).name())
+            format!(
+                "more fairness may help: this instance has the property with `--fairness {}`",
+                level(strength).name()
+            )
         }
         MoreFairness::InVain(size) => {
-            format!("fairness does not help: it is violated with {} even with `--fairness strong`", words::size(system, size))
+            format!(
+                "fairness does not help: it is violated with {} even with `--fairness strong`",
+                words::size(system, size)
+            )
         }
     }
 }
@@ -128,7 +141,9 @@ fn unknown(system: &System, unresolved: &LiveUnknown) -> Unknown {
     let Unknown { reason, text } = match &unresolved.reason {
         LiveReason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
         LiveReason::TooLarge => Unknown::new(Reason::StateLimit, "not proved"),
-        LiveReason::Effort => Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)"),
+        LiveReason::Effort => {
+            Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
+        }
         LiveReason::Stopped(stop) => (*stop).into(),
         LiveReason::Unsupported(why) => Unknown::new(Reason::Unsupported, format!("not supported: {why}")),
     };
@@ -138,7 +153,8 @@ fn unknown(system: &System, unresolved: &LiveUnknown) -> Unknown {
 /// The long-run behavior that no invariant or ranking excludes.
 fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     let net = unfold(system, &limit.tree);
-    let status = if is_spurious { "spurious: this instance has the property" } else { "not explored completely" };
+    let status =
+        if is_spurious { "spurious: this instance has the property" } else { "not explored completely" };
     let mut lines = vec![format!("with {} ({status})", instance::components(system, &net))];
     let starving = limit.waiting.map(|id| &net.components()[id].name);
     lines.extend(starving.map(|name| format!("{name} starves")));

@@ -2,8 +2,9 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family, Grown,
-    Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, Simulator, StateSpace, Summary,
+    About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family,
+    Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, Simulator, StateSpace,
+    Summary,
 };
 use paramcheck_model::rule::{PredicateId, Rule};
 use paramcheck_model::statistics::Statistics;

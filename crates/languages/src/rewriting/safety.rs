@@ -105,7 +105,8 @@ pub(super) fn certificate_size<'a>(
         sets += proof.sets.len();
         parts += proof.parts.len();
     }
-    let text = [plural(configurations, "configuration"), plural(sets, "set"), plural(parts, "part")].join(", ");
+    let text =
+        [plural(configurations, "configuration"), plural(sets, "set"), plural(parts, "part")].join(", ");
     Detail::verbose("certificate", text)
         .with_value(json!({ "configurations": configurations, "sets": sets, "parts": parts }))
 }
@@ -126,7 +127,8 @@ fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
         remarks.collect_vec()
     };
     let states = vacuous.states.iter();
-    let states = states.map(|&((owner, state), up_to)| (up_to, format!("`{}`", system.state_name(owner, state))));
+    let states =
+        states.map(|&((owner, state), up_to)| (up_to, format!("`{}`", system.state_name(owner, state))));
     let mut all = remarks(states.collect(), "is never entered", "are never entered");
     if vacuous.all_interactions {
         let up_to = vacuous.interactions.iter().map(|&(_, up_to)| up_to).min();
@@ -142,16 +144,22 @@ fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
 /// The reason why the instance of a counterexample looks unintended.
 fn remark(system: &System, net: &Net, remark: &Remark) -> String {
     match remark {
-        Remark::NoTransition => "this instance has no transitions; the rules may allow it by mistake".to_owned(),
+        Remark::NoTransition => {
+            "this instance has no transitions; the rules may allow it by mistake".to_owned()
+        }
         Remark::Idle(idle) => {
-            let names = idle.iter().filter_map(|&position| Some(&net.components().as_slice().get(position)?.name));
+            let names =
+                idle.iter().filter_map(|&position| Some(&net.components().as_slice().get(position)?.name));
             let names = words::listed(&names.collect_vec());
             format!("no transition involves {names}; the rules may allow this instance by mistake")
         }
         Remark::NotFinal(states) => {
             let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state)));
-            let (names, them) = (words::listed(&names.collect_vec()), if states.len() == 1 { "it" } else { "them" });
-            format!("no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock")
+            let (names, them) =
+                (words::listed(&names.collect_vec()), if states.len() == 1 { "it" } else { "them" });
+            format!(
+                "no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock"
+            )
         }
     }
 }
@@ -167,8 +175,12 @@ fn unknown(system: &System, unresolved: &Unresolved) -> Unknown {
         verdict::Reason::MonaFailed { what, .. } => {
             Unknown::new(Reason::EngineFailed, format!("MONA failed: {what}"))
         }
-        verdict::Reason::NoFormula(why) => Unknown::new(Reason::Unsupported, format!("no formula for MONA: {why}")),
-        verdict::Reason::Unsupported(what) => Unknown::new(Reason::Unsupported, format!("not supported: {what}")),
+        verdict::Reason::NoFormula(why) => {
+            Unknown::new(Reason::Unsupported, format!("no formula for MONA: {why}"))
+        }
+        verdict::Reason::Unsupported(what) => {
+            Unknown::new(Reason::Unsupported, format!("not supported: {what}"))
+        }
     };
     Unknown::new(reason, words::unknown(system, &text, unresolved.explored))
 }
@@ -194,12 +206,14 @@ fn potential_counterexample(system: &System, Candidate { tree, net, marking, rea
     let is_spurious = *reach == Reach::Unreached;
     let status = if is_spurious { "spurious: it is unreachable" } else { "not explored completely" };
     let (components, state) = (instance::components(system, net), words::marking(system, net, marking));
-    Detail::new("potential-counterexample", format!("with {components} ({status})\n{state}")).with_value(json!({
-        "instance": print_term(system, tree),
-        "size": tree.size(),
-        "marking": words::marking_argument(system, net, marking),
-        "spurious": is_spurious,
-    }))
+    Detail::new("potential-counterexample", format!("with {components} ({status})\n{state}")).with_value(
+        json!({
+            "instance": print_term(system, tree),
+            "size": tree.size(),
+            "marking": words::marking_argument(system, net, marking),
+            "spurious": is_spurious,
+        }),
+    )
 }
 
 /// A formula that MONA has decided, with the automata that took longest.

@@ -44,7 +44,12 @@ pub(super) fn state<'a>(system: &'a System, net: &Net, marking: &Marking, id: Co
 
 /// States of one type, each in backticks.
 pub(super) fn states(system: &System, component: TypeId, states: &[StateId]) -> String {
-    listed(&states.iter().map(|&state| format!("`{}`", system.types[component].states[state].name)).collect_vec())
+    listed(
+        &states
+            .iter()
+            .map(|&state| format!("`{}`", system.types[component].states[state].name))
+            .collect_vec(),
+    )
 }
 
 /// A state of an instance, as in `Phil#1..#3 wait, Fork#1 busy`.
@@ -73,7 +78,11 @@ pub(super) fn interaction(system: &System, rule: RuleId, interaction: Interactio
 }
 
 /// `` `Leaf work -up-> done` ``; `port` replaces the name of the transition's own port.
-pub(super) fn transition(system: &System, (component, id): (TypeId, TransitionId), port: Option<&str>) -> String {
+pub(super) fn transition(
+    system: &System,
+    (component, id): (TypeId, TransitionId),
+    port: Option<&str>,
+) -> String {
     let definition = &system.types[component];
     let transition = &definition.transitions[id];
     let port = port.or(transition.port.map(|port| system.ports[port].as_str()));

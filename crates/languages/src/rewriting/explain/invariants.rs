@@ -45,12 +45,17 @@ fn families(explanation: &explanation::Explanation) -> Vec<&ShownSet> {
 
 /// The number of a family, from 1.
 fn number(all: &[&ShownSet], set: &ShownSet) -> Option<usize> {
-    let is_same = |one: &&ShownSet| one.kind == set.kind && one.pattern == set.pattern && one.alike == set.alike;
+    let is_same =
+        |one: &&ShownSet| one.kind == set.kind && one.pattern == set.pattern && one.alike == set.alike;
     all.iter().position(is_same).map(|position| position + 1)
 }
 
 impl Explainer<'_> {
-    pub(super) fn invariants(&self, explained: &Explained, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+    pub(super) fn invariants(
+        &self,
+        explained: &Explained,
+        chosen: Option<Instance>,
+    ) -> Result<Explanation, Failure> {
         let families = families(&explained.explanation);
         let instance = chosen.unwrap_or_else(|| self.representative(explained, &families));
         let mut result = self.within(&instance.tree, argument(&explained.explanation, &families));
@@ -58,17 +63,26 @@ impl Explainer<'_> {
             self.budget.check()?;
             let members = members(self.system, explained, set, &instance);
             match (&members, &set.elsewhere) {
-                (None, _) => result.remarks.push(format!("invariant {number} has too many members to list here")),
+                (None, _) => {
+                    result.remarks.push(format!("invariant {number} has too many members to list here"))
+                }
                 (Some(members), Some(other)) if members.is_empty() => {
-                    result.remarks.push(format!("invariant {number} is for other instances, such as {}", other.instance));
+                    result.remarks.push(format!(
+                        "invariant {number} is for other instances, such as {}",
+                        other.instance
+                    ));
                 }
                 _ => {}
             }
             // In descending order, the invariants about the first components come first.
             let members = members.iter().flatten().rev().zip(1..=MAX_MEMBERS).map(|(weights, nth)| {
                 let title = format!("Invariant {number}.{nth} ({})", set.kind);
-                let picture = (number <= MAX_DRAWN).then(|| self.invariant_picture(&instance, &title, weights));
-                InvariantMember { picture: picture.flatten(), ..member(self.system, &instance.net, set, weights) }
+                let picture =
+                    (number <= MAX_DRAWN).then(|| self.invariant_picture(&instance, &title, weights));
+                InvariantMember {
+                    picture: picture.flatten(),
+                    ..member(self.system, &instance.net, set, weights)
+                }
             });
             let head = if set.nodes.is_empty() { &set.says } else { &set.summary };
             let alike = set.alike_summaries.iter().filter(|other| **other != set.summary).unique();
@@ -95,7 +109,9 @@ impl Explainer<'_> {
         };
         let terms = families().filter_map(|set| Some(&set.elsewhere.as_ref()?.instance));
         let terms = terms.chain(&explained.explanation.smallest_with_all).unique();
-        let others = terms.filter_map(|term| Instance::select(self.system, &Selection::Tree(term.clone()), self.budget).ok());
+        let others = terms.filter_map(|term| {
+            Instance::select(self.system, &Selection::Tree(term.clone()), self.budget).ok()
+        });
         let own = Instance { tree: explained.tree.clone(), net: explained.net.clone(), marking: None };
         let best = others.min_by_key(|other| (missing(other), other.tree.size()));
         best.filter(|best| missing(best) < missing(&own)).unwrap_or(own)
@@ -122,35 +138,54 @@ fn argument(explanation: &explanation::Explanation, families: &[&ShownSet]) -> V
         remarks.push(with_list(head, cases.iter().map(|case| case.trim_start_matches("- "))));
     }
     if reason.open > 0 {
-        remarks.push(format!("only the certificate excludes {} of the examined instances", plural(reason.open, "error state")));
+        remarks.push(format!(
+            "only the certificate excludes {} of the examined instances",
+            plural(reason.open, "error state")
+        ));
     }
     if !missing_rules.is_empty() {
-        let example = explanation.smallest_with_all.as_ref().map_or(String::new(), |term| format!(", such as {term},"));
-        remarks.push(format!("instances that use {}{example} may need further invariants", missing_rules.join(" or ")));
+        let example =
+            explanation.smallest_with_all.as_ref().map_or(String::new(), |term| format!(", such as {term},"));
+        remarks.push(format!(
+            "instances that use {}{example} may need further invariants",
+            missing_rules.join(" or ")
+        ));
     }
     if !families.is_empty() && explanation.no_error_up_to.is_none() {
-        remarks.push("these invariants were selected on small instances; the certificate covers all sizes".to_owned());
+        remarks.push(
+            "these invariants were selected on small instances; the certificate covers all sizes".to_owned(),
+        );
     }
-    remarks.extend(explanation.instead.iter().map(|kinds| {
-        format!("this proof, by {kinds}, is easier to follow than the one in the certificate")
-    }));
+    remarks.extend(
+        explanation.instead.iter().map(|kinds| {
+            format!("this proof, by {kinds}, is easier to follow than the one in the certificate")
+        }),
+    );
     remarks
 }
 
 /// The non-empty members of a family in `instance`; `None` if there are too many.
-fn members(system: &System, explained: &Explained, set: &ShownSet, instance: &Instance) -> Option<BTreeSet<Weights>> {
+fn members(
+    system: &System,
+    explained: &Explained,
+    set: &ShownSet,
+    instance: &Instance,
+) -> Option<BTreeSet<Weights>> {
     let (Instance { tree, net, .. }, kind) = (instance, set.kind.parse::<InvariantKind>().ok()?);
     let mut all = BTreeSet::new();
     for pattern in [&set.pattern].into_iter().chain(&set.alike) {
-        all.extend(match explained.derivations.iter().find(|one| one.kind() == kind && one.pattern == *pattern) {
-            Some(derivation) => derivation.sets_in(tree, net),
-            // The explanation has split a derivation. Unlike a derivation, a pattern lists its members without a bound.
-            None if matches(system, pattern, tree) <= MAX_MATCHES => pattern.sets_in(system, tree, net),
-            None => return None,
-        });
+        all.extend(
+            match explained.derivations.iter().find(|one| one.kind() == kind && one.pattern == *pattern) {
+                Some(derivation) => derivation.sets_in(tree, net),
+                // The explanation has split a derivation. Unlike a derivation, a pattern lists its members without a bound.
+                None if matches(system, pattern, tree) <= MAX_MATCHES => pattern.sets_in(system, tree, net),
+                None => return None,
+            },
+        );
     }
     all.retain(|weights: &Weights| {
-        kind.admits_initial(initial_weight(net, weights)) && weights.iter().flatten().any(|&weight| weight != 0)
+        kind.admits_initial(initial_weight(net, weights))
+            && weights.iter().flatten().any(|&weight| weight != 0)
     });
     Some(all)
 }
@@ -181,11 +216,13 @@ fn matches(system: &System, pattern: &Pattern, tree: &RewritingTree) -> u64 {
 fn member(system: &System, net: &Net, set: &ShownSet, weights: &Weights) -> InvariantMember {
     let (mut places, mut left, mut right) = (Vec::new(), Vec::new(), Vec::new());
     for (component, weights) in net.components().iter().zip(weights) {
-        let states = system.types[component.component_type].states.iter().map(|state| &state.name).zip(weights);
+        let states =
+            system.types[component.component_type].states.iter().map(|state| &state.name).zip(weights);
         let states = states.filter(|(_, weight)| **weight != 0);
         places.extend(states.clone().map(|(state, _)| format!("{} {state}", component.name)));
         for &weight in states.clone().map(|(_, weight)| weight).unique() {
-            let names = states.clone().filter(|(_, other)| **other == weight).map(|(state, _)| state).join(" or ");
+            let names =
+                states.clone().filter(|(_, other)| **other == weight).map(|(state, _)| state).join(" or ");
             let side = if weight > 0 { &mut left } else { &mut right };
             side.push(term(weight.abs(), &format!("{} {names}", component.name)));
         }

@@ -180,7 +180,8 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let Explained { explanation, mut tree, mut net, .. } = explained(system, verdict, tree, budget).map_err(|reason| undrawable(reason, HELP))?;
+    let Explained { explanation, mut tree, mut net, .. } =
+        explained(system, verdict, tree, budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = &explanation.reason.sets;
     let member = |number: usize, nth: usize| {
         let family = families.get(number - 1)?;
