@@ -70,7 +70,7 @@ pub trait Model: Send + Sync {
 }
 
 /// One engine, ours or foreign, with the data that it keeps between properties.
-pub trait Checker: Send {
+pub trait Checker {
     /// Decides properties of one [`Property::group`]. Returns one entry for each, in the same order. All evidence
     /// has been rechecked. May be called again for the same properties, with a larger budget.
     ///

@@ -18,7 +18,13 @@ use crate::select::property;
 const STACK_BYTES: usize = 64 << 20;
 
 /// The engines of one call.
-pub(super) struct Engines<'a>(Vec<Engine<'a>>);
+pub(super) struct Engines<'a> {
+    /// It runs on the caller's thread, and keeps its data between groups.
+    first: Engine<'a>,
+    /// A checker cannot move between threads, so each of these is prepared again for each group.
+    others: Vec<&'static str>,
+    options: Options<'a>,
+}
 
 struct Engine<'a> {
     name: &'static str,
@@ -43,7 +49,9 @@ impl<'a> Engines<'a> {
                 }
             }
         }
-        Ok(Engines(engines))
+        let mut engines = engines.into_iter();
+        let first = engines.next().ok_or_else(|| Bug::new("the model has no engine"))?;
+        Ok(Engines { first, others: engines.map(|engine| engine.name).collect(), options: *options })
     }
 
     /// One result for each property of `group`.
@@ -53,17 +61,12 @@ impl<'a> Engines<'a> {
         group: &[PropertyId],
         budget: &Budget,
     ) -> Result<Vec<Decided>, Failure> {
-        let Some((first, others)) = self.0.split_first_mut() else {
-            return Err(Bug::new("the model has no engine").into());
-        };
+        let Engines { first, others, options } = self;
+        let run = |name| Engine { name, checker: model.checker(name, options)? }.decide(model, group, budget);
         let results: Result<Vec<_>, Failure> = thread::scope(|scope| {
-            let spawn = |engine: &'_ mut Engine<'_>| engine.decide(model, group, budget);
-            let mut threads = Vec::new();
-            for engine in others {
-                threads.push(
-                    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || spawn(engine)),
-                );
-            }
+            let spawn =
+                |&name| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || run(name));
+            let threads = others.iter().map(spawn).collect_vec();
             let mut results = vec![first.decide(model, group, budget)?];
             for thread in threads {
                 let thread = thread.map_err(|_| Failure::Stopped(paramcheck_text::limits::Stop::Memory))?;
