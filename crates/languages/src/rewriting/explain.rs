@@ -91,8 +91,9 @@ impl Explainer<'_> {
     }
 
     fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
-        match explained_for(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget)
-        {
+        // A series of pictures shows how the same invariants grow with the instance.
+        let explain = if self.with_pictures { explained_uniformly } else { explained };
+        match explain(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget) {
             Ok(explained) => self.invariants(&explained, chosen),
             Err(reason) => {
                 let remarks = vec![format!("the proof was not explained: {reason}")];
@@ -150,7 +151,7 @@ impl Explainer<'_> {
 
 /// Like [`explained`], but with the same invariants for every size: `tree` matters only if it uses rules that the
 /// explanation would not cover otherwise.
-fn explained_for(
+fn explained_uniformly(
     system: &System,
     verdict: &Verdict,
     tree: Option<&RewritingTree>,

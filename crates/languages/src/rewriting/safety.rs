@@ -119,7 +119,7 @@ fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     };
     // One remark for each extent, those that are proved first.
     let remarks = |items: Vec<(UpTo, String)>, singular: &str, plural: &str| {
-        let remarks = items.iter().map(|(up_to, _)| *up_to).sorted().dedup().rev().map(|up_to| {
+        let remarks = items.iter().map(|(up_to, _)| *up_to).sorted().rev().dedup().map(|up_to| {
             let names = items.iter().filter(|item| item.0 == up_to).map(|(_, name)| name).collect_vec();
             let verb = if names.len() == 1 { singular } else { plural };
             format!("{} {verb} {}", words::listed(&names), extent(up_to))
