@@ -49,7 +49,7 @@ pub(super) struct AllSizesChecker<'a> {
 }
 
 impl<'a> AllSizesChecker<'a> {
-    pub fn new(
+    pub(super) fn new(
         core: &'a Core,
         results: &'a Results,
         engine: &str,

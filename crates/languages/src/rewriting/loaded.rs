@@ -47,7 +47,7 @@ type Lowering = Result<(Goal, Vec<Diagnostic>), Vec<Diagnostic>>;
 
 impl Core {
     /// Parses and checks a text.
-    pub fn load(source: Arc<SourceFile>, settings: &Settings) -> (Option<Core>, Vec<Diagnostic>) {
+    pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> (Option<Core>, Vec<Diagnostic>) {
         let parsed = parser::parse(&source.text);
         let mut diagnostics = parsed.diagnostics;
         // Whatever a syntax error hides would be reported as undefined.
@@ -85,7 +85,7 @@ impl Core {
     }
 
     /// Appends a property, in a group of its own.
-    pub fn add(&mut self, goal: Goal) -> PropertyId {
+    pub(super) fn add(&mut self, goal: Goal) -> PropertyId {
         let (name, kind, formula) = match &goal {
             Goal::Error(error) => (&error.name, Kind::Error, print_formula(&self.system, &error.formula)),
             Goal::Live(live) => (&live.name, Kind::Liveness, live.text.clone()),
@@ -106,23 +106,23 @@ impl Core {
     }
 
     /// The property `id` and its meaning.
-    pub fn get(&self, id: PropertyId) -> Result<(&Property, &Goal), Bug> {
+    pub(super) fn get(&self, id: PropertyId) -> Result<(&Property, &Goal), Bug> {
         let entry = self.properties.get(id.index()).zip(self.goals.get(id.index()));
         entry.ok_or_else(|| Bug::new(format!("the model has no property number {}", id.index())))
     }
 
     /// The property with this name.
-    pub fn find(&self, name: &str) -> Option<PropertyId> {
+    pub(super) fn find(&self, name: &str) -> Option<PropertyId> {
         self.properties.iter().position(|property| property.name == name).map(PropertyId::new)
     }
 
     /// The fairness of each transition, from the model's declarations and the settings.
-    pub fn fairness(&self) -> Fairness {
+    pub(super) fn fairness(&self) -> Fairness {
         granted(self.settings.fairness, &self.system.fairness)
     }
 
     /// Implements [`paramcheck_interface::Model::define`]. Repeating a definition returns the same property.
-    pub fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+    pub(super) fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
         let (goal, diagnostics) = match self.lower(&text.text, kind) {
             Ok(lowered) => lowered,
             Err(diagnostics) => return Defined { property: None, diagnostics },

@@ -27,7 +27,7 @@ pub(super) struct AllSizes {
 }
 
 impl AllSizes {
-    pub fn new(core: Core) -> Self {
+    pub(super) fn new(core: Core) -> Self {
         AllSizes { core, results: Results::default() }
     }
 
