@@ -161,7 +161,8 @@ impl Arguments {
             let explanation = self.explain(session, &subject, &answer, budget)?;
             let mut lines =
                 text::answer(&answer, &session.style(self.full.full), &|command| input.spell(command));
-            lines.extend(explanation.as_ref().map(text::explanation));
+            lines
+                .extend(explanation.iter().map(|explanation| text::explanation(explanation, self.full.full)));
             session.report(&lines, answer, explanation)
         })
     }
