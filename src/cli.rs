@@ -13,6 +13,7 @@ mod completions;
 mod console;
 mod crosscheck;
 pub mod document;
+mod draw;
 mod emit;
 mod error;
 mod exit;
@@ -66,7 +67,7 @@ const COMMANDS: &[Command] = &[
     certify::COMMAND,
     step::COMMAND,
     replay::COMMAND,
-    // draw::COMMAND,
+    draw::COMMAND,
     emit::COMMAND,
     fmt::COMMAND,
     new::COMMAND,

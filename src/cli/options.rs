@@ -141,21 +141,32 @@ impl FromArgMatches for LanguageOptions {
     }
 }
 
+/// Lists the possible values in the long help of an option.
+fn described(argument: Arg, choices: impl Iterator<Item = Choice>) -> Arg {
+    let choices = choices.unique_by(|choice| choice.name);
+    let lines: String = choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
+    let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
+    argument.long_help(help + &lines)
+}
+
 /// Completes the definition of a command with the options and values that the languages declare.
 pub(super) fn add_languages(mut command: clap::Command, languages: Languages) -> clap::Command {
     let infos = || languages.iter().map(|language| language.info());
     let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
-        let choices = infos().flat_map(choices).unique_by(|choice| choice.name);
-        let lines: String =
-            choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
-        let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
-        argument.long_help(help + &lines)
+        described(argument, infos().flat_map(choices).copied())
     };
     command = command.mut_args(|argument| match argument.get_id().as_str() {
         "language" => argument.value_parser(PossibleValuesParser::new(infos().map(|info| info.name))),
         "engine" => with_values(argument, |info| info.engines),
         "invariants" => with_values(argument, |info| info.invariants),
         "reduction" => with_values(argument, |info| info.reductions),
+        "what" => described(
+            argument,
+            infos()
+                .flat_map(|info| info.pictures)
+                .chain([&super::draw::TRACE])
+                .map(|picture| Choice { name: picture.name, help: picture.help }),
+        ),
         _ => argument,
     });
     if command.get_groups().all(|group| group.get_id() != LanguageOptions::GROUP) {

@@ -53,7 +53,7 @@ impl Run for Arguments {
             return Err(Error::usage("name the model, and then the trace"));
         };
         let input = self.settings.single(model, session)?;
-        let Traced { subject, mut trace } = Traced::open(session, &input, path, &self.properties)?;
+        let Traced { subject, mut trace, .. } = Traced::open(session, &input, path, &self.properties)?;
         let (outcome, description) = match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
             Ok(replayed) => judge(&replayed),
             Err(ReplayError::Failed(failure)) => return Err(failure.into()),

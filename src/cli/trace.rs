@@ -5,7 +5,7 @@ use std::path::Path;
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, ReplayError};
 use paramcheck_files::Mode;
-use paramcheck_interface::{Failure, Schedule, Settings, Trace};
+use paramcheck_interface::{Failure, Schedule, Settings, Trace, Truth};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
 use paramcheck_text::printable;
@@ -107,6 +107,8 @@ pub(super) struct Traced {
     pub subject: Subject,
     /// The trace.
     pub trace: Trace,
+    /// The truth of the trace's property, once the trace has been replayed.
+    pub truth: Option<Truth>,
 }
 
 impl Traced {
@@ -154,7 +156,7 @@ impl Traced {
         if is_replaced && let Some(&id) = subject.select(session, properties)?.first() {
             trace.property = Some(driver::property(&*subject.model, id)?.clone());
         }
-        Ok(Traced { subject, trace })
+        Ok(Traced { subject, trace, truth: None })
     }
 
     /// Like [`Traced::open`], for `--trace`: the trace must be a run of the model, and gets its positions and
@@ -171,9 +173,9 @@ impl Traced {
                 "--trace determines the instance: leave out --size, --tree and --marking",
             ));
         }
-        let Traced { subject, trace } = Traced::open(session, input, path, properties)?;
+        let Traced { subject, trace, .. } = Traced::open(session, input, path, properties)?;
         match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
-            Ok(replayed) => Ok(Traced { subject, trace: replayed.trace }),
+            Ok(replayed) => Ok(Traced { subject, trace: replayed.trace, truth: replayed.truth }),
             Err(ReplayError::Failed(failure)) => Err(failure.into()),
             Err(ReplayError::Invalid { message, .. }) => {
                 let message = format!("`{}` is not a run of the model: {message}", files::name(path));

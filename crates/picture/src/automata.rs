@@ -23,7 +23,7 @@ pub const JOIN: &str = "λ join";
 /// The declaration of this picture for [`Info::pictures`](paramcheck_interface::Info::pictures).
 pub const OUTPUT: Output = Output {
     name: "automata",
-    help: "The states and transitions of each type of component or agent",
+    help: "the states and transitions of each type of component or agent",
     extensions: &[],
     needs: Needs::Nothing,
 };

@@ -32,25 +32,25 @@ pub(super) use evidence::{framed, invariant, limit, witnesses};
 
 const ARCHITECTURE: Output = Output {
     name: "architecture",
-    help: "The components of an instance in one state, and their interactions",
+    help: "the components of an instance in one state, and their interactions",
     extensions: &[],
     needs: Needs::Instance,
 };
 const TREE: Output = Output {
     name: "tree",
-    help: "The rewriting tree of an instance",
+    help: "the rewriting tree of an instance",
     extensions: &[],
     needs: Needs::Instance,
 };
 const PROOF: Output = Output {
     name: "proof",
-    help: "An invariant of a proof, in an instance",
+    help: "an invariant of a proof, in an instance",
     extensions: &[],
     needs: Needs::Answer,
 };
 const LIMIT: Output = Output {
     name: "limit",
-    help: "The potential counterexample to a liveness property whose verdict is unknown",
+    help: "the potential counterexample to a liveness property whose verdict is unknown",
     extensions: &[],
     needs: Needs::Answer,
 };
