@@ -1,8 +1,7 @@
-/** What `web/build` makes: the bundles, the licences of the packages in them, the schema of the API. */
+/** Builds the bundles and collects the licenses of the packages in them. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import { build, type Metafile } from "esbuild";
-import { createGenerator } from "ts-json-schema-generator";
 
 const read = (path: string) => readFileSync(path, "utf8");
 
@@ -24,11 +23,6 @@ function licences({ inputs }: Metafile): string {
   return ["The pages of paramcheck contain these packages.\n", ...sections].join(`\n${"-".repeat(78)}\n`);
 }
 
-function schema(): string {
-  const generator = createGenerator({ path: "src/api.ts", skipTypeCheck: true });
-  return JSON.stringify(generator.createSchema("*"), null, 2) + "\n";
-}
-
 const { outputFiles, metafile } = await build({
   entryPoints: ["src/page.tsx", "src/report.tsx"],
   outdir: "dist",
@@ -41,7 +35,6 @@ const { outputFiles, metafile } = await build({
 });
 const files = new Map(outputFiles.map((file) => [relative(".", file.path), file.text]));
 files.set("dist/LICENSES.txt", licences(metafile));
-files.set("../docs/api.schema.json", schema());
 
 // A report has its script within the HTML, where these would move the end of the element.
 if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js can't stand in HTML");

@@ -77,10 +77,11 @@ pub(crate) fn run_with(arguments: &[impl AsRef<OsStr>], input: impl AsRef<[u8]>)
     checked(arguments, output(child.wait_with_output().unwrap()))
 }
 
-/// The run, whose output must be one JSON document if `--json` was given.
+/// The run, whose output must be one JSON document that conforms to the schema if `--json` was given.
 fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
     if arguments.iter().any(|argument| argument.as_ref() == "--json") && !run.output.is_empty() {
-        serde_json::from_str::<serde_json::Value>(&run.output).expect("one JSON document");
+        let document = serde_json::from_str(&run.output).expect("one JSON document");
+        super::schema::assert_valid("Document", &document);
     }
     run
 }

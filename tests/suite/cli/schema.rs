@@ -1,34 +1,32 @@
-//! Just enough of JSON Schema to hold the program to `docs/json.schema.json`.
+//! A validator for the part of JSON Schema that `docs/json.schema.json` uses.
 
 use std::fs;
 use std::sync::LazyLock;
 
 use serde_json::Value;
 
-/// The schema of all documents.
-pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
+static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/json.schema.json");
     serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap()
 });
 
-/// Asserts that `document` is as the schema of its command says.
+/// Asserts that `value` conforms to a definition of the schema, or to a part of one such as `Calls/properties/ask`.
 #[track_caller]
-pub(super) fn assert_valid(document: &Value) {
-    let command = document["command"].as_str().expect("every document has its command");
-    let command = if document.get("stopped").is_some() { "stopped" } else { command };
-    // The alternatives of the top level say only that none holds; this one says why.
-    let found = problems(&SCHEMA, &SCHEMA["$defs"][command], document, "");
-    assert!(found.is_empty(), "{found:#?}");
-    assert_eq!(problems(&SCHEMA, &SCHEMA, document, ""), Vec::<String>::new());
+pub(crate) fn assert_valid(definition: &str, value: &Value) {
+    let schema = SCHEMA["$defs"].pointer(&format!("/{definition}")).expect(definition);
+    let found = problems(&SCHEMA, schema, value, "");
+    assert!(found.is_empty(), "{definition}: {found:#?}");
 }
 
-/// What in `value` does not conform to `schema`, with its place. Knows the words that our schema uses and
-/// fails on others, so that none is ignored.
-pub(super) fn problems(root: &Value, schema: &Value, value: &Value, place: &str) -> Vec<String> {
+/// The parts of `value` that do not conform to `schema`. Panics on an unknown keyword, so that none is ignored.
+fn problems(root: &Value, schema: &Value, value: &Value, place: &str) -> Vec<String> {
     let mut found = Vec::new();
+    if schema == &Value::Bool(true) {
+        return found;
+    }
     for (word, wanted) in schema.as_object().expect("a schema is an object") {
         let is_right = match word.as_str() {
-            "$schema" | "$defs" | "title" | "description" => true,
+            "$schema" | "$defs" | "title" | "description" | "default" | "format" => true,
             "$ref" => {
                 let path = wanted.as_str().unwrap().strip_prefix('#').unwrap();
                 found.extend(problems(root, root.pointer(path).expect(path), value, place));
@@ -41,11 +39,10 @@ pub(super) fn problems(root: &Value, schema: &Value, value: &Value, place: &str)
             "const" => value == wanted,
             "enum" => wanted.as_array().unwrap().contains(value),
             "minimum" => value.as_f64().is_none_or(|number| number >= wanted.as_f64().unwrap()),
-            "pattern" => {
-                assert_eq!(wanted, "^[EW][0-9]{4}$", "the only pattern known here");
-                let text = value.as_str().unwrap_or_default();
-                let digits = text.strip_prefix(['E', 'W']).unwrap_or_default();
-                digits.len() == 4 && digits.bytes().all(|byte| byte.is_ascii_digit())
+            "maximum" => value.as_f64().is_none_or(|number| number <= wanted.as_f64().unwrap()),
+            "allOf" => {
+                found.extend(alternatives(root, wanted, value, place).flatten());
+                true
             }
             "items" => {
                 for (position, item) in value.as_array().into_iter().flatten().enumerate() {
@@ -83,7 +80,7 @@ pub(super) fn problems(root: &Value, schema: &Value, value: &Value, place: &str)
             other => panic!("the schema uses `{other}`, which is not known here"),
         };
         if !is_right {
-            found.push(format!("{place}: not as `{word}` says: {value}"));
+            found.push(format!("{place}: violates `{word}`: {value}"));
         }
     }
     found

@@ -2,7 +2,7 @@ import { setDiagnostics } from "@codemirror/lint";
 import { Compartment } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import type { Model, ModelAnswer } from "../api";
+import type { ModelText, Overview } from "../api";
 import { Diagnostics, diagnosticsOf } from "../parts/Diagnostics";
 import { highlighting, offset, reading, underlines, writing } from "./setup";
 
@@ -16,8 +16,8 @@ export function Editor({
   about,
   onText,
 }: {
-  model: Model;
-  about: ModelAnswer | undefined;
+  model: ModelText;
+  about: Overview | undefined;
   onText: (text: string) => void;
 }) {
   const box = useRef<HTMLDivElement>(null);

@@ -12,8 +12,7 @@ import {
   lineNumbers,
 } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
-import type { Language } from "../api";
-import type { Diagnostic } from "../parts/Diagnostics";
+import type { Diagnostic } from "../api";
 import { token } from "../syntax/tokens";
 
 export const reading = (label: string): Extension => [
@@ -33,7 +32,7 @@ export const writing: Extension = [
   keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap]),
 ];
 
-export const highlighting = (language: Language): Extension =>
+export const highlighting = (language: string): Extension =>
   StreamLanguage.define({
     startState: () => ({ isInComment: false }),
     token(stream, state) {

@@ -1,11 +1,11 @@
-import type { Calls, Proof, Run } from "../api";
+import type { Calls, Explanation, Run } from "../api";
 
-/** Where more about one question comes from: the server, or what a report has in it. */
+/** The source of further evidence about one property: the server, or the data in a report. */
 export interface Source {
-  /** What the names of downloads begin with. */
+  /** The prefix of the names of downloads. */
   name: string;
   sizes: number[];
-  proof(size: number, signal: AbortSignal): Promise<Proof>;
+  explain(size: number, signal: AbortSignal): Promise<Explanation>;
   certify?(certificate: string, signal: AbortSignal): Promise<Calls["certify"]["answer"]>;
   simulate?(run: Run): void;
 }

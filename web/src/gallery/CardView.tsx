@@ -33,7 +33,7 @@ export function CardView({
         {card.verdicts.length > NAMED ? (
           <Tally verdicts={card.verdicts.map((one) => one.verdict)} />
         ) : (
-          card.verdicts.map(({ name, verdict }) => <Badge verdict={verdict} text={`${name}: ${verdict}`} />)
+          card.verdicts.map(({ property, verdict }) => <Badge verdict={verdict} text={`${property}: ${verdict}`} />)
         )}
         {note && <span class="badge stale">{note}</span>}
       </div>

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { Gallery, Model } from "../api";
+import type { Gallery, ModelText } from "../api";
 import { Topics } from "../gallery/Topics";
 import { FileButton } from "../parts/controls";
 import { Header } from "../parts/Header";
@@ -9,7 +9,7 @@ import { addOwn } from "./drafts";
 import { LiveCard } from "./LiveCard";
 import { hrefOf } from "./route";
 
-function begin(model: Model, description: string) {
+function begin(model: ModelText, description: string) {
   location.hash = hrefOf(addOwn(model, description));
 }
 
@@ -68,7 +68,7 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
         ))}
       </main>
       <footer class="licences">
-        <a href="LICENSES.txt">Licences of the scripts of this page</a>
+        <a href="LICENSES.txt">Licenses of the scripts of this page</a>
       </footer>
     </>
   );

@@ -1,6 +1,6 @@
 /** A card that asks for its picture and verdicts while it can be seen. */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Card, Example, Model, Verdict } from "../api";
+import type { Card, Example, ModelText, Verdict } from "../api";
 import { CardView } from "../gallery/CardView";
 import { useWork } from "../util/hooks";
 import { ask, call } from "./client";
@@ -12,7 +12,7 @@ const SECONDS_FOR_EACH = 2;
 
 type Filling = Pick<Card, "picture" | "verdicts"> & { note?: string };
 
-const finished = new WeakMap<Model, Filling>();
+const finished = new WeakMap<ModelText, Filling>();
 
 export function LiveCard({ example }: { example: Example }) {
   const draft = useMemo(() => draftOf(example.path), [example.path]);
@@ -20,7 +20,7 @@ export function LiveCard({ example }: { example: Example }) {
   const element = useRef<HTMLLIElement>(null);
   const [isSeen, setSeen] = useState(false);
   const [filling, setFilling] = useState(
-    finished.get(model) ?? { picture: null, verdicts: [], note: "asking" },
+    finished.get(model) ?? { picture: null, verdicts: [], note: "checking" },
   );
   useEffect(() => {
     const observer = new IntersectionObserver((entries) => setSeen(entries.at(-1)!.isIntersecting));
@@ -36,7 +36,7 @@ export function LiveCard({ example }: { example: Example }) {
         setFilling(whole);
       } catch {
         // The page of the model tells why.
-        if (!signal.aborted) setFilling((filling) => ({ ...filling, note: "no answer" }));
+        if (!signal.aborted) setFilling((filling) => ({ ...filling, note: "no result" }));
       }
     },
     [isSeen],
@@ -46,25 +46,26 @@ export function LiveCard({ example }: { example: Example }) {
   return <CardView card={card} note={filling.note ?? (draft ? "edited" : undefined)} element={element} />;
 }
 
-async function fill(model: Model, show: (filling: Filling) => void, signal: AbortSignal): Promise<Filling> {
+async function fill(model: ModelText, show: (filling: Filling) => void, signal: AbortSignal): Promise<Filling> {
   const about = await inTurn(() => call("model", { model }, signal));
   const picture = about.pictures.find((one) => one.svg) ?? null;
-  if (about.system === null) {
-    const isOpen = about.parameters.length > (model.parameters?.length ?? 0);
+  if (about.title === null) {
+    const isOpen = about.parameters.length > Object.keys(model.settings?.parameters ?? {}).length;
     return { picture, verdicts: [], note: isOpen ? "needs parameters" : "has errors" };
   }
   const found = new Map<string, Verdict>();
+  const order = about.properties.map(({ property }) => property);
   const verdicts = () =>
-    about.questions
-      .filter(({ id }) => found.has(id))
-      .map(({ id, name }) => ({ name, verdict: found.get(id)! }));
-  show({ picture, verdicts: [], note: "asking" });
+    [...new Set([...order, ...found.keys()])]
+      .filter((property) => found.has(property))
+      .map((property) => ({ property, verdict: found.get(property)! }));
+  show({ picture, verdicts: [], note: "checking" });
   await inTurn(async () => {
     for await (const news of ask({ model, evidence: false, time_limit: SECONDS_FOR_EACH }, signal)) {
-      if (news.event === "verdict") found.set(news.answer.id, news.answer.verdict);
-      show({ picture, verdicts: verdicts(), note: "asking" });
+      if (news.event === "verdict") found.set(news.outcome.answer.property, news.outcome.answer.verdict);
+      show({ picture, verdicts: verdicts(), note: "checking" });
     }
   });
-  const note = [...found.values()].includes("unknown") ? `with ${SECONDS_FOR_EACH} s for each` : undefined;
+  const note = [...found.values()].includes("unknown") ? `with ${SECONDS_FOR_EACH} s per property` : undefined;
   return { picture, verdicts: verdicts(), note };
 }

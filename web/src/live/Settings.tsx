@@ -1,51 +1,89 @@
-import type { Model, ModelAnswer } from "../api";
+import type { Fairness, ModelText, Overview, Schedule, Settings } from "../api";
 
-/** What a model needs beside its text: the values of parameters, and the schedule. */
-export function Settings({
-  model,
-  about,
-  onModel,
-}: {
-  model: Model;
-  about: ModelAnswer;
-  onModel: (model: Model) => void;
-}) {
-  if (about.language === "rewriting" || about.language === "rcheck") return null;
-  const values = new Map(about.parameters.map((name) => [name, ""]));
-  // A value whose parameter has left the text keeps its field, so that it can be cleared.
-  for (const pair of model.parameters ?? []) {
-    const [name = "", ...value] = pair.split("=");
-    values.set(name, value.join("="));
-  }
-  function set(name: string, value: string) {
-    const given = [...new Map(values).set(name, value.trim())].filter(([, value]) => value);
-    onModel({ ...model, parameters: given.map((pair) => pair.join("=")) });
-  }
+const AS_WRITTEN = "as-written";
+const FAIRNESS: Fairness[] = ["none", "weak", "strong"];
+
+/** A copy of `values` in which `name` has this value, or none. */
+function having<T>(values: Record<string, T>, name: string, value: T | undefined): Record<string, T> {
+  const { [name]: _, ...others } = values;
+  return value === undefined ? others : { ...others, [name]: value };
+}
+
+interface Props {
+  model: ModelText;
+  about: Overview;
+  onModel: (model: ModelText) => void;
+}
+
+/** The parameters, schedule, fairness and language options of a model. */
+export function SettingsView({ model, about, onModel }: Props) {
+  const { parameters = {}, options = {}, schedule = "any", fairness } = model.settings ?? {};
+  const set = (change: Settings) => onModel({ ...model, settings: { ...model.settings, ...change } });
+  // A parameter that has left the text keeps its field, so that its value can be cleared.
+  const names = new Set([...about.parameters, ...Object.keys(parameters)]);
   return (
     <div class="row settings">
-      {[...values].map(([name, value]) => (
+      {[...names].map((name) => (
         <label key={name}>
           <code>{name}</code> ={" "}
           <input
             aria-label={`Parameter ${name}`}
-            size={4}
-            value={value}
-            onInput={(event) => set(name, event.currentTarget.value)}
+            type="number"
+            value={parameters[name] ?? ""}
+            onInput={({ currentTarget: { valueAsNumber: value } }) =>
+              set({ parameters: having(parameters, name, Number.isSafeInteger(value) ? value : undefined) })
+            }
           />
         </label>
       ))}
-      <label>
-        Schedule{" "}
-        <select
-          value={model.schedule ?? "any"}
-          onChange={(event) =>
-            onModel({ ...model, schedule: event.currentTarget.value as Model["schedule"] })
-          }
-        >
-          <option value="any">any order</option>
-          <option value="round-robin">round robin</option>
-        </select>
-      </label>
+      <Menu
+        label="Schedule"
+        values={about.schedules}
+        value={schedule}
+        onValue={(value) => set({ schedule: value as Schedule })}
+      />
+      <Menu
+        label="Fairness"
+        values={[AS_WRITTEN, ...FAIRNESS]}
+        value={fairness ?? AS_WRITTEN}
+        onValue={(value) => set({ fairness: value === AS_WRITTEN ? null : (value as Fairness) })}
+      />
+      {about.options.map(({ name, help, values }) => {
+        const choices = values.length > 0 ? values : ["false", "true"];
+        return (
+          <Menu
+            label={name}
+            title={help}
+            values={choices}
+            value={options[name] ?? choices[0]!}
+            onValue={(value) =>
+              set({ options: having(options, name, value === choices[0] ? undefined : value) })
+            }
+          />
+        );
+      })}
     </div>
+  );
+}
+
+interface MenuProps {
+  label: string;
+  title?: string;
+  values: string[];
+  value: string;
+  onValue: (value: string) => void;
+}
+
+function Menu({ label, title, values, value, onValue }: MenuProps) {
+  if (values.length < 2) return null;
+  return (
+    <label title={title}>
+      {label}{" "}
+      <select value={value} onChange={(event) => onValue(event.currentTarget.value)}>
+        {values.map((value) => (
+          <option value={value}>{value}</option>
+        ))}
+      </select>
+    </label>
   );
 }

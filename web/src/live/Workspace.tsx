@@ -1,6 +1,6 @@
 /** One model: its text on one side, what is known about it on the other. */
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Example, Model } from "../api";
+import type { Example, ModelText } from "../api";
 import { Editor } from "../editor/Editor";
 import { Button } from "../parts/controls";
 import { Header } from "../parts/Header";
@@ -12,7 +12,7 @@ import { fileName, stem } from "../util/words";
 import { call } from "./client";
 import { draftOf, isSame, keepDraft } from "./drafts";
 import { GALLERY } from "./route";
-import { Settings } from "./Settings";
+import { SettingsView } from "./Settings";
 import { useAnswers } from "./useAnswers";
 
 export function Workspace({ example, models }: { example: Example; models: Example[] }) {
@@ -22,7 +22,7 @@ export function Workspace({ example, models }: { example: Example; models: Examp
   const answers = useAnswers(model, { evidence: true });
   const report = useReport(model);
   useLayoutEffect(() => void scrollTo(0, 0), []);
-  function change(model: Model) {
+  function change(model: ModelText) {
     setModel(model);
     setKept(keepDraft(example.path, isSame(model, example.model) ? null : model));
   }
@@ -38,10 +38,10 @@ export function Workspace({ example, models }: { example: Example; models: Examp
       </Header>
       <main>
         <section class="text" aria-label="Text" hidden={!showsText}>
-          {answers.about && <Settings model={model} about={answers.about} onModel={change} />}
+          {answers.about && <SettingsView model={model} about={answers.about} onModel={change} />}
           <Editor model={model} about={answers.about} onText={(text) => change({ ...model, text })} />
         </section>
-        <section class="answers" aria-label="Answers">
+        <section class="answers" aria-label="Results">
           {!isKept && (
             <p class="notice failure" role="alert">
               The browser can't store these edits. Download the model before you reload.
@@ -56,7 +56,7 @@ export function Workspace({ example, models }: { example: Example; models: Examp
 }
 
 /** Has a report written and saves it. `toggle` begins that, or cancels it. */
-function useReport(model: Model) {
+function useReport(model: ModelText) {
   const [tries, setTries] = useStateOf(model, 0);
   async function write(signal: AbortSignal) {
     download(`${stem(model.name)}.html`, (await call("report", { model }, signal)).html);

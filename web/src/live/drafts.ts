@@ -1,5 +1,6 @@
 /** Edits and new models. They are in the tab's own storage: a reload keeps them, other tabs don't see them. */
-import type { Example, Model } from "../api";
+import type { Example, ModelText } from "../api";
+import { spelled } from "../util/settings";
 
 /** Also holds what the storage has no room for. */
 const memory = new Map<string, unknown>();
@@ -24,21 +25,18 @@ function store(key: string, value: unknown): boolean {
   }
 }
 
-export const draftOf = (path: string) => load<Model>(`draft:${path}`);
+export const draftOf = (path: string) => load<ModelText>(`draft:${path}`);
 
-export const keepDraft = (path: string, model: Model | null) => store(`draft:${path}`, model);
+export const keepDraft = (path: string, model: ModelText | null) => store(`draft:${path}`, model);
 
 export const ownModels = () => load<Example[]>("own") ?? [];
 
 /** Adds a model that is not served, and gives its path. No served path begins with a slash. */
-export function addOwn(model: Model, description: string): string {
+export function addOwn(model: ModelText, description: string): string {
   const own = ownModels();
   const path = `/${own.length + 1}/${model.name}`;
   store("own", [...own, { path, topic: "In this tab", description, model }]);
   return path;
 }
 
-export const isSame = (a: Model, b: Model) =>
-  a.text === b.text &&
-  (a.schedule ?? "any") === (b.schedule ?? "any") &&
-  String(a.parameters ?? []) === String(b.parameters ?? []);
+export const isSame = (a: ModelText, b: ModelText) => a.text === b.text && spelled(a) === spelled(b);

@@ -1,6 +1,6 @@
-/** The answers about a model, asked again whenever it changes. */
+/** The results about a model, recomputed whenever it changes. */
 import { useMemo, useState } from "preact/hooks";
-import type { Answer, Evidence, Model, ModelAnswer, Question } from "../api";
+import type { Evidence, ListedProperty, ModelText, Outcome, Overview } from "../api";
 import { asError, useStateOf, useWork } from "../util/hooks";
 import { ask, type News } from "./client";
 
@@ -8,16 +8,16 @@ import { ask, type News } from "./client";
 const REST_MS = 15;
 
 interface Row {
-  question: Question;
-  /** The model that `answer` and `evidence` are about. */
-  of?: Model;
-  answer?: Answer;
+  listed: ListedProperty;
+  /** The model that `outcome` and `evidence` are about. */
+  of?: ModelText;
+  outcome?: Outcome;
   evidence?: Evidence;
   progress?: string;
 }
 
 interface Known {
-  about?: ModelAnswer;
+  about?: Overview;
   /** Of the last text that had no errors. */
   rows: Row[];
 }
@@ -30,7 +30,7 @@ export interface Answers extends Known {
   again(): void;
 }
 
-export function useAnswers(model: Model, { evidence }: { evidence: boolean }): Answers {
+export function useAnswers(model: ModelText, { evidence }: { evidence: boolean }): Answers {
   const [known, setKnown] = useState<Known>({ rows: [] });
   const [round, setRound] = useState(0);
   const ticket = useMemo(() => ({}), [model, round]);
@@ -52,37 +52,40 @@ export function useAnswers(model: Model, { evidence }: { evidence: boolean }): A
   return {
     ...state,
     about: known.about,
-    rows: known.rows.map((row) => ({ ...row, isStale: row.answer !== undefined && row.of !== model })),
+    rows: known.rows.map((row) => ({ ...row, isStale: row.outcome !== undefined && row.of !== model })),
     stop: () => setState({ status: "stopped" }),
     again: () => setRound(round + 1),
   };
 }
 
-function learn(known: Known, news: News, model: Model): Known {
-  const change = (id: string, to: Partial<Row>) => ({
+function learn(known: Known, news: News, model: ModelText): Known {
+  const change = (name: string, to: Partial<Row>, rows = known.rows) => ({
     ...known,
-    rows: known.rows.map((row) => (row.question.id === id ? { ...row, ...to } : row)),
+    rows: rows.map((row) => (row.listed.property === name ? { ...row, ...to } : row)),
   });
   switch (news.event) {
     case "model": {
-      if (news.model.system === null) return { ...known, about: news.model };
-      const earlier = new Map(known.rows.map((row) => [row.question.id, row]));
-      const rows = news.model.questions.map((question) => ({
-        ...earlier.get(question.id),
-        question,
+      if (news.model.title === null) return { ...known, about: news.model };
+      const earlier = new Map(known.rows.map((row) => [row.listed.property, row]));
+      const rows = news.model.properties.map((listed) => ({
+        ...earlier.get(listed.property),
+        listed,
         progress: undefined,
       }));
       return { about: news.model, rows };
     }
     case "progress":
-      return change(news.id, { progress: news.text });
-    case "verdict":
-      return change(news.answer.id, { of: model, answer: news.answer, evidence: undefined });
-    case "candidate":
-      return change(news.id, {
-        evidence: { verdict: "unknown", candidate: news.candidate, pictures: [], advice: [] },
-      });
+      return change(news.property, { progress: news.text });
+    case "verdict": {
+      const { listed, answer } = news.outcome;
+      // A runtime error is reported although it was not listed.
+      const isListed = known.rows.some((row) => row.listed.property === answer.property);
+      const rows = isListed ? known.rows : [...known.rows, { listed }];
+      return change(answer.property, { of: model, outcome: news.outcome, evidence: undefined }, rows);
+    }
+    case "advice":
+      return change(news.outcome.answer.property, { outcome: news.outcome });
     case "evidence":
-      return change(news.id, { evidence: news.evidence });
+      return change(news.property, { evidence: news.evidence });
   }
 }

@@ -1,33 +1,41 @@
-import type { CrosscheckAnswer } from "../api";
+import type { Crosscheck } from "../api";
+import { count, sentence } from "../util/words";
 import { Badge } from "./Badge";
+import { Prose } from "./Prose";
 import { Table } from "./Table";
 
-/** "Proved" is kept for the verdict: a cell may speak of one size only. */
+/** "Proved" is reserved for the verdict, since a cell is about one size only. */
 const WORDS = { proved: "holds", violated: "violated", unknown: "unknown" };
 
-/** Each verdict beside what other ways to decide it have found. */
-export function CrosscheckTable({ answer: { columns, rows } }: { answer: CrosscheckAnswer }) {
-  const disputed = rows.filter((row) => !row.agrees).map((row) => row.name);
+/** Each verdict next to the results of an independent method. */
+export function CrosscheckTable({ answer: { sizes, comparisons, incomplete } }: { answer: Crosscheck }) {
+  const disputed = comparisons.filter((row) => !row.agrees).map((row) => row.property);
+  const shown = [...sizes.entries()].filter(([, { instances }]) => instances !== "0");
+  const columns = shown.map(
+    ([, { size, states }]) => count(size, "component") + (states ? `, ${count(states, "state")}` : ""),
+  );
   return (
     <>
       <p class={disputed.length ? "notice failure" : "notice"} role="status">
         {disputed.length
-          ? `The answers disagree on ${disputed.join(", ")}. That is a bug of paramcheck: please report it.`
-          : "No answer contradicts another."}
+          ? `The results disagree on ${disputed.join(", ")}. This is a bug in paramcheck: please report it.`
+          : "No result contradicts another."}
+        {incomplete && ` ${sentence(incomplete.text)}`}
       </p>
-      <Table label="Cross-check" columns={["Question", "Verdict", ...columns]}>
-        {rows.map((row) => (
+      <Table label="Cross-check" columns={["Property", "Verdict", ...columns, "Outcome"]}>
+        {comparisons.map((row) => (
           <tr class={row.agrees ? "" : "changed"}>
-            <th scope="row">{row.name}</th>
+            <th scope="row">{row.property}</th>
             <td>
               <Badge verdict={row.verdict} />
             </td>
-            {row.cells.map(({ verdict, text }) => (
-              <td>
-                {verdict && <Badge verdict={verdict} text={WORDS[verdict]} />}
-                {text !== (verdict && WORDS[verdict]) && <p class="faint small">{text}</p>}
-              </td>
-            ))}
+            {shown.map(([index]) => {
+              const verdict = row.by_size[index];
+              return <td>{verdict && <Badge verdict={verdict} text={WORDS[verdict]} />}</td>;
+            })}
+            <td class="faint small">
+              <Prose text={row.text} />
+            </td>
           </tr>
         ))}
       </Table>

@@ -1,27 +1,14 @@
 /** Errors and warnings about a text. */
-import type { ModelAnswer } from "../api";
+import type { Overview } from "../api";
 import { Prose } from "./Prose";
 
-/** As `docs/json.md` describes it. Columns count characters, from 1. */
-export type Diagnostic = {
-  code: string;
-  severity: "error" | "warning";
-  message: string;
-  help: string | null;
-  source: string | null;
-  line: number | null;
-  column: number | null;
-  end_line: number | null;
-  end_column: number | null;
-};
-
-export const diagnosticsOf = (about: ModelAnswer | undefined) => (about?.diagnostics ?? []) as Diagnostic[];
+export const diagnosticsOf = (about: Overview | undefined) => about?.diagnostics ?? [];
 
 export function Diagnostics({
   about,
   onPlace,
 }: {
-  about: ModelAnswer | undefined;
+  about: Overview | undefined;
   onPlace?: (line: number, column: number) => void;
 }) {
   const all = diagnosticsOf(about);

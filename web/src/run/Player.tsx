@@ -1,13 +1,13 @@
 import type { Run } from "../api";
 import { Button } from "../parts/controls";
 import { useStateOf, useWork } from "../util/hooks";
-import { next } from "./moment";
+import { loopStart, next } from "./moment";
 
 const PACE_MS = 900;
 
 export interface Positioned {
   run: Run;
-  /** How many steps were taken. */
+  /** The number of steps taken. */
   position: number;
   onPosition: (position: number) => void;
 }
@@ -15,7 +15,8 @@ export interface Positioned {
 /** The slider over the steps of a run. */
 export function Player({ run, position, onPosition }: Positioned) {
   const [isPlaying, setPlaying] = useStateOf(run, false);
-  const { length } = run.frames;
+  const { length } = run.trace.steps;
+  const start = loopStart(run) ?? length;
   const following = next(run, position);
   useWork(
     () => {
@@ -51,27 +52,23 @@ export function Player({ run, position, onPosition }: Positioned) {
           value={position}
           onInput={(event) => onPosition(event.currentTarget.valueAsNumber)}
         />
-        {isLasso(run) && <div class="loop" style={{ left: `${(100 * run.loop_start) / length}%` }} />}
+        {start < length && <div class="loop" style={{ left: `${(100 * start) / length}%` }} />}
       </div>
       <span>{text}</span>
     </div>
   );
 }
 
-/** Says which steps repeat, and who suffers from it. */
+/** Describes the cycle of a lasso, and names the agents that starve. */
 export function LoopNote({ run }: { run: Run }) {
-  if (run.loop_start === null) return null;
-  const waiting = run.cells
-    .filter(({ key }) => key && run.culprits.includes(key))
-    .map(({ owner }) => ` ${owner} waits in vain.`);
-  if (!isLasso(run)) return <p class="looping">The run stays in its last state for ever.{waiting}</p>;
-  const [first, last] = [run.loop_start + 1, run.frames.length];
+  const start = loopStart(run);
+  if (start === null) return null;
+  const starving = run.trace.witnesses?.map((agent) => ` ${agent} starves.`);
+  const [first, last] = [start + 1, run.trace.steps.length];
+  if (first > last) return <p class="looping">The run stays in its last state forever.{starving}</p>;
   return (
     <p class="looping">
-      ↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} for ever.{waiting}
+      ↻ {first === last ? `Step ${last} repeats` : `Steps ${first} to ${last} repeat`} forever.{starving}
     </p>
   );
 }
-
-const isLasso = (run: Run): run is Run & { loop_start: number } =>
-  run.loop_start !== null && run.loop_start < run.frames.length;

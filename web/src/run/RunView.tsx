@@ -7,7 +7,7 @@ import { Table } from "../parts/Table";
 import { Figure, Figures } from "../picture/Figure";
 import type { Marks } from "../picture/svg";
 import { download } from "../util/download";
-import { momentOf, nameOf, partsOf, type Moment } from "./moment";
+import { momentOf, nameOf, type Moment } from "./moment";
 import { LoopNote, Player, type Positioned } from "./Player";
 import { StepList } from "./StepList";
 
@@ -21,7 +21,7 @@ interface Props extends Positioned {
 export function RunView({ marks, onPick, children, ...positioned }: Props) {
   const { run, position, onPosition } = positioned;
   const moment = useMemo(() => momentOf(run, position), [run, position]);
-  const charts = run.pictures.filter((picture) => picture.kind === "chart" && run.frames.length > 0);
+  const charts = run.pictures.filter((picture) => picture.kind === "chart" && run.trace.steps.length > 0);
   const [main, ...others] = run.pictures.filter((picture) => picture.kind !== "chart");
   const look = { marks: { ...moment.marks, ...marks }, paints: moment.paints, onPick };
   function jump(keys: string[]) {
@@ -37,6 +37,7 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
         <div class="stack">
           {children}
           <Happening moment={moment} />
+          {run.trace.end.kind === "fault" && position === run.trace.steps.length && (<p class="wrong">Runtime error: <Prose text={run.trace.end.message} /></p>)}
           <StepList {...positioned} />
         </div>
       </div>
@@ -45,11 +46,11 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
           <Figures pictures={charts} marks={{ lit: [`step-${position}`] }} onPick={jump} />
           <Figures pictures={others} {...look} />
         </div>
-        <Table label="State" columns={["Of", "Now"]}>
-          {moment.rows.map(({ cell, value, before }) => (
+        <Table label="State" columns={["Variable", "Value"]}>
+          {moment.rows.map(({ variable, value, before }) => (
             <tr class={before === undefined ? "" : "changed"}>
-              <th scope="row">{nameOf(cell)}</th>
-              <td>{value.text}</td>
+              <th scope="row">{nameOf(variable)}</th>
+              <td>{String(value)}</td>
             </tr>
           ))}
         </Table>
@@ -59,21 +60,21 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
 }
 
 /** The last step and what it changed, in words. */
-function Happening({ moment: { step, rows, wrong } }: { moment: Moment }) {
-  const [deed] = partsOf(step?.text ?? "At the start");
+function Happening({ moment: { step, rows, frame } }: { moment: Moment }) {
+  const label = step?.label ?? "Initial state";
   return (
     <div class="happening" role="status">
-      <b>{deed}</b>
-      {step?.line && !deed.includes(`line ${step.line}`) && <span class="faint"> line&nbsp;{step.line}</span>}
+      <b>{label}</b>
+      {frame.line && !label.includes(`line ${frame.line}`) && <span class="faint"> line&nbsp;{frame.line}</span>}
       {rows.map(
-        ({ cell, value, before }) =>
+        ({ variable, value, before }) =>
           before !== undefined && (
             <p>
-              {nameOf(cell)}: <span class="faint">{before}</span> → {value.text}
+              {nameOf(variable)}: <span class="faint">{String(before)}</span> → {String(value)}
             </p>
           ),
       )}
-      {wrong.map((text) => (
+      {frame.violated.map((text) => (
         <p class="wrong">
           ✗ <Prose text={text} />
         </p>
@@ -84,5 +85,5 @@ function Happening({ moment: { step, rows, wrong } }: { moment: Moment }) {
 
 export function TraceButton({ run, name }: { run: Run; name: string }) {
   const save = () => download(`${name}.trace.json`, JSON.stringify(run.trace, null, 2) + "\n");
-  return run.trace && <button onClick={save}>Download trace</button>;
+  return <button onClick={save}>Download trace</button>;
 }

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
+import type { Step, Trace } from "../api";
 import { reveal } from "../util/scroll";
-import { isInLoop, partsOf } from "./moment";
+import { effectOf, isInLoop } from "./moment";
 import type { Positioned } from "./Player";
 
 /** Of a very long run, only so many steps before and after the current one are listed. */
@@ -17,21 +18,21 @@ export function StepList({ run, position, onPosition }: Positioned) {
   }, [position, run]);
   function onKeyDown(event: KeyboardEvent) {
     const to = { ArrowUp: position - 1, ArrowDown: position + 1 }[event.key];
-    if (to === undefined || to < 0 || to > run.frames.length) return;
+    if (to === undefined || to < 0 || to > run.trace.steps.length) return;
     event.preventDefault();
     onPosition(to);
   }
-  const texts = ["start", ...run.frames.map((frame) => frame.step.text)];
+  const steps = [undefined, ...run.trace.steps];
   return (
     <ol class="steps" aria-label="Steps" ref={list} onKeyDown={onKeyDown}>
-      {[...texts.entries()].slice(Math.max(0, position - AROUND), position + AROUND).map(([index, text]) => (
+      {[...steps.entries()].slice(Math.max(0, position - AROUND), position + AROUND).map(([index, step]) => (
         <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
           <button
             aria-current={index === position && "step"}
             tabIndex={index === position ? 0 : -1}
             onClick={() => onPosition(index)}
           >
-            <span class="faint">{index}</span> <StepText text={text} />
+            <span class="faint">{index}</span> {step ? <StepText step={step} trace={run.trace} /> : "start"}
           </button>
         </li>
       ))}
@@ -39,11 +40,11 @@ export function StepList({ run, position, onPosition }: Positioned) {
   );
 }
 
-export function StepText({ text }: { text: string }) {
-  const [deed, effect] = partsOf(text);
+export function StepText({ step, trace }: { step: Step; trace: Trace | undefined }) {
+  const effect = effectOf(step, trace?.variables ?? []);
   return (
     <span>
-      {deed} {effect && <span class="faint effect">{effect}</span>}
+      {step.label} {effect && <span class="faint effect">{effect}</span>}
     </span>
   );
 }

@@ -1,55 +1,74 @@
-/** What a run looks like after some of its steps. */
-import type { Cell, Run, Step, Value } from "../api";
+/** The state of a run after some of its steps. */
+import type { Run, Step, Trace, Value } from "../api";
 import type { Marks, Paint } from "../picture/svg";
+
+type Variable = Trace["variables"][number];
 
 export interface Moment {
   /** The step that led here. */
   step: Step | undefined;
-  /** `before` is there where that step changed the text. */
-  rows: { cell: Cell; value: Value; before: string | undefined }[];
-  wrong: string[];
+  frame: Run["frames"][number];
+  /** `before` is present if that step changed the value. */
+  rows: { variable: Variable; value: Value; before: Value | undefined }[];
   marks: Marks;
   paints: Paint[];
 }
 
 export function momentOf(run: Run, position: number): Moment {
-  const values = [...run.start];
-  const before = new Map<number, string | undefined>();
-  for (const frame of run.frames.slice(0, position)) {
+  const { trace, boxes } = run;
+  const values = [...trace.initial];
+  const before = new Map<number, Value | undefined>();
+  for (const step of trace.steps.slice(0, position)) {
     before.clear();
-    for (const { cell, value } of frame.changes) {
-      if (values[cell]?.text !== value.text) before.set(cell, values[cell]?.text);
-      values[cell] = value;
+    for (const { variable, value } of step.changes) {
+      before.set(variable, values[variable]);
+      values[variable] = value;
     }
   }
-  const frame = run.frames[position - 1];
-  const rows = run.cells.map((cell, index) => ({ cell, value: values[index]!, before: before.get(index) }));
+  const frame = run.frames[position]!;
+  const paints = boxes.map(({ variable, key, fills }) => {
+    const text = String(values[variable]);
+    const fill = Object.hasOwn(fills, text) ? fills[text]! : null;
+    return { key, owner: trace.variables[variable]!.agent, text, fill };
+  });
+  const witnesses = position >= (loopStart(run) ?? trace.steps.length) ? trace.witnesses : [];
   return {
-    step: frame?.step,
-    rows,
-    wrong: (frame ?? run).wrong,
+    step: trace.steps[position - 1],
+    frame,
+    rows: trace.variables.map((variable, index) => ({
+      variable,
+      value: values[index]!,
+      before: before.get(index),
+    })),
     marks: {
-      lit: frame?.step.keys,
-      here: values.flatMap((value) => value.locations),
-      culprit: position >= (run.loop_start ?? run.frames.length) ? run.culprits : [],
+      lit: frame.keys,
+      here: frame.locations,
+      culprit: paints.filter(({ owner }) => witnesses?.includes(owner)).map(({ key }) => key),
     },
-    paints: rows.flatMap(({ cell: { key, owner }, value }) => (key ? [{ key, owner, ...value }] : [])),
+    paints,
   };
 }
 
-export const nameOf = ({ owner, variable }: Cell) =>
-  [owner, variable].filter(Boolean).join(variable?.includes(" ") ? ", " : ".");
+export const nameOf = ({ agent, name }: Variable) =>
+  [agent, name].filter(Boolean).join(name?.includes(" ") ? ", " : ".");
 
-/** What a step does, and what comes of it. */
-export function partsOf(text: string): [string, string] {
-  const [deed = "", ...effects] = text.split(" — ");
-  return [deed, effects.join(" — ").replaceAll(" -> ", " → ")];
-}
+/** The changes of a step in one line, without internal variables. */
+export const effectOf = ({ changes }: Step, variables: Variable[]) =>
+  changes
+    .flatMap(({ variable, value }) => {
+      const changed = variables[variable];
+      return changed && !changed.internal ? `${nameOf(changed)} → ${value}` : [];
+    })
+    .join(", ");
 
-/** The position after this one. At the end of a lasso it goes round again. */
+/** The length of the prefix of a lasso. */
+export const loopStart = ({ trace: { end } }: Run) => (end.kind === "loop" ? end.from : null);
+
+/** The position after this one. At the end of a lasso, the cycle starts again. */
 export function next(run: Run, position: number): number | null {
-  if (position < run.frames.length) return position + 1;
-  return run.loop_start !== null && run.loop_start < run.frames.length ? run.loop_start + 1 : null;
+  if (position < run.trace.steps.length) return position + 1;
+  const start = loopStart(run);
+  return start !== null && start < run.trace.steps.length ? start + 1 : null;
 }
 
-export const isInLoop = (run: Run, position: number) => run.loop_start !== null && position > run.loop_start;
+export const isInLoop = (run: Run, position: number) => position > (loopStart(run) ?? Infinity);

@@ -1,5 +1,5 @@
 /** Two versions of a model: which verdicts changed, and which lines. */
-import type { Example, Model } from "../api";
+import type { Example, ModelText } from "../api";
 import { Difference } from "../editor/Difference";
 import { useAnswers, type Answers } from "../live/useAnswers";
 import { Badge } from "../parts/Badge";
@@ -12,11 +12,11 @@ import { count } from "../util/words";
 
 export interface Version {
   label: string;
-  model: Model;
+  model: ModelText;
 }
 
 interface Props {
-  model: Model;
+  model: ModelText;
   answers: Answers;
   models: Example[];
   before: Version;
@@ -56,7 +56,7 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
         </select>
       </div>
       <Failure error={earlier.error} />
-      {earlier.about?.system === null ? (
+      {earlier.about?.title === null ? (
         <Diagnostics about={earlier.about} />
       ) : (
         <Changes other={before.label} sides={[earlier, answers]} />
@@ -71,12 +71,10 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
 }
 
 function Changes({ other, sides }: { other: string; sides: [Answers, Answers] }) {
-  const names = new Map(
-    sides.flatMap((side) => side.rows.map(({ question }) => [question.id, question.name])),
-  );
-  const rows = [...names].map(([id, name]) => {
-    const [before, now] = [cellOf(sides[0], id), cellOf(sides[1], id)];
-    const [was, is] = sides.map((side) => side.rows.find((row) => row.question.id === id)?.question.claim);
+  const names = new Set(sides.flatMap((side) => side.rows.map(({ listed }) => listed.property)));
+  const rows = [...names].map((name) => {
+    const [before, now] = [cellOf(sides[0], name), cellOf(sides[1], name)];
+    const [was, is] = sides.map((side) => side.rows.find((row) => row.listed.property === name)?.listed.claim);
     return {
       name,
       claims: was && is && was !== is ? [was, is] : null,
@@ -93,23 +91,23 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
       ) : (
         <p role="status">
           <b>
-            {changed} changed{isWhole ? "." : ", of those that were answered."}
+            {changed} changed{isWhole ? "." : ", of those that were checked."}
           </b>
         </p>
       )}
-      <Table label="Comparison" columns={["Question", `In ${other}`, "In the editor"]}>
+      <Table label="Comparison" columns={["Property", `In ${other}`, "In the editor"]}>
         {rows.map(({ name, claims, cells, isChanged }) => (
           <tr class={isChanged ? "changed" : ""}>
             <th scope="row">
               {name}
               {isChanged && <p class="faint small">changed</p>}
-              {claims && <p class="faint small">the question differs</p>}
+              {claims && <p class="faint small">the property differs</p>}
             </th>
             {cells.map((cell, side) => (
               <td>
                 {cell?.verdict && <Badge verdict={cell.verdict} />} {claims && <Prose text={claims[side]!} />}
                 <p class="faint small">
-                  <Prose text={cell?.summary ?? "no answer yet"} />
+                  <Prose text={cell?.summary ?? "no result yet"} />
                 </p>
               </td>
             ))}
@@ -120,9 +118,10 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
   );
 }
 
-/** What one version says to a question; nothing while that is not known. */
-function cellOf(side: Answers, id: string) {
-  const row = side.rows.find(({ question }) => question.id === id);
-  if (row) return row.isStale ? undefined : row.answer;
-  return side.status === "done" ? { verdict: null, summary: "has no such question" } : undefined;
+/** The result of one version for a property; nothing while it is not known. */
+function cellOf(side: Answers, name: string) {
+  const row = side.rows.find(({ listed }) => listed.property === name);
+  if (!row) return side.status === "done" ? { verdict: null, summary: "has no such property" } : undefined;
+  if (row.isStale || !row.outcome) return undefined;
+  return { verdict: row.outcome.answer.verdict, summary: row.outcome.summary };
 }

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { Model } from "../api";
+import type { ModelText } from "../api";
 import { call } from "../live/client";
 import { SizeControl } from "../parts/controls";
 import { CrosscheckTable } from "../parts/CrosscheckTable";
@@ -10,7 +10,7 @@ import { useLoad } from "../util/hooks";
 const SIZES = 4;
 
 /** The verdicts, tried in other ways. */
-export function Crosscheck({ model, sizes }: { model: Model; sizes: number[] }) {
+export function Crosscheck({ model, sizes }: { model: ModelText; sizes: number[] }) {
   const [chosen, setSize] = useState<number>();
   const size = chosen ?? sizes.slice(0, SIZES).at(-1);
   const table = useLoad(
@@ -22,8 +22,8 @@ export function Crosscheck({ model, sizes }: { model: Model; sizes: number[] }) 
     <>
       <p class="faint">
         {sizes.length > 0
-          ? "Each verdict beside a search of the instances, one by one, up to this size."
-          : "Each verdict beside other ways to decide it."}
+          ? "Each verdict is compared with an exhaustive exploration of all instances up to this size."
+          : "Each verdict is checked against the reference semantics of the language."}
       </p>
       <SizeControl sizes={sizes} size={size} onSize={setSize} />
       {table.isPending ? (

@@ -1,5 +1,5 @@
 /** An instance grown by hand: each click applies a rule to a node of the rewriting tree. */
-import type { GrownNode, Growth, Model } from "../api";
+import type { GrownNode, Growth, ModelText } from "../api";
 import { call } from "../live/client";
 import { Button } from "../parts/controls";
 import { Loaded } from "../parts/Loaded";
@@ -19,7 +19,7 @@ export function Grow({
   onTree,
   onSimulate,
 }: {
-  model: Model;
+  model: ModelText;
   tree: Growth;
   onTree: (tree: Growth) => void;
   onSimulate: (walk: Walk) => void;

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { Model } from "../api";
+import type { ModelText } from "../api";
 import { call } from "../live/client";
 import { SizeControl } from "../parts/controls";
 import { Loaded } from "../parts/Loaded";
@@ -7,7 +7,7 @@ import { Figures } from "../picture/Figure";
 import { useLoad } from "../util/hooks";
 
 /** The architecture in a chosen size, and the automata. */
-export function Pictures({ model, sizes }: { model: Model; sizes: number[] }) {
+export function Pictures({ model, sizes }: { model: ModelText; sizes: number[] }) {
   const [size, setSize] = useState<number>();
   const drawn = useLoad((signal) => call("draw", { model, instance: { size } }, signal), [model, size], 60);
   return (

@@ -1,6 +1,6 @@
 /** The tabs beside the editor. What the user chose on a screen is kept here, to outlast a look at another. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Example, Model } from "../api";
+import type { Example, ModelText } from "../api";
 import { call } from "../live/client";
 import type { Answers } from "../live/useAnswers";
 import { Failure, Loaded } from "../parts/Loaded";
@@ -27,7 +27,7 @@ export function Screens({
   example,
   models,
 }: {
-  model: Model;
+  model: ModelText;
   answers: Answers;
   example: Example;
   models: Example[];
@@ -42,8 +42,8 @@ export function Screens({
   });
   const { about } = answers;
   const drawn = useLoad((signal) => call("model", { model }, signal), [model], about ? PICTURES_REST_MS : 30);
-  const sizes = drawn.value?.sizes ?? about?.sizes ?? [];
-  const hasErrors = about?.system === null;
+  const sizes = drawn.value?.sizes ?? [];
+  const hasErrors = about?.title === null;
 
   // A button that leads to another screen goes with its own, and the focus would be lost.
   const box = useRef<HTMLDivElement>(null);
@@ -66,7 +66,7 @@ export function Screens({
           onOpen={setOpen}
           onSimulate={simulate}
         />
-        {!answers.error && !answers.rows.some((row) => row.question.id === open) && (
+        {!answers.error && !answers.rows.some((row) => row.listed.property === open) && (
           <Loaded from={drawn} doing="Drawing">
             {({ pictures }) => <Figures pictures={pictures.slice(0, 1)} />}
           </Loaded>
@@ -79,7 +79,7 @@ export function Screens({
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,
     Compare: <Compare model={model} answers={answers} models={models} before={before} onBefore={setBefore} />,
   };
-  const names = NAMES.filter((name) => name !== "Grow" || about?.language === "rewriting");
+  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized);
   return (
     <div ref={box}>
       <Status answers={answers} />

@@ -1,15 +1,17 @@
 /** Stepping by hand: on the picture or from a list, back, at random, or along a trace from a file. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Model, Step, StepAnswer } from "../api";
+import type { ModelText, StepAnswer } from "../api";
 import { Button, FileButton, SizeControl } from "../parts/controls";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
 import { StepText } from "../run/StepList";
 import { useStateOf } from "../util/hooks";
 import { stem } from "../util/words";
-import { START, useWalk, walkOf, type Walk } from "./useWalk";
+import { shortened, useWalk, type Walk } from "./useWalk";
 
 const RANDOM_STEPS = 10;
+
+type Move = StepAnswer["enabled"][number];
 
 export function Simulator({
   model,
@@ -17,24 +19,30 @@ export function Simulator({
   walk,
   onWalk,
 }: {
-  model: Model;
+  model: ModelText;
   sizes: number[];
   walk: Walk;
   onWalk: (walk: Walk) => void;
 }) {
   const { whole, here, position, setPosition } = useWalk(model, walk);
-  const [pointed, setPointed] = useStateOf<Step | null>(here.value, null);
-  const [among, setAmong] = useStateOf<Step[] | null>(here.value, null);
+  const [pointed, setPointed] = useStateOf<Move | null>(here.value, null);
+  const [among, setAmong] = useStateOf<Move[] | null>(here.value, null);
   const [unreadable, setUnreadable] = useStateOf<Error | undefined>(walk, undefined);
-  const run = whole.value?.run;
-  const isReady = Boolean(run?.choices) && !here.isPending;
+  const answer = whole.value;
+  const run = answer?.run;
+  const isReady = answer !== undefined && !here.isPending;
   const enabled = (isReady && here.value?.enabled) || [];
+  const instance = run?.trace.instance ? { tree: run.trace.instance } : walk.instance;
 
-  const take = (choice: number) => isReady && run && onWalk(walkOf(run, position, choice));
-  function wander(steps: number) {
-    if (run)
-      onWalk({ ...walkOf(run, position), random: { steps, seed: Math.floor(Math.random() * 2 ** 31) } });
+  /** Goes back to a position, and continues with further choices or random steps. */
+  function goOn(from: number, more: number[] = [], steps = 0) {
+    if (!isReady) return;
+    const prefix = shortened(walk, answer, from);
+    const random = { steps, seed: Math.floor(Math.random() * 2 ** 31) };
+    onWalk({ ...prefix, choices: [...(prefix.choices ?? []), ...more], random });
   }
+  const take = (choice: number) => goOn(position, [choice]);
+  const wander = (steps: number) => goOn(position, [], steps);
   function pick(keys: string[]) {
     const meant = enabled.filter((step) => step.handles.some((key) => keys.includes(key)));
     if (meant.length === 1) take(enabled.indexOf(meant[0]!));
@@ -44,19 +52,27 @@ export function Simulator({
     try {
       onWalk({ trace: JSON.parse(text) });
     } catch {
-      setUnreadable(new Error(`\`${name}\` is no trace: it is not JSON.`));
+      setUnreadable(new Error(`\`${name}\` is not a trace: it is not JSON.`));
     }
   }
 
   const marks = { enabled: (among ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
-  const size = walk.instance?.size ?? (run && new Set(run.cells.map((cell) => cell.owner)).size);
+  const size = walk.instance?.size ?? (run && new Set(run.trace.variables.map(({ agent }) => agent)).size);
+  const choices = (
+    <Loaded from={here} doing="Computing the enabled steps">
+      {(answer) => (
+        <Choices answer={answer} among={among} onTake={take} onPoint={setPointed} onAll={() => setAmong(null)} />
+      )}
+    </Loaded>
+  );
+  const isAtStart = position === 0 && answer?.chosen.length === 0;
   return (
     <>
       <div class="row controls">
-        <Button isOff={!isReady || position === 0} onClick={() => run && onWalk(walkOf(run, position - 1))}>
+        <Button isOff={!isReady || isAtStart} onClick={() => goOn(position - 1)}>
           Undo
         </Button>
-        <Button onClick={() => onWalk(run ? walkOf(run, 0) : { ...START })}>Restart</Button>
+        <Button onClick={() => onWalk({ instance })}>Restart</Button>
         <Button isOff={enabled.length === 0} onClick={() => wander(1)}>
           Random step
         </Button>
@@ -66,24 +82,17 @@ export function Simulator({
         <SizeControl sizes={sizes} size={size} onSize={(size) => onWalk({ instance: { size } })} />
       </div>
       <Loaded from={whole} doing="Starting">
-        {({ run }) => (
-          <RunView run={run} position={position} onPosition={setPosition} marks={marks} onPick={pick}>
-            {run.choices ? (
-              <Loaded from={here} doing="Looking for steps">
-                {(answer) => (
-                  <Choices
-                    answer={answer}
-                    among={among}
-                    onTake={take}
-                    onPoint={setPointed}
-                    onAll={() => setAmong(null)}
-                  />
-                )}
-              </Loaded>
+        {({ run, chosen }) => (
+          <>
+            {chosen.length > 0 && <p class="faint">Initial values: {chosen.join(", ")}</p>}
+            {run ? (
+              <RunView run={run} position={position} onPosition={setPosition} marks={marks} onPick={pick}>
+                {choices}
+              </RunView>
             ) : (
-              <p class="notice">The simulator can show this run, but not go on from it.</p>
+              choices
             )}
-          </RunView>
+          </>
         )}
       </Loaded>
       <Failure error={unreadable} />
@@ -98,13 +107,13 @@ export function Simulator({
 interface ChoicesProps {
   answer: StepAnswer;
   /** Where a click on the picture could mean several steps: those. */
-  among: Step[] | null;
+  among: Move[] | null;
   onTake: (choice: number) => void;
-  onPoint: (step: Step | null) => void;
+  onPoint: (step: Move | null) => void;
   onAll: () => void;
 }
 
-function Choices({ answer: { enabled, enabled_count }, among, onTake, onPoint, onAll }: ChoicesProps) {
+function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoint, onAll }: ChoicesProps) {
   const box = useRef<HTMLDivElement>(null);
   // The button that was pressed may be gone after its step.
   const hadFocus = box.current?.contains(document.activeElement);
@@ -114,7 +123,7 @@ function Choices({ answer: { enabled, enabled_count }, among, onTake, onPoint, o
   });
   return (
     <div class="choices" ref={box} tabIndex={-1}>
-      <h3>{enabled_count === 0 ? "No step is possible" : among ? "Which of these?" : "Choose a step"}</h3>
+      <h3>{enabled_count === 0 ? "No step is enabled" : among ? "Which of these?" : run ? "Choose a step" : "Choose an initial value"}</h3>
       {enabled.some((step) => step.handles.length > 0) && (
         <p class="faint small">Here, or on a green line of the picture.</p>
       )}
@@ -129,7 +138,7 @@ function Choices({ answer: { enabled, enabled_count }, among, onTake, onPoint, o
                   onFocus={() => onPoint(step)}
                   onBlur={() => onPoint(null)}
                 >
-                  <StepText text={step.text} />
+                  <StepText step={step} trace={run?.trace} />
                 </button>
               </li>
             ),

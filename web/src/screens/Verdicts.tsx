@@ -1,13 +1,13 @@
-import type { Model, Question } from "../api";
-import { QuestionView } from "../evidence/QuestionView";
+import type { ModelText } from "../api";
+import { PropertyView } from "../evidence/PropertyView";
 import type { Source } from "../evidence/source";
 import { call } from "../live/client";
 import type { Answers } from "../live/useAnswers";
 import { stem } from "../util/words";
-import { walkOf, type Walk } from "./useWalk";
+import { type Walk } from "./useWalk";
 
 interface Props {
-  model: Model;
+  model: ModelText;
   answers: Answers;
   sizes: number[];
   open: string | null;
@@ -15,7 +15,7 @@ interface Props {
   onSimulate: (walk: Walk) => void;
 }
 
-/** All questions of the model; one may be open. */
+/** All properties of the model; one may be open. */
 export function Verdicts({
   model,
   answers: { rows, status, about },
@@ -24,24 +24,24 @@ export function Verdicts({
   onOpen,
   onSimulate,
 }: Props) {
-  const sourceOf = (model: Model, question: Question): Source => ({
-    name: `${stem(model.name)}-${question.name}`,
+  const sourceOf = (model: ModelText, property: string): Source => ({
+    name: `${stem(model.name)}-${property}`,
     sizes,
-    proof: (size, signal) => call("proof", { model, question: question.id, instance: { size } }, signal),
+    explain: (size, signal) => call("explain", { model, property, instance: { size } }, signal),
     certify: (certificate, signal) => call("certify", { model, certificate }, signal),
-    simulate: (run) => onSimulate(walkOf(run)),
+    simulate: (run) => onSimulate({ trace: run.trace }),
   });
-  if (rows.length === 0 && about?.system) return <p class="notice">This model asks no question.</p>;
+  if (rows.length === 0 && about?.title) return <p class="notice">This model has no properties.</p>;
   return (
     <>
-      {rows.map(({ of = model, progress = "being asked", ...row }) => {
-        const { id } = row.question;
+      {rows.map(({ of = model, progress = "being checked", ...row }) => {
+        const id = row.listed.property;
         return (
-          <QuestionView
+          <PropertyView
             key={id}
             {...row}
             progress={status === "asking" ? progress : undefined}
-            source={sourceOf(of, row.question)}
+            source={sourceOf(of, id)}
             isOpen={open === id}
             onToggle={() => onOpen(open === id ? null : id)}
           />

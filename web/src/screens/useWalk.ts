@@ -1,5 +1,5 @@
-/** The state of the simulator. The server keeps none: going back is asking with fewer choices. */
-import type { Calls, Model, Run } from "../api";
+/** The state of the simulator. The server keeps none: to go back, the page requests a shorter run. */
+import type { Calls, ModelText, StepAnswer } from "../api";
 import { call } from "../live/client";
 import { useLoad, useStateOf } from "../util/hooks";
 
@@ -7,21 +7,25 @@ export type Walk = Omit<Calls["step"]["request"], "model">;
 
 export const START: Walk = {};
 
-/** The walk that takes the first steps of a run, and then those of `more`. */
-export function walkOf(run: Run, steps = run.frames.length, ...more: number[]): Walk {
-  const choices = [...(run.choices ?? []).slice(0, steps), ...more];
-  return { instance: run.instance === null ? undefined : { tree: run.instance }, choices };
+const lengthOf = (answer: StepAnswer | undefined) => answer?.run?.trace.steps.length ?? 0;
+
+/** The walk that led to `answer`, up to a position. Position -1 also drops the last initial value chosen. */
+export function shortened({ instance, trace }: Walk, answer: StepAnswer, position: number): Walk {
+  const kept = answer.choices.length - (lengthOf(answer) - position);
+  if (!trace || kept > 0) return { instance, trace, choices: answer.choices.slice(0, Math.max(0, kept)) };
+  const steps = trace.steps.slice(0, Math.max(0, position));
+  return { trace: { ...trace, steps, end: { kind: "open" }, property: null, witnesses: [] }, choices: [] };
 }
 
-export function useWalk(model: Model, walk: Walk) {
+export function useWalk(model: ModelText, walk: Walk) {
   const whole = useLoad((signal) => call("step", { model, ...walk }, signal), [model, walk]);
-  const run = whole.value?.run;
-  const length = run?.frames.length ?? 0;
-  const [position, setPosition] = useStateOf(run, length);
-  const isBack = run?.choices && position < length && !whole.isPending;
+  const answer = whole.value;
+  const length = lengthOf(answer);
+  const [position, setPosition] = useStateOf(answer, length);
+  const isBack = answer && position < length && !whole.isPending;
   const part = useLoad(
-    isBack ? (signal) => call("step", { model, ...walkOf(run, position) }, signal) : null,
-    [run, position],
+    isBack ? (signal) => call("step", { model, ...shortened(walk, answer, position) }, signal) : null,
+    [answer, position],
     60,
   );
   // `here` has the steps that are enabled at the position.

@@ -1,5 +1,4 @@
 /** Highlighting of all languages, for the editor and for reports. The words are those of `editors/vscode`. */
-import type { Language } from "../api";
 
 export type Kind = "comment" | "keyword" | "atom" | "number" | "typeName" | "labelName" | "operator";
 type Rule = [RegExp, Kind | null];
@@ -25,7 +24,8 @@ const PROCESS: Rule[] = [
   ...COMMON,
 ];
 
-const RULES: Record<Language, Rule[]> = {
+/** By the name of the language. Other languages get the common rules. */
+const RULES: Record<string, Rule[]> = {
   rewriting: [
     SLASHES,
     [
@@ -41,7 +41,7 @@ const RULES: Record<Language, Rule[]> = {
     ...COMMON,
   ],
   ccs: PROCESS,
-  choreography: PROCESS,
+  chor: PROCESS,
   labs: [
     [/#.*/y, "comment"],
     [
@@ -74,7 +74,7 @@ const RULES: Record<Language, Rule[]> = {
 
 /** The token that begins at `at`, which is never empty. `state` carries a block comment from line to line. */
 export function token(
-  language: Language,
+  language: string,
   line: string,
   at: number,
   state: { isInComment: boolean },
@@ -84,7 +84,7 @@ export function token(
     state.isInComment = close < 0;
     return { kind: "comment", end: close < 0 ? line.length : close + 2 };
   }
-  for (const [pattern, kind] of RULES[language]) {
+  for (const [pattern, kind] of RULES[language] ?? COMMON) {
     pattern.lastIndex = at;
     if (pattern.test(line)) return { kind, end: pattern.lastIndex };
   }

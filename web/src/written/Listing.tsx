@@ -1,10 +1,10 @@
-import type { Language, Model } from "../api";
+import type { ModelText } from "../api";
 import { token } from "../syntax/tokens";
 import { download } from "../util/download";
 import { fileName } from "../util/words";
 
 /** The text of a model, highlighted and numbered, without an editor. */
-export function Listing({ model, language }: { model: Model; language: Language }) {
+export function Listing({ model, language }: { model: ModelText; language: string }) {
   const state = { isInComment: false };
   const lines = model.text
     .trimEnd()

@@ -1,7 +1,7 @@
 /** A report, or a page of a site: all that it shows is in the file. */
 import { useState } from "preact/hooks";
 import type { Report, Reported } from "../api";
-import { QuestionView } from "../evidence/QuestionView";
+import { PropertyView } from "../evidence/PropertyView";
 import type { Source } from "../evidence/source";
 import { CardView } from "../gallery/CardView";
 import { Topics } from "../gallery/Topics";
@@ -13,6 +13,7 @@ import { Prose } from "../parts/Prose";
 import { Tabs } from "../parts/Tabs";
 import { Figures } from "../picture/Figure";
 import { usePrinting } from "../util/printing";
+import { spelled } from "../util/settings";
 import { stem } from "../util/words";
 import { Listing } from "./Listing";
 
@@ -33,20 +34,19 @@ export function ReportView({ report }: { report: Report }) {
   );
 }
 
-function ModelView({ example, about, answers, crosscheck }: Reported) {
+function ModelView({ example, about, results, crosscheck }: Reported) {
   const [screen, setScreen] = useState("Verdicts");
   const [open, setOpen] = useState<string | null>(null);
   const isPrinting = usePrinting();
   const shows = (name: string) => isPrinting || screen === name;
-  const { parameters = [], schedule } = example.model;
   return (
     <article class="stack reported">
       <div class="row">
-        <h2>{about.system ?? stem(example.path)}</h2>
+        <h2>{about.title ?? stem(example.path)}</h2>
         <code class="faint">
-          {[example.path, ...parameters, schedule === "round-robin" ? schedule : ""].join(" ")}
+          {example.path} {spelled(example.model)}
         </code>
-        <Tally verdicts={answers.map(({ answer }) => answer.verdict)} />
+        <Tally verdicts={results.map(({ outcome }) => outcome.answer.verdict)} />
       </div>
       <p class="faint">
         <Prose text={example.description} />
@@ -59,18 +59,14 @@ function ModelView({ example, about, answers, crosscheck }: Reported) {
         onChoose={setScreen}
       >
         {shows("Verdicts") &&
-          answers.map((one) => {
-            const { id } = one.answer;
-            const question = about.questions.find((question) => question.id === id) ?? {
-              name: id,
-              claim: "",
-            };
+          results.map((one) => {
+const id = one.outcome.answer.property;
             return (
-              <QuestionView
-                question={question}
-                answer={one.answer}
+              <PropertyView
+                listed={one.outcome.listed}
+ outcome={one.outcome}
                 evidence={one.evidence}
-                source={sourceOf(`${stem(example.path)}-${question.name}`, one)}
+                source={sourceOf(`${stem(example.path)}-${id}`, one)}
                 isOpen={isPrinting || open === id}
                 onToggle={() => setOpen(open === id ? null : id)}
               />
@@ -88,11 +84,11 @@ function ModelView({ example, about, answers, crosscheck }: Reported) {
   );
 }
 
-function sourceOf(name: string, { evidence, sizes }: Reported["answers"][number]): Source {
-  const proofs = evidence.verdict === "proved" && evidence.proof ? [evidence.proof, ...sizes] : [];
+function sourceOf(name: string, { evidence, larger }: Reported["results"][number]): Source {
+  const all = evidence.explanation ? [evidence.explanation, ...larger] : [];
   return {
     name,
-    sizes: proofs.flatMap((proof) => proof.size ?? []),
-    proof: async (size) => proofs.find((proof) => proof.size === size)!,
+    sizes: all.flatMap((explanation) => explanation.size ?? []),
+    explain: async (size) => all.find((explanation) => explanation.size === size)!,
   };
 }

@@ -1,6 +1,6 @@
-/** A proof: its sets in words and in an instance of any size, and its certificate. */
+/** The explanation of a result in an instance of any size, and the certificate of a proof. */
 import { useState } from "preact/hooks";
-import type { Proof } from "../api";
+import type { Explanation } from "../api";
 import { Button, SizeControl } from "../parts/controls";
 import { Loaded } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
@@ -10,25 +10,26 @@ import { useLoad, useStateOf } from "../util/hooks";
 import { capitalised, sentence } from "../util/words";
 import type { Source } from "./source";
 
-export function ProofView({ proof, source }: { proof: Proof; source: Source }) {
+export function Explained({ explanation, source }: { explanation: Explanation; source: Source }) {
   const [size, setSize] = useState<number | null>(null);
-  const grown = useLoad(size === null ? null : (signal) => source.proof(size, signal), [size, proof], 40);
-  const sizes = [...new Set([proof.size ?? [], source.sizes].flat())].sort((a, b) => a - b);
+  const load = size === null ? null : (signal: AbortSignal) => source.explain(size, signal);
+  const grown = useLoad(load, [size, explanation], 40);
+  const sizes = [...new Set([explanation.size ?? [], source.sizes].flat())].sort((a, b) => a - b);
   return (
     <>
-      {proof.sets.length > 0 && <SizeControl sizes={sizes} size={size ?? proof.size} onSize={setSize} />}
-      <Loaded from={{ ...grown, value: grown.value ?? proof }} doing="Drawing">
-        {({ sets, remarks, pictures }) => (
+      {explanation.invariants.length > 0 && (
+        <SizeControl sizes={sizes} size={size ?? explanation.size} onSize={setSize} />
+      )}
+      <Loaded from={{ ...grown, value: grown.value ?? explanation }} doing="Drawing">
+        {({ invariants, remarks, pictures }) => (
           <>
-            {sets.map((set, index) => (
-              <SetView set={set} number={index + 1} />
+            {invariants.map((set, index) => (
+              <InvariantView set={set} number={index + 1} />
             ))}
-            {remarks.map((remark) => (
-              <p>
-                <Prose text={remark} />
-              </p>
-            ))}
-            <Figures pictures={pictures} />
+            <Remarks remarks={remarks} />
+            <div class={pictures.length > 1 ? "pair" : "stack"}>
+              <Figures pictures={pictures} />
+            </div>
           </>
         )}
       </Loaded>
@@ -36,24 +37,36 @@ export function ProofView({ proof, source }: { proof: Proof; source: Source }) {
   );
 }
 
-function SetView({ set, number }: { set: Proof["sets"][number]; number: number }) {
+export function Remarks({ remarks }: { remarks: string[] }) {
+  return (
+    <>
+      {remarks.map((remark) => (
+        <p class="remark">
+          <Prose text={sentence(remark)} />
+        </p>
+      ))}
+    </>
+  );
+}
+
+function InvariantView({ set, number }: { set: Explanation["invariants"][number]; number: number }) {
   const [chosen, choose] = useState(0);
   const member = set.members[chosen] ?? set.members[0];
   return (
     <div class="stage set">
-      {member ? <Figure picture={member.picture} /> : <p class="notice">This instance has no such set.</p>}
+      {member?.picture ? <Figure picture={member.picture} /> : <p class="notice">This instance has no such invariant.</p>}
       <div class="stack">
         <h3>
-          Set {number}: {set.kind}
+          Invariant {number}: {set.kind}
         </h3>
-        <p class="lead">
+        <p class="lead remark">
           <Prose text={sentence(set.summary)} />
         </p>
         <p class="faint">
           <Prose text={sentence(set.because)} />
         </p>
         {set.members.length > 1 && (
-          <div class="row tight controls" role="group" aria-label={`Examples of set ${number}`}>
+          <div class="row tight controls" role="group" aria-label={`Examples of invariant ${number}`}>
             Example
             {set.members.map((one, index) => (
               <button aria-pressed={one === member} onClick={() => choose(index)}>
@@ -63,7 +76,7 @@ function SetView({ set, number }: { set: Proof["sets"][number]; number: number }
           </div>
         )}
         {member && (
-          <ul class="places" aria-label="Places">
+          <ul class="places" aria-label="States">
             {member.places.map((place) => (
               <li>{place}</li>
             ))}
@@ -71,7 +84,7 @@ function SetView({ set, number }: { set: Proof["sets"][number]; number: number }
         )}
         {set.alike.length > 0 && (
           <details>
-            <summary>Sets like it</summary>
+            <summary>Similar invariants</summary>
             <ul class="advice small">
               {set.alike.map((text) => (
                 <li>
@@ -102,7 +115,7 @@ export function Certificate({ text, source: { name, certify } }: { text: string;
       <Loaded from={result} doing="Certifying">
         {({ accepted, text }) => (
           <p class={accepted ? "notice success" : "notice failure"} role="status">
-            <b>The certificate is {accepted ? "accepted" : "not accepted"}.</b>
+            <b>The certificate is {accepted ? "accepted" : "rejected"}.</b>
             {"\n"}
             <Prose text={capitalised(text)} />
           </p>

@@ -1,0 +1,25 @@
+import type { Outcome } from "../api";
+import { Prose } from "../parts/Prose";
+import { capitalised } from "../util/words";
+
+/** Suggestions for a property that is not proved. */
+export function Advice({ advice }: Pick<Outcome, "advice">) {
+  if (advice.length === 0) return null;
+  return (
+    <>
+      <h3>What to try next</h3>
+      <ul class="advice">
+        {advice.map(({ text, command }) => {
+          const [first = "", ...code] = text.split("\n");
+          return (
+            <li>
+              <Prose text={capitalised(first)} />
+              {code.length > 0 && <pre>{code.join("\n")}</pre>}
+              {command && <pre>{command}</pre>}
+            </li>
+          );
+        })}
+      </ul>
+    </>
+  );
+}

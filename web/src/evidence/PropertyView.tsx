@@ -1,0 +1,94 @@
+/** A property with its verdict, which opens its evidence. */
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { Evidence, ListedProperty, Outcome } from "../api";
+import { Badge } from "../parts/Badge";
+import { Waiting } from "../parts/Loaded";
+import { Prose } from "../parts/Prose";
+import { duration } from "../util/words";
+import { Advice } from "./Advice";
+import { Certificate, Explained, Remarks } from "./Explained";
+import type { Source } from "./source";
+import { Violated } from "./Violated";
+
+interface Props {
+  listed: ListedProperty;
+  outcome?: Outcome;
+  evidence?: Evidence;
+  /** Whether outcome and evidence are about an earlier text. */
+  isStale?: boolean;
+  /** The current activity, as long as more results may arrive. */
+  progress?: string;
+  source: Source;
+  isOpen: boolean;
+  onToggle: () => void;
+}
+
+export function PropertyView({
+  listed,
+  outcome,
+  evidence,
+  isStale,
+  progress,
+  source,
+  isOpen,
+  onToggle,
+}: Props) {
+  const box = useRef<HTMLElement>(null);
+  // Opening one property closes another, which may move this one out of sight.
+  useLayoutEffect(() => {
+    if (isOpen && box.current?.contains(document.activeElement))
+      box.current.scrollIntoView({ block: "nearest" });
+  }, [isOpen]);
+  const current = isStale ? undefined : outcome;
+  const without = outcome ? `was ${outcome.answer.verdict}` : progress ? "checking" : "no result";
+  return (
+    <section class="property" ref={box} data-verdict={current?.answer.verdict}>
+      <h2>
+        <button aria-expanded={isOpen} onClick={onToggle}>
+          {current ? <Badge verdict={current.answer.verdict} /> : <span class="badge stale">{without}</span>}
+          <span class="about">
+            <b>{listed.property}</b>{" "}
+            <span class="claim">
+              <Prose text={listed.claim} />
+            </span>
+            <span class="faint">
+              <Prose text={current?.summary ?? progress ?? "not checked for this text"} />
+            </span>
+          </span>
+          {current && <span class="faint small">{duration(current.answer.time_ms)}</span>}
+        </button>
+      </h2>
+      {isOpen && (outcome || progress) && (
+        <div class="evidence stack" inert={isStale}>
+          <Remarks remarks={outcome?.answer.remarks ?? []} />
+          {evidence ? (
+            <EvidenceView evidence={evidence} source={source} />
+          ) : (
+            progress && <Waiting text={outcome ? "Preparing the evidence" : "Checking"} />
+          )}
+          {outcome && <Advice advice={outcome.advice} />}
+          {outcome && (
+            <details open={evidence ? !evidence.run && !evidence.explanation : !progress}>
+              <summary>Command-line output</summary>
+              <pre>{outcome.text}</pre>
+            </details>
+          )}
+        </div>
+      )}
+    </section>
+  );
+}
+
+function EvidenceView({ evidence, source }: { evidence: Evidence; source: Source }) {
+  const { run, explanation, remarks, certificate } = evidence;
+  return (
+    <>
+      {run && <Violated run={run} source={source} />}
+      {explanation && <Explained explanation={explanation} source={source} />}
+      <div class="faint stack">
+        <Remarks remarks={remarks} />
+      </div>
+      {certificate && <Certificate text={certificate} source={source} />}
+    </>
+  );
+}
