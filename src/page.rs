@@ -1,45 +1,69 @@
-//! What the page shows of a model: the answers of its API, the same shapes for every language.
+//! The API of the web page, and the content of reports, for every language.
 //!
-//! A call is a function from a request, which brings its [`Model`], to an answer or a [`Refusal`]. Nothing is kept
-//! between calls. Members are named as in `web/src/api.ts`. Verdicts, their words and pictures are made elsewhere;
-//! here they are put together. HTTP and the page itself are not here.
+//! A call is a function from a request to an answer. Each request contains its [`ModelText`], and nothing is kept
+//! between calls. `docs/json.schema.json` and `web/src/api.ts` are generated from these types. HTTP is in
+//! `paramcheck-web-server`.
 
-mod about;
 mod ask;
-mod certify;
-mod common;
 mod crosscheck;
-mod decided;
-mod drawing;
-mod evidence;
+mod family;
 mod gallery;
-mod grow;
-mod instance;
 mod markdown;
-mod proof;
-mod question;
-mod reported;
-mod rules;
-pub mod run;
+mod report;
+mod run;
 mod subject;
-mod unknown;
 
-pub use crate::report::Answer as Verdict;
-pub use about::{ModelAnswer, ModelRequest, model};
-pub use ask::{AskEvent, AskRequest, ask};
-pub use certify::{CertifyAnswer, CertifyRequest, certify};
-pub use common::{Document, Language, Model, Picture, PictureKind, Refusal, Schedule, Selection};
-pub use crosscheck::{CrosscheckAnswer, CrosscheckCell, CrosscheckRequest, CrosscheckRow, crosscheck};
-pub use decided::Answer;
-pub use drawing::{DrawAnswer, DrawRequest, draw};
-pub use evidence::Evidence;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use paramcheck_interface::{Failure, Language};
+
+pub use ask::{AskEvent, AskRequest, Evidence, Outcome, Suggestion, ask};
+pub use crosscheck::{CrosscheckRequest, crosscheck};
+pub use family::{
+    Certification, CertifyRequest, ExplainRequest, GrowAnswer, GrowRequest, certify, explain, grow,
+};
 pub use gallery::{Example, Gallery};
-pub use grow::{GrowAnswer, GrowRequest, GrownNode, Growth, OfferedRule, grow};
-pub use instance::Instance;
 pub use markdown::markdown;
-pub use proof::{Proof, ProofMember, ProofRequest, ProofSet, proof, proofs};
-pub use question::Question;
-pub use reported::{Answered, Card, Report, Reported};
-pub use run::{Cell, Change, Frame, RandomSteps, Run, Step, StepAnswer, StepRequest, Value, step};
-pub use subject::Subject;
-pub use unknown::{Advice, Candidate, Difference};
+pub use report::{Card, Report, ReportFile, Reported, ReportedResult};
+pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepAnswer, StepRequest, step};
+pub use subject::{
+    DrawRequest, Drawing, InstanceChoice, ModelRequest, ModelText, OfferedOption, Overview, draw, model,
+};
+
+/// The languages in which models may be written.
+pub type Languages<'a> = &'a [&'a dyn Language];
+
+/// The reason why a call has no answer. It comes with a status of 400 or more, or as the last event of a stream.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "event", rename_all = "kebab-case")]
+pub enum Refusal {
+    /// The only kind.
+    Refusal {
+        /// The problem.
+        message: String,
+        /// A possible remedy.
+        help: Option<String>,
+    },
+}
+
+impl From<Failure> for Refusal {
+    fn from(failure: Failure) -> Self {
+        let message = failure.to_string();
+        let help = match failure {
+            Failure::Input(diagnostic) => diagnostic.help,
+            Failure::Stopped(_) => Some("`paramcheck serve` takes --time-limit and --memory-limit".to_owned()),
+            Failure::Bug(_) => Some("please report this, with the model".to_owned()),
+        };
+        Refusal::Refusal { message, help }
+    }
+}
+
+/// Rejects a request for more than `limit` things.
+fn at_most(limit: usize, count: usize, things: &str) -> Result<(), Failure> {
+    if count > limit {
+        let message = format!("the page shows at most {limit} {things}");
+        return Err(Failure::invalid(message, "the command line has no such limit"));
+    }
+    Ok(())
+}

@@ -1,239 +1,292 @@
 //! The call `ask`: verdicts and their evidence as a stream of events, the easy ones first.
 //!
-//! Nobody knows beforehand which question is hard. So each piece of work gets a short [`turn`], and what does not end
-//! in it begins again, in a longer one, when all shorter turns are over. The last turn has the whole budget. The order
-//! of events depends on the machine's speed; what they say does not, unless the budget ends.
+//! The driver decides the properties. Meanwhile, other threads report progress and prepare the evidence, so that
+//! neither waits for a hard property. The order of events depends on timing; their content does not.
 
-mod turn;
-
-use std::collections::BTreeMap;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::sync::{Mutex, PoisonError};
+use std::thread;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use paramcheck_rcheck::semantics::initial::{Unfit, initial_states};
-use paramcheck_text::limits::Budget;
-use paramcheck_verdict::rcheck::NoStart;
-
-use super::decided::Decided;
-use super::{
-    Answer, Candidate, Evidence, Model, ModelAnswer, Question, Refusal, Subject, about, evidence, question,
-    unknown,
+use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
+use paramcheck_interface::{
+    Answer, CheckedBy, Explanation, Failure, Inclusion, Options, PropertyId, Selection, Settings, Status, Verdict,
 };
-use crate::report::rcheck::no_start;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Progress, Stop};
 
-/// What a turn is for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Goal {
-    Verdict,
-    Evidence,
-}
+use super::subject::{Reading, Subject};
+use super::{Languages, ModelText, Overview, Run};
+use crate::cli::spell;
 
-/// The turns in their order, each with its milliseconds, if it is limited.
-const TURNS: [(Goal, Option<u64>); 7] = [
-    (Goal::Verdict, Some(40)),
-    (Goal::Evidence, Some(300)),
-    (Goal::Verdict, Some(400)),
-    (Goal::Verdict, Some(2_000)),
-    (Goal::Evidence, Some(2_000)),
-    (Goal::Evidence, None),
-    (Goal::Verdict, None),
-];
+/// The interval between two progress events.
+const PULSE: Duration = Duration::from_millis(250);
+/// The number of threads that prepare evidence. With two, one hard explanation delays no other.
+const EVIDENCE_THREADS: usize = 2;
+/// The stack of each, in bytes. Formulas and terms are traversed recursively.
+const STACK_BYTES: usize = 16 << 20;
 
-/// The request of [`ask`].
-#[derive(Clone, Debug, Deserialize)]
+/// The request of the call `ask`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AskRequest {
     /// The model.
-    pub model: Model,
-    /// The ids of questions; by default all.
-    pub questions: Option<Vec<String>>,
-    /// Whether evidence follows each verdict; by default it does.
+    pub model: ModelText,
+    /// The names of the properties to check, instead of the default ones.
+    pub properties: Option<Vec<String>>,
+    /// Whether evidence and advice follow each verdict, as they do by default.
     pub evidence: Option<bool>,
-    /// Seconds for each question. Who makes the budgets applies it.
+    /// The seconds per property, which all properties share. The server's limit applies as well.
     pub time_limit: Option<f64>,
 }
 
-/// A line of the answer to [`ask`].
-#[derive(Clone, Debug, Serialize)]
-#[serde(tag = "event", rename_all = "lowercase")]
+/// A line of the answer to `ask`.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[serde(tag = "event", rename_all = "kebab-case")]
 pub enum AskEvent {
-    /// Comes first.
+    /// The first event.
     Model {
-        /// What there is in the model, without pictures.
-        model: ModelAnswer,
+        /// The content of the model.
+        model: Overview,
     },
-    /// A question takes long.
+    /// A property takes long.
     Progress {
-        /// The question.
-        id: String,
-        /// What is being done.
+        /// Its name.
+        property: String,
+        /// The current activity.
         text: String,
     },
-    /// A question is decided.
+    /// A property is decided.
     Verdict {
-        /// The verdict.
-        answer: Answer,
+        /// The result.
+        outcome: Outcome,
     },
-    /// Follows the verdict on an open error. The evidence has it again, with advice.
-    Candidate {
-        /// The question.
-        id: String,
-        /// What could not be excluded.
-        candidate: Candidate,
+    /// A result has been completed by advice and details.
+    Advice {
+        /// The result, with the same verdict as before.
+        outcome: Outcome,
     },
-    /// Comes some time after the verdict.
+    /// The evidence for an earlier verdict is ready.
     Evidence {
-        /// The question.
-        id: String,
-        /// What shows the verdict.
+        /// The name of the property.
+        property: String,
+        /// The evidence.
         evidence: Evidence,
     },
-    /// Comes last, unless the call is refused.
+    /// The last event, unless the call ends in a refusal.
     Done,
 }
 
-/// Answers the questions of a model; one with errors has none. `budget` gives a fresh one for each piece of work.
+/// A result, with the texts that describe it.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Outcome {
+    /// The result, as in `--json`.
+    pub answer: Box<Answer>,
+    /// The claim and the method, in one line.
+    pub summary: String,
+    /// The output of the command line.
+    pub text: String,
+    /// The advice, with complete commands.
+    pub advice: Vec<Suggestion>,
+}
+
+/// A suggestion for what to try next.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Suggestion {
+    /// The suggestion. Lines after the first are model text.
+    pub text: String,
+    /// A command that follows it.
+    pub command: Option<String>,
+}
+
+impl Outcome {
+    /// Describes a result about the model in `file`.
+    pub fn new(answer: Answer, file: &str, settings: &Settings) -> Self {
+        let spelled = |command: &[String]| spell(file, settings, command);
+        let advice = answer.advice.iter().map(|advice| Suggestion {
+            text: advice.text.clone(),
+            command: (!advice.command.is_empty()).then(|| spelled(&advice.command)),
+        });
+        let summary = match &answer.status {
+            Status::Proved { proof } => format!("{} ({})", text::claim(&answer), proof.method),
+            _ => text::claim(&answer),
+        };
+        let text = text::answer(&answer, &text::Style::default(), &spelled);
+        Outcome { summary, text, advice: advice.collect(), answer: Box::new(answer) }
+    }
+}
+
+/// The material that shows why a verdict is right.
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
+pub struct Evidence {
+    /// The counterexample.
+    pub run: Option<Box<Run>>,
+    /// The explanation of a proof for all sizes, or of a potential counterexample.
+    pub explanation: Option<Explanation>,
+    /// The certificate of a proof, as the text of a file.
+    pub certificate: Option<String>,
+    /// Notes on how the result was checked, and on evidence that cannot be shown.
+    pub remarks: Vec<String>,
+}
+
+/// Checks the properties of a model. A model with errors has none.
 ///
 /// # Errors
-/// There is no such question, or the system can't start. Or evidence did not pass its check: that question has no
-/// verdict, and the others were answered.
+/// A property does not exist, or the model cannot be checked. If evidence fails its check, the other properties
+/// are still reported.
 pub fn ask(
+    languages: Languages<'_>,
     request: &AskRequest,
-    budget: &dyn Fn() -> Budget,
+    budget: &Budget,
     emit: &(dyn Fn(AskEvent) + Sync),
-) -> Result<(), Refusal> {
-    let (subject, model) = about::read(&request.model, &budget())?;
-    let questions = &model.questions.clone();
-    emit(AskEvent::Model { model });
+) -> Result<(), Failure> {
+    let time = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
+    let time = time.map_err(|_| Failure::invalid("`time_limit` is out of range", "give a number of seconds"))?;
+    let Reading { subject, overview, .. } = Reading::new(languages, &request.model, budget)?;
+    emit(AskEvent::Model { model: overview });
     if let Some(subject) = &subject {
-        let asked: Vec<usize> = match &request.questions {
-            Some(ids) => ids.iter().map(|id| question::position(questions, id)).collect::<Result<_, _>>()?,
-            None => (0..questions.len()).collect(),
-        };
-        // Found in a short turn, this refusal would be thrown away and found again for every property.
-        if let Subject::Rcheck { system, .. } = subject
-            && let Err(why @ (Unfit::TooManyInitial | Unfit::NoValue(..))) = initial_states(system, &budget())
-        {
-            return Err(no_start(NoStart::Unfit(why)).into());
-        }
-        let waiting = asked.into_iter().map(|position| ((0, position), None)).collect();
-        let decide = &|position, budget: &Budget| Decided::new(subject, position, budget);
-        Queue { subject, questions, decide, has_evidence: request.evidence != Some(false), waiting, emit }
-            .run(budget)?;
+        let properties = subject.find(request.properties.as_deref())?;
+        Inquiry { subject, with_evidence: request.evidence != Some(false), time, budget, emit }.run(&properties)?;
     }
     emit(AskEvent::Done);
     Ok(())
 }
 
-/// The work that is left of a call.
-struct Queue<'a> {
-    subject: &'a Subject,
-    questions: &'a [Question],
-    decide: &'a dyn Fn(usize, &Budget) -> Result<Decided<'a>, Refusal>,
-    has_evidence: bool,
-    /// By turn and position of the question: its verdict, once there is one.
-    waiting: BTreeMap<(usize, usize), Option<Decided<'a>>>,
-    emit: &'a (dyn Fn(AskEvent) + Sync),
+/// The checking of one model.
+pub(super) struct Inquiry<'a> {
+    pub subject: &'a Subject,
+    pub with_evidence: bool,
+    /// The time per property, and the time for each piece of evidence.
+    pub time: Duration,
+    pub budget: &'a Budget,
+    pub emit: &'a (dyn Fn(AskEvent) + Sync),
 }
 
-impl<'a> Queue<'a> {
-    fn run(mut self, budget: &dyn Fn() -> Budget) -> Result<(), Refusal> {
-        let mut outcome = Ok(());
-        while let Some((place, decided)) = self.waiting.pop_first() {
-            outcome = outcome.and(self.work(place, decided, budget));
-        }
-        outcome
+impl Inquiry<'_> {
+    pub(super) fn run(&self, properties: &[PropertyId]) -> Result<(), Failure> {
+        let (decided, waiting) = mpsc::channel();
+        let (started, current) = mpsc::channel();
+        let waiting = &Mutex::new(waiting);
+        thread::scope(|scope| {
+            let builder = || thread::Builder::new().stack_size(STACK_BYTES);
+            let (decided, started, mut workers) = (decided, started, Vec::new());
+            builder().spawn_scoped(scope, move || self.report_progress(&current)).map_err(|_| Stop::Memory)?;
+            for _ in 0..EVIDENCE_THREADS {
+                let worker = builder().spawn_scoped(scope, || self.prepare_evidence(waiting));
+                workers.push(worker.map_err(|_| Stop::Memory)?);
+            }
+            let checked = self.check(properties, decided, started);
+            workers.into_iter().fold(checked, |result, worker| {
+                result.and(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+            })
+        })
     }
 
-    /// Gives a question its turn.
-    fn work(
-        &mut self,
-        (turn, position): (usize, usize),
-        decided: Option<Decided<'a>>,
-        fresh: &dyn Fn() -> Budget,
-    ) -> Result<(), Refusal> {
-        let (subject, emit, id) = (self.subject, self.emit, &self.questions[position].id);
-        // Who is alone holds nobody up.
-        let length = TURNS[turn].1.filter(|_| !self.waiting.is_empty()).map(Duration::from_millis);
-        let tell = |text| emit(AskEvent::Progress { id: id.clone(), text });
-        if let Some(decided) = decided {
-            match turn::take(fresh(), length, &|_| (), |budget| evidence::of(subject, &decided, budget)) {
-                Some(evidence) => emit(AskEvent::Evidence { id: id.clone(), evidence: evidence? }),
-                None => self.wait(turn, position, Some(decided)),
-            }
-        } else if let Some(decided) =
-            turn::take(fresh(), length, &tell, |budget| (self.decide)(position, budget))
-        {
-            let decided = decided?;
-            emit(AskEvent::Verdict { answer: decided.answer(id)? });
-            if self.has_evidence {
-                if let Some(candidate) = unknown::early_candidate(&decided, &fresh()) {
-                    emit(AskEvent::Candidate { id: id.clone(), candidate });
+    /// Dropping the senders ends the other threads.
+    fn check(
+        &self,
+        properties: &[PropertyId],
+        decided: mpsc::Sender<Answer>,
+        started: mpsc::Sender<Option<PropertyId>>,
+    ) -> Result<(), Failure> {
+        let Subject { model, source, settings, .. } = self.subject;
+        let outcome = |answer| Outcome::new(answer, &source.name, settings);
+        let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
+        let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
+        let budget = self.budget.within(self.time.saturating_mul(count));
+        let mut bug = None;
+        driver::check(&**model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
+            CheckEvent::Started(id) => _ = started.send(Some(id)),
+            CheckEvent::Verdict(_, answer) => {
+                _ = started.send(None);
+                (self.emit)(AskEvent::Verdict { outcome: outcome(answer.clone()) });
+                if self.with_evidence {
+                    _ = decided.send(answer.clone());
                 }
-                self.wait(0, position, Some(decided));
             }
-        } else {
-            tell("takes longer; easier questions go first".to_owned());
-            self.wait(turn, position, None);
+            CheckEvent::Complete(_, result) => match *result {
+                Ok(answer) if plan.with_advice && model.family().is_some() && answer.verdict() != Verdict::Proved => {
+                    (self.emit)(AskEvent::Advice { outcome: outcome(answer) });
+                }
+                Ok(_) => {}
+                Err(found) => bug = Some(found),
+            },
+        })?;
+        bug.map_or(Ok(()), |bug| Err(bug.into()))
+    }
+
+    fn report_progress(&self, started: &Receiver<Option<PropertyId>>) {
+        let mut current = None;
+        loop {
+            match started.recv_timeout(PULSE) {
+                Ok(id) => current = id.and_then(|id| driver::property(&*self.subject.model, id).ok()),
+                Err(RecvTimeoutError::Timeout) => current.iter().for_each(|property| {
+                    let text = text::progress(&self.budget.progress);
+                    (self.emit)(AskEvent::Progress { property: property.name.clone(), text });
+                }),
+                Err(RecvTimeoutError::Disconnected) => return,
+            }
+        }
+    }
+
+    fn prepare_evidence(&self, waiting: &Mutex<Receiver<Answer>>) -> Result<(), Failure> {
+        let next = || waiting.lock().unwrap_or_else(PoisonError::into_inner).recv().ok();
+        while let Some(answer) = next() {
+            let budget = Budget { progress: Progress::default(), ..self.budget.within(self.time) };
+            let evidence = self.subject.evidence(&answer, &budget)?;
+            (self.emit)(AskEvent::Evidence { property: answer.property.name, evidence });
         }
         Ok(())
     }
+}
 
-    /// Lets a question wait for the next turn after `turn` that is for what it lacks.
-    fn wait(&mut self, turn: usize, position: usize, decided: Option<Decided<'a>>) {
-        let goal = if decided.is_some() { Goal::Evidence } else { Goal::Verdict };
-        let next = (turn + 1..TURNS.len()).find(|&next| TURNS[next].0 == goal);
-        self.waiting.extend(next.map(|next| ((next, position), decided)));
+impl Subject {
+    /// The properties with these names, or else the default ones.
+    pub(super) fn find(&self, names: Option<&[String]>) -> Result<Vec<PropertyId>, Failure> {
+        let properties = self.model.properties();
+        if let Some(name) = names.into_iter().flatten().find(|name| properties.iter().all(|it| it.name != **name)) {
+            return Err(Failure::invalid(format!("the model has no property `{name}`"), "has the model changed?"));
+        }
+        let selected = properties.iter().enumerate().filter(|(_, property)| {
+            names.map_or(property.inclusion == Inclusion::Default, |names| names.contains(&property.name))
+        });
+        Ok(selected.map(|(index, _)| PropertyId::new(index)).collect())
+    }
+
+    /// Fails only with a bug. Evidence that is too large, or that reaches a limit, is replaced by a remark.
+    fn evidence(&self, answer: &Answer, budget: &Budget) -> Result<Evidence, Failure> {
+        let mut evidence = Evidence::default();
+        evidence.remarks.extend(answer.warnings.iter().map(|warning| warning.message.clone()));
+        if let Status::Proved { proof } = &answer.status {
+            evidence.remarks.push(describe(proof.checked_by).to_owned());
+        }
+        let shown = match (answer.trace(), self.model.family()) {
+            (Some(trace), _) => self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new)),
+            (None, Some(family)) => {
+                evidence.certificate = family.certificate(answer);
+                let explanation = family.explain(answer, &Selection::Typical, true, budget);
+                explanation.map(|it| evidence.explanation = Some(it).filter(|it| *it != Explanation::default()))
+            }
+            (None, None) => Ok(()),
+        };
+        match shown {
+            Err(bug @ Failure::Bug(_)) => return Err(bug),
+            Err(failure) => evidence.remarks.push(format!("no illustration: {failure}")),
+            Ok(()) => {}
+        }
+        Ok(evidence)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use std::sync::Mutex;
-
-    use super::*;
-
-    type Seen = Mutex<Vec<String>>;
-
-    /// Asks both questions of the token ring; `before` is done each time before the first is decided.
-    fn ring(before: impl Fn(&Seen, &Budget) -> Result<(), Refusal>) -> (Vec<String>, Result<(), Refusal>) {
-        let subject = &Subject::read(&Model::new("ring.rs", include_str!("../../examples/ring.rs"))).unwrap();
-        let seen = Seen::default();
-        let emit = &|event| match event {
-            AskEvent::Verdict { answer } => seen.lock().unwrap().push(answer.id),
-            AskEvent::Evidence { id, .. } => seen.lock().unwrap().push(format!("why {id}")),
-            _ => {}
-        };
-        let decide = &|position, budget: &Budget| {
-            if position == 0 {
-                before(&seen, budget)?;
-            }
-            Decided::new(subject, position, budget)
-        };
-        let (questions, waiting) = (&question::all(subject), [((0, 0), None), ((0, 1), None)].into());
-        let end =
-            Queue { subject, questions, decide, has_evidence: true, waiting, emit }.run(&Budget::unlimited);
-        (seen.into_inner().unwrap(), end)
-    }
-
-    #[test]
-    fn a_hard_question_holds_up_neither_verdict_nor_evidence_of_an_easy_one() {
-        let (seen, end) = ring(|seen, budget| {
-            while seen.lock().unwrap().len() < 2 {
-                budget.check()?;
-                std::thread::sleep(Duration::from_millis(1));
-            }
-            Ok(())
-        });
-        assert_eq!(seen, ["exclusion", "why exclusion", "deadlock", "why deadlock"]);
-        assert_eq!(end, Ok(()));
-    }
-
-    #[test]
-    fn a_bug_is_no_verdict_and_the_others_are_answered() {
-        let (seen, end) = ring(|_, _| Err(Refusal::bug("forged")));
-        assert_eq!(seen, ["exclusion", "why exclusion"]);
-        assert_eq!(end.unwrap_err().message, "internal bug: forged");
+fn describe(checked_by: CheckedBy) -> &'static str {
+    match checked_by {
+        CheckedBy::Certificate => "the certificate was accepted by a checker that shares no code with the search",
+        CheckedBy::ReferenceSemantics => "the proof was repeated on the reference semantics of the language",
+        CheckedBy::Nobody => "the proof was not repeated by a second method",
+        CheckedBy::OtherVerifier => "this is the result of another verifier, and was not checked",
     }
 }

@@ -1,131 +1,87 @@
-//! The call `crosscheck`: every verdict beside what another way to decide finds.
+//! The call `crosscheck`: every verdict compared with an independent method.
 //!
-//! For a rewriting system that is the exploration of all small instances ([`sizes`]); for a system of one size, the
-//! plain rules of its language ([`plain`]). A row that does not agree shows a bug of this program.
-
-mod plain;
-mod sizes;
+//! For a parameterized model, that is the exploration of its small instances. For a single system, it is the
+//! reference semantics of the language. A disagreement is a bug in this program.
 
 use std::time::Instant;
 
-use serde::{Deserialize, Serialize};
+use schemars::JsonSchema;
+use serde::Deserialize;
 
+use paramcheck_driver::{self as driver, Plan, ReplayError};
+use paramcheck_interface::{Answer, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
+use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 
-use super::decided::Decided;
-use super::{Document, Model, Refusal, Subject, Verdict, question};
+use super::subject::Subject;
+use super::{Languages, ModelText, at_most};
 
-/// The request of [`crosscheck`](fn@crosscheck).
-#[derive(Clone, Debug, Deserialize)]
+/// The default of [`CrosscheckRequest::max_size`].
+const DEFAULT_MAX_SIZE: usize = 8;
+/// The maximum number of states of one instance, which keeps the page responsive.
+const MAX_STATES: usize = 1_000_000;
+
+/// The request of the call `crosscheck`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CrosscheckRequest {
     /// The model.
-    pub model: Model,
-    /// Of a rewriting system: up to how many components instances are explored.
+    pub model: ModelText,
+    /// The size of the largest instances to explore. The smallest instances are always explored.
     pub max_size: Option<usize>,
 }
 
-/// A table with a row for each question.
-#[derive(Clone, Debug, Serialize)]
-pub struct CrosscheckAnswer {
-    /// A heading for each cell of a row: sizes, or for a system of one size the ways to decide.
-    pub columns: Vec<String>,
-    /// The rows.
-    pub rows: Vec<CrosscheckRow>,
-    /// Of a rewriting system: as in `--json`.
-    pub result: Option<Document>,
-}
-
-/// A verdict, and what is held against it.
-#[derive(Clone, Debug, Serialize)]
-pub struct CrosscheckRow {
-    /// The question.
-    pub name: String,
-    /// Its verdict.
-    pub verdict: Verdict,
-    /// Whether nothing contradicts it.
-    pub agrees: bool,
-    /// One for each column.
-    pub cells: Vec<CrosscheckCell>,
-}
-
-/// What was found in one size, or in one way.
-#[derive(Clone, Debug, Serialize)]
-pub struct CrosscheckCell {
-    /// `None` where nothing was found out.
-    pub verdict: Option<Verdict>,
-    /// The same in a few words, or why not.
-    pub text: String,
-}
-
-impl CrosscheckCell {
-    fn new(verdict: impl Into<Option<Verdict>>, text: impl ToString) -> Self {
-        CrosscheckCell { verdict: verdict.into(), text: text.to_string() }
-    }
-}
-
-/// Decides every question twice.
+/// Checks the default properties, and compares the verdicts with an independent method.
 ///
 /// # Errors
-/// The model has errors or can't start, the size is out of range, or evidence did not pass its check.
-pub fn crosscheck(request: &CrosscheckRequest, budget: &Budget) -> Result<CrosscheckAnswer, Refusal> {
-    let subject = Subject::read(&request.model)?;
-    match &subject {
-        Subject::Rewriting { source, system } => sizes::table(&source.name, system, request.max_size, budget),
-        Subject::Process { source, system, schedule } => two_ways(&subject, budget, |position, budget| {
-            plain::process(&source.name, system, &system.checks[position], *schedule, budget)
-        }),
-        Subject::Labs { system, rules, .. } => two_ways(&subject, budget, |position, budget| {
-            Ok(plain::labs(system, &system.properties[position], *rules, budget))
-        }),
-        Subject::Rcheck { system, .. } => {
-            let space = plain::rcheck_space(system, &share(budget, 3));
-            two_ways(&subject, budget, |position, budget| {
-                Ok(plain::rcheck(system, &space, system.specs.get(position), budget))
-            })
+/// The model has errors, the size is too large, or evidence fails its check.
+pub fn crosscheck(languages: Languages<'_>, request: &CrosscheckRequest, budget: &Budget) -> Result<Crosscheck, Failure> {
+    at_most(MAX_COMPONENTS, request.max_size.unwrap_or(0), "sizes")?;
+    let subject = Subject::read(languages, &request.model, budget)?;
+    // A hard property must leave time for the comparison.
+    let half = match budget.deadline {
+        Some(deadline) => budget.within(deadline.saturating_duration_since(Instant::now()) / 2),
+        None => budget.clone(),
+    };
+    let ids = subject.find(None)?;
+    let results = driver::check_all(&*subject.model, &ids, &Plan::default(), &Options::default(), &half)?;
+    subject.compare(&results.into_iter().collect::<Result<Vec<_>, _>>()?, request.max_size, budget)
+}
+
+impl Subject {
+    pub(super) fn compare(&self, answers: &[Answer], max_size: Option<usize>, budget: &Budget) -> Result<Crosscheck, Failure> {
+        let Some(family) = self.model.family() else {
+            let comparisons = answers.iter().map(|answer| self.compare_with_reference(answer, budget));
+            return Ok(Crosscheck { comparisons: comparisons.collect(), ..Crosscheck::default() });
+        };
+        let smallest = self.sizes(budget)?.first().copied().unwrap_or(usize::MAX);
+        at_most(MAX_COMPONENTS, smallest, "components")?;
+        let options = Options { max_states: Some(MAX_STATES), ..Options::default() };
+        Ok(family.crosscheck(answers, max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest), &options, budget))
+    }
+
+    fn compare_with_reference(&self, answer: &Answer, budget: &Budget) -> Comparison {
+        let consistent = |text: &str| Ok(text.to_owned());
+        let outcome = match &answer.status {
+            Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
+                consistent("the reference semantics confirms the proof")
+            }
+            Status::Proved { .. } => consistent("the proof was not repeated by a second method"),
+            Status::Unknown { .. } => consistent("there is no verdict to compare"),
+            Status::Violated { trace } => match driver::replay_on(&*self.model, trace, budget).map(|it| it.truth) {
+                Ok(Some(Truth::Violated) | None) => consistent("the reference semantics confirms the counterexample"),
+                Ok(Some(Truth::Undecided(reason))) => Ok(reason),
+                Err(ReplayError::Failed(Failure::Stopped(stop))) => Ok(stop.to_string()),
+                Ok(Some(Truth::NotViolated(message))) | Err(ReplayError::Invalid { message, .. }) => Err(message),
+                Err(ReplayError::Failed(failure)) => Err(failure.to_string()),
+            },
+        };
+        Comparison {
+            property: answer.property.name.clone(),
+            verdict: answer.verdict(),
+            by_size: Vec::new(),
+            agrees: outcome.is_ok(),
+            text: outcome.unwrap_or_else(|disagreement| disagreement),
         }
-    }
-}
-
-/// The table of a system of one size; `plainly` decides the question at a position.
-fn two_ways(
-    subject: &Subject,
-    budget: &Budget,
-    plainly: impl Fn(usize, &Budget) -> Result<CrosscheckCell, Refusal>,
-) -> Result<CrosscheckAnswer, Refusal> {
-    let questions = question::all(subject);
-    let mut rows = Vec::new();
-    for (position, question) in questions.iter().enumerate() {
-        let budget = share(budget, questions.len() - position);
-        let answer = Decided::new(subject, position, &share(&budget, 2))?.answer(&question.id)?;
-        let (verdict, other) = (answer.verdict, plainly(position, &budget)?);
-        let agrees = verdict == Verdict::Unknown || other.verdict.is_none_or(|other| other == verdict);
-        let cells = vec![CrosscheckCell::new(verdict, answer.summary), other];
-        rows.push(CrosscheckRow { name: question.name.clone(), verdict, agrees, cells });
-    }
-    let columns = ["by the engine", "by the plain rules of the language"].map(str::to_owned).into();
-    Ok(CrosscheckAnswer { columns, rows, result: None })
-}
-
-/// The budget for one of so many pieces of work, so that a hard one leaves time for the others.
-fn share(budget: &Budget, pieces: usize) -> Budget {
-    let Some(deadline) = budget.deadline else { return budget.clone() };
-    budget.within(
-        deadline.saturating_duration_since(Instant::now()) / u32::try_from(pieces).unwrap_or(u32::MAX),
-    )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn another_verdict_is_a_contradiction() {
-        let text = "system { spawn = A: 1 } agent A { interface = x: 0 Behavior = x <- 1 }
-            check { Small = always forall A a, x of a < 2  Zero = always forall A a, x of a = 0 }";
-        let subject = Subject::read(&Model::new("a.labs", text)).unwrap();
-        let table =
-            two_ways(&subject, &Budget::unlimited(), |_, _| Ok(CrosscheckCell::new(Verdict::Proved, "")));
-        assert_eq!(table.unwrap().rows.iter().map(|row| row.agrees).collect::<Vec<_>>(), [true, false]);
     }
 }

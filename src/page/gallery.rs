@@ -1,59 +1,61 @@
-//! Models by topic, each with a line that says what it is about.
+//! The gallery: models by topic, each with a description of one line.
 //!
-//! Topics, order and descriptions come from an index in Markdown, as `examples/README.md` is one: under each
-//! heading a table, whose rows begin with a link to a model and what it shows. A model that is not in it has its
-//! folder as topic, and the first sentence of its comment as description.
+//! Topics, order and descriptions come from an index in Markdown, such as `examples/README.md`. It has a table under
+//! each heading, whose rows begin with a link to a model and its description. A model that is not listed has its
+//! folder as topic, and the first sentence of its opening comment as description.
 
 use itertools::Itertools;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::Model;
 use paramcheck_text::line;
 
-/// The most characters of a description that is taken from a comment.
+use super::ModelText;
+
+/// The maximum length of a description that is taken from a comment, in characters.
 const MAX_DESCRIPTION: usize = 200;
 
-/// A model among others.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+/// A model in a gallery.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Example {
-    /// Where it is below the folder, with `/`.
+    /// Its path below the folder, with `/` as separator.
     pub path: String,
-    /// The heading that it stands under.
+    /// The heading under which it appears.
     pub topic: String,
-    /// What it is about, in a line; may be empty.
+    /// Its description in one line; may be empty.
     pub description: String,
-    /// The model, named by its file alone.
-    pub model: Model,
+    /// The model, whose name is that of its file without folders.
+    pub model: ModelText,
 }
 
-/// What is served: the examples, a folder, or one file.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+/// The models that are served: the built-in examples, a folder, or one file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Gallery {
-    /// What it is called.
+    /// The title.
     pub title: String,
-    /// Topic by topic.
+    /// The models, grouped by topic.
     pub models: Vec<Example>,
-    /// The path to open at once.
+    /// The path of the model to open at once.
     pub open: Option<String>,
-    /// Models to begin with.
+    /// The templates of `paramcheck new`.
     pub templates: Vec<Example>,
-    /// Files that could not be read, and why.
+    /// The files that could not be read, each with the reason.
     pub skipped: Vec<String>,
 }
 
 impl Example {
-    /// A model whose name is its path, as it describes itself.
-    pub fn of(model: Model) -> Self {
+    /// Describes a model, whose name is its path, by its opening comment.
+    pub fn of(model: ModelText) -> Self {
         let path = model.name.clone();
         let (topic, name) = path.rsplit_once('/').unwrap_or(("Models", &path));
         let (topic, name) = (topic.to_owned(), name.to_owned());
-        Example { topic, description: first_sentence(&model.text), model: Model { name, ..model }, path }
+        Example { topic, description: first_sentence(&model.text), model: ModelText { name, ..model }, path }
     }
 }
 
 impl Gallery {
-    /// The models, whose names are their paths, as `index` sorts them.
-    pub fn new(title: &str, models: Vec<Model>, index: &str) -> Self {
+    /// Sorts models, whose names are their paths, according to `index`.
+    pub fn new(title: &str, models: Vec<ModelText>, index: &str) -> Self {
         let mut others: Vec<Example> = models.into_iter().map(Example::of).collect();
         others.sort_by(|one, other| (&one.topic, &one.path).cmp(&(&other.topic, &other.path)));
         let (mut models, mut topic) = (Vec::new(), title);
@@ -77,7 +79,7 @@ fn row(line: &str) -> Option<(&str, &str)> {
     Some((link.split_once("](")?.1.trim().strip_suffix(')')?, shows.trim()))
 }
 
-/// Of the comment that `text` begins with.
+/// The first sentence of the opening comment.
 fn first_sentence(text: &str) -> String {
     let comment =
         line::split(text).map_while(|line| line.strip_prefix("//").or_else(|| line.strip_prefix('#')));
@@ -96,7 +98,7 @@ mod tests {
             [("a/x.rs", "// One ring,\n// twice. More.\n"), ("z.rs", ""), ("b.labs", "# Ants.\n#\n# No")];
         let index =
             "## First\n| model | shows |\n| [`z.rs`](z.rs) | a `trap` | none |\n| [y](gone.rs) | no |\n";
-        let gallery = Gallery::new("All", models.map(|(name, text)| Model::new(name, text)).into(), index);
+        let gallery = Gallery::new("All", models.map(|(name, text)| ModelText::new(name, text)).into(), index);
         let found = gallery.models.iter().map(|one| [&*one.topic, &*one.model.name, &*one.description]);
         let expected =
             [["First", "z.rs", "a trap"], ["Models", "b.labs", "Ants"], ["a", "x.rs", "One ring, twice"]];

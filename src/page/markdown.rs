@@ -1,11 +1,14 @@
 //! A report in Markdown, for a code review: a table of verdicts for each model, and the evidence in words.
 //!
-//! It has no times in it, so two reports differ only where answers do.
+//! It contains no times, so two reports differ only where results do.
 
 use itertools::Itertools;
 
-use super::{Answered, Evidence, Reported};
+use paramcheck_driver::text;
+use paramcheck_interface::{End, Kind, Trace};
 use paramcheck_text::printable::is_control;
+
+use super::{Reported, ReportedResult};
 
 /// The report about these models.
 pub fn markdown(models: &[Reported]) -> String {
@@ -15,85 +18,88 @@ pub fn markdown(models: &[Reported]) -> String {
 /// The paragraphs about one model.
 fn section(model: &Reported) -> Vec<String> {
     let mut blocks = vec![format!("## {}", plain(&model.example.path))];
-    blocks.push(list(model.about.diagnostics.iter().map(|one| {
-        let place = one.line.map(|line| format!(", line {line}")).unwrap_or_default();
-        format!("{} {}{place}: {}", one.severity, one.code, one.message)
+    blocks.push(list(model.about.diagnostics.iter().map(|diagnostic| {
+        let place = diagnostic.line.map(|line| format!(", line {line}")).unwrap_or_default();
+        format!("{} {}{place}: {}", diagnostic.severity, diagnostic.code, diagnostic.message)
     })));
-    if !model.answers.is_empty() {
-        let mut rows = model.named().map(|(name, Answered { answer, .. })| {
-            format!("| {} | **{}** | {} |", plain(name), answer.verdict.word(), prose(&answer.summary))
+    if !model.results.is_empty() {
+        let mut rows = model.results.iter().map(|ReportedResult { outcome, .. }| {
+            let (name, verdict) = (plain(&outcome.answer.property.name), outcome.answer.verdict().name());
+            format!("| {name} | **{verdict}** | {} |", prose(&outcome.summary))
         });
-        blocks.push(format!("| question | verdict | evidence |\n| --- | --- | --- |\n{}", rows.join("\n")));
+        blocks.push(format!("| property | verdict | claim |\n| --- | --- | --- |\n{}", rows.join("\n")));
     }
-    for (name, answered) in model.named() {
-        blocks.push(format!("### {}: {}", plain(name), answered.answer.verdict.word()));
-        let question = model.about.questions.iter().find(|question| question.id == answered.answer.id);
-        blocks.extend(question.map(|question| match question.kind {
-            "error" => prose(&format!("What must never happen: `{}`", question.formula)),
-            _ => prose(&format!(
-                "The {}: `{}`",
-                question.kind.replace("live", "live property"),
-                question.formula
-            )),
-        }));
-        blocks.extend(evidence(&answered.evidence));
-    }
+    blocks.extend(model.results.iter().flat_map(result));
     blocks.retain(|block| !block.is_empty());
     blocks
 }
 
-fn evidence(evidence: &Evidence) -> Vec<String> {
-    match evidence {
-        Evidence::Proved { proof, checked, .. } => {
-            let sets = proof.iter().flat_map(|proof| &proof.sets).map(|set| {
-                format!("{}: {}", set.kind, [&set.summary].into_iter().chain(&set.alike).join("; likewise, "))
-            });
-            vec![list(sets.chain(proof.iter().flat_map(|proof| proof.remarks.clone()))), prose(checked)]
-        }
-        Evidence::Violated { run: None } => Vec::new(),
-        Evidence::Violated { run: Some(run) } => {
-            let instance = run.instance.iter().map(|term| prose(&format!("In the instance `{term}`:")));
-            let mut steps = (1..)
-                .zip(&run.frames)
-                .map(|(number, frame)| format!("{number}. {}", prose(&frame.step.text)));
-            let end = match run.loop_start {
-                _ if run.frames.is_empty() => "It takes no step.".to_owned(),
-                Some(start) if start < run.frames.len() => {
-                    format!("The steps from {} on repeat for ever.", start + 1)
-                }
-                _ => String::new(),
-            };
-            instance.chain([steps.join("\n"), end]).collect()
-        }
-        Evidence::Unknown { advice, .. } => vec![list(advice.iter().map(|advice| advice.text.clone()))],
-    }
+fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<String> {
+    let (answer, property) = (&outcome.answer, &outcome.answer.property);
+    let kind = match property.kind {
+        Kind::Error => "Error condition",
+        Kind::Invariant => "Invariant",
+        Kind::Liveness => "Liveness property",
+        Kind::Ltl => "LTL property",
+    };
+    let mut blocks = vec![
+        format!("### {}: {}", plain(&property.name), answer.verdict().name()),
+        prose(&format!("{kind}: `{}`", property.formula)),
+    ];
+    blocks.extend(evidence.run.iter().flat_map(|run| counterexample(&run.trace)));
+    let invariants = evidence.explanation.iter().flat_map(|it| &it.invariants).map(|invariant| {
+        let statements = [&invariant.summary].into_iter().chain(&invariant.alike).join("; likewise, ");
+        format!("{}: {statements}", invariant.kind)
+    });
+    let remarks = evidence.explanation.iter().flat_map(|it| &it.remarks).chain(&answer.remarks);
+    let advice = answer.advice.iter().filter(|advice| advice.command.is_empty()).map(|advice| &advice.text);
+    blocks.push(list(invariants.chain(remarks.chain(&evidence.remarks).chain(advice).cloned())));
+    blocks
+}
+
+fn counterexample(trace: &Trace) -> Vec<String> {
+    let instance = trace.instance.iter().map(|tree| prose(&format!("In the instance `{tree}`:")));
+    let mut steps = (1..).zip(&trace.steps).map(|(number, step)| {
+        let changes = step.changes.iter().filter_map(|change| {
+            let variable = trace.variables.get(change.variable).filter(|variable| !variable.internal)?;
+            Some(format!("{variable} = {}", change.value))
+        });
+        let parts = [step.event.label.clone(), changes.format(", ").to_string()];
+        format!("{number}. {}", prose(&parts.iter().filter(|part| !part.is_empty()).join(" — ")))
+    });
+    let end = match &trace.end {
+        End::Open if trace.steps.is_empty() => "The initial state violates the property.".to_owned(),
+        End::Open => String::new(),
+        end => prose(&format!("End: {}.", text::end(end))),
+    };
+    instance.chain([steps.join("\n"), end]).collect()
 }
 
 fn list(items: impl Iterator<Item = String>) -> String {
     items.map(|item| format!("- {}", prose(&item))).join("\n")
 }
 
-/// Our own words, in which names stand between backquotes: these stay code.
+/// Escapes a text, but keeps the names between backquotes as code.
 fn prose(text: &str) -> String {
     let parts = text.split('`').collect_vec();
     let shown = parts.iter().enumerate().map(|(index, part)| {
         let is_code = index % 2 == 1
             && index + 1 < parts.len()
             && !part.is_empty()
-            && !part.contains(|sign| matches!(sign, '|' | '<') || is_control(sign));
+            && !part.contains(|c| matches!(c, '|' | '<') || is_control(c));
         if is_code { format!("`{part}`") } else { plain(part) }
     });
     shown.collect()
 }
 
-/// `text` in one line, with no sign in it that Markdown would read.
+/// `text` in one line, with all Markdown syntax escaped.
 fn plain(text: &str) -> String {
     let mut escaped = String::new();
-    for sign in text.chars() {
-        if "\\`*_[]<|&~$".contains(sign) {
+    for c in text.chars() {
+        if "\\`*_[]<|&~$".contains(c) {
             escaped.push('\\');
         }
-        escaped.push(if is_control(sign) { ' ' } else { sign });
+        escaped.push(if is_control(c) { ' ' } else { c });
     }
     escaped
 }

@@ -1,172 +1,306 @@
-//! Runs for the page: pictures that are drawn once, and what each step changes in them.
-//!
-//! In: a trace, or the numbers of steps that somebody chose. Out: a [`Run`]. What a step is, the worlds of
-//! [`simulate`](crate::simulate) say. [`play`] goes through any of them; a module for each language says how its
-//! states and steps look, and draws.
+//! The call `step`, and runs for the page: a trace, pictures that are drawn once, and the parts of them that each
+//! step highlights.
 
-mod labs;
-mod play;
-mod process;
-mod rcheck;
-mod rewriting;
+use std::collections::BTreeMap;
 
+use itertools::Itertools;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub(super) use self::play::MAX_CELLS;
-use super::{Document, Model, Picture, Refusal, Selection, Subject, drawing};
+use paramcheck_driver::with_simulator;
+use paramcheck_interface::{
+    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, PropertyId, Selection, Simulator, Step,
+    Trace,
+};
+use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, palette};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use play::Script;
+use paramcheck_text::random::Random;
 
-/// A row of the table of a state: a component, or a variable or the location of an agent.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Cell {
-    /// Whose it is: `Phil#1`.
-    pub owner: String,
-    /// The variable; `None` for the state or location.
-    pub variable: Option<String>,
-    /// The owner's box in the architecture.
-    pub key: Option<String>,
-}
+use super::subject::{Subject, picture};
+use super::{InstanceChoice, Languages, ModelText, at_most};
 
-/// What is in a cell.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Value {
-    /// As it is written; `?` before it is chosen.
-    pub text: String,
-    /// The colour of the state.
-    pub fill: Option<String>,
-    /// The keys in the automata at which the owner stands.
-    pub locations: Vec<String>,
-}
+/// The maximum number of steps of a run. Every call takes all of them again.
+const MAX_LENGTH: usize = 2_000;
+/// The maximum number of variables of a state.
+const MAX_VARIABLES: usize = 2_000;
+/// The maximum number of enabled steps that are listed.
+const MAX_LISTED: u64 = 200;
+/// The changes of enabled steps are computed if there are at most this many.
+const MAX_PREVIEWED: u64 = 40;
+/// The largest integer up to which JavaScript represents all.
+const MAX_CHOICE: u64 = (1 << 53) - 1;
+/// The number of the model's pictures that are animated.
+const ANIMATED_PICTURES: usize = 2;
 
-/// A step.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Step {
-    /// Who does what.
-    pub text: String,
-    /// What it lights: the interaction and its participants, edges of automata.
-    pub keys: Vec<String>,
-    /// Where a click chooses it.
-    pub handles: Vec<String>,
-    /// Where it stands in the model, from 1.
-    pub line: Option<usize>,
-}
-
-/// A cell gets another value.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Change {
-    /// An index of [`Run::cells`].
-    pub cell: usize,
-    /// The new value.
-    pub value: Value,
-}
-
-/// A step and where it leads. In a chart, step K (from 1) has the key `step-K`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Frame {
-    /// The step.
-    pub step: Step,
-    /// What is different after it.
-    pub changes: Vec<Change>,
-    /// The names of the errors that hold after it, or of the properties that are violated.
-    pub wrong: Vec<String>,
-}
-
-/// A run. It names no key of a picture that is missing.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Run {
-    /// The rewriting tree, for a rewriting system.
-    pub instance: Option<String>,
-    /// The architecture at the start, if there is one; the automata; the chart.
-    pub pictures: Vec<Picture>,
-    /// What a state consists of.
-    pub cells: Vec<Cell>,
-    /// One for each cell.
-    pub start: Vec<Value>,
-    /// What holds at the start and should not.
-    pub wrong: Vec<String>,
-    /// The steps. The first ones choose initial values, where agents have several.
-    pub frames: Vec<Frame>,
-    /// Of a lasso: the last step leads back to where this many steps led.
-    pub loop_start: Option<usize>,
-    /// The keys of the components that make the error true at the end, or of the one that waits in vain.
-    pub culprits: Vec<String>,
-    /// The [`StepRequest::choices`] that take these steps; `None` where the simulator does not offer them.
-    pub choices: Option<Vec<usize>>,
-    /// The run as a file; `None` while initial values are to be chosen.
-    pub trace: Option<Document>,
-}
-
-/// Steps that are chosen at random. They end early where nothing is enabled, or something new is wrong.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct RandomSteps {
-    /// How many at most.
-    pub steps: usize,
-    /// The same seed gives the same steps.
-    pub seed: u64,
-}
-
-/// The steps of `trace`, then `choices`, then `random` ones.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+/// The request of the call `step`: the steps of `trace`, then `choices`, then `random` steps.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StepRequest {
     /// The model.
-    pub model: Model,
-    /// Of a rewriting system: the instance. A trace has its own.
+    pub model: ModelText,
+    /// The instance, unless a trace names it.
     #[serde(default)]
-    pub instance: Selection,
-    /// Each is an index of the steps that are enabled then.
+    pub instance: InstanceChoice,
+    /// A trace. Its settings replace those of the model, but the parameters must be the same.
+    pub trace: Option<Trace>,
+    /// The numbers of enabled steps, from 0. Open initial values are chosen first.
     #[serde(default)]
-    pub choices: Vec<usize>,
-    /// A run as a file.
-    pub trace: Option<Document>,
-    /// More steps.
+    pub choices: Vec<u64>,
+    /// Random steps. They end early if no step is enabled, or if another property becomes violated.
     pub random: Option<RandomSteps>,
 }
 
-/// A run, and how it can go on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+/// A request for random steps.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub struct RandomSteps {
+    /// Their maximum number.
+    pub steps: usize,
+    /// The seed.
+    pub seed: u64,
+}
+
+/// A run and its possible continuations.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct StepAnswer {
-    /// The run.
-    pub run: Run,
-    /// The first of the steps that are enabled at its end.
-    pub enabled: Vec<Step>,
-    /// How many are enabled, as far as JavaScript counts.
-    pub enabled_count: usize,
+    /// The run; absent while an initial value is open.
+    pub run: Option<Run>,
+    /// The choices that were taken after the request's trace, including the random ones.
+    pub choices: Vec<u64>,
+    /// The initial values that were chosen.
+    pub chosen: Vec<String>,
+    /// The first of the steps that are enabled at the end.
+    pub enabled: Vec<Move>,
+    /// The number of enabled steps, up to 2^53 - 1.
+    pub enabled_count: u64,
+}
+
+/// An enabled step. If many are enabled, their changes are left out.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Move {
+    /// The step.
+    #[serde(flatten)]
+    pub step: Step,
+    /// The picture keys that it highlights.
+    pub keys: Vec<String>,
+    /// The picture keys on which a click selects it.
+    pub handles: Vec<String>,
+}
+
+/// A trace with animated pictures.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct Run {
+    /// The trace, as `--trace` writes it.
+    pub trace: Trace,
+    /// The model's pictures, then the sequence chart, in which step K has the key `step-K`.
+    pub pictures: Vec<Picture>,
+    /// The boxes that show the value of a variable.
+    pub boxes: Vec<PaintedBox>,
+    /// One frame for the initial state, and one for each step.
+    pub frames: Vec<Frame>,
+}
+
+/// The box of an agent in a picture.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct PaintedBox {
+    /// The position of the agent's control state in the trace's variables.
+    pub variable: usize,
+    /// The picture key.
+    pub key: String,
+    /// The color of each value.
+    pub fills: BTreeMap<String, &'static str>,
+}
+
+/// The highlights of one state of a run.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Frame {
+    /// The picture keys of the step that led here.
+    pub keys: Vec<String>,
+    /// The line of that step in the model, from 1.
+    pub line: Option<usize>,
+    /// The picture keys of the nodes at which agents are.
+    pub locations: Vec<String>,
+    /// The names of the properties that the state violates.
+    pub violated: Vec<String>,
 }
 
 /// Takes the steps of a request.
 ///
 /// # Errors
-/// The model has errors, a step is not possible, the run is too large to be shown, or a limit was reached.
-pub fn step(request: &StepRequest, budget: &Budget) -> Result<StepAnswer, Refusal> {
-    let StepRequest { model, instance, choices, trace, random } = request;
-    let script = Script { trace: trace.as_ref(), choices, random: random.unwrap_or_default(), budget };
-    answer(&Subject::read(model)?, instance, &script)
-}
-
-/// The run of a trace as `--trace` writes it; of a process, of a result of `verify`. Its steps and its loop are
-/// checked. Whether it violates what it names is left to who found it.
-///
-/// # Errors
-/// It is no run of the subject, it is too large to be shown, or a limit was reached.
-pub fn of_trace(subject: &Subject, trace: &Document, budget: &Budget) -> Result<Run, Refusal> {
-    let script = Script { trace: Some(trace), choices: &[], random: RandomSteps::default(), budget };
-    Ok(answer(subject, &Selection::default(), &script)?.run)
-}
-
-fn answer(subject: &Subject, instance: &Selection, script: &Script<'_>) -> Result<StepAnswer, Refusal> {
-    let automata = || drawing::automata(subject, script.budget);
-    let answer = match subject {
-        Subject::Rewriting { source, system } => {
-            rewriting::answer(source, system, instance, automata(), script)
+/// The model has errors, a step is not enabled, the run is too large, or a limit is reached.
+pub fn step(languages: Languages<'_>, request: &StepRequest, budget: &Budget) -> Result<StepAnswer, Failure> {
+    let StepRequest { trace, choices, .. } = request;
+    let (mut text, random) = (request.model.clone(), request.random.unwrap_or_default());
+    let given = trace.as_ref().map_or(0, |trace| trace.steps.len()) + choices.len();
+    at_most(MAX_LENGTH, given.saturating_add(random.steps), "steps")?;
+    if let Some(Trace { settings, .. }) = trace {
+        if settings.parameters != text.settings.parameters {
+            return Err(not_a_run("it has other parameters"));
         }
-        Subject::Process { system, schedule, .. } => process::answer(system, *schedule, script),
-        Subject::Labs { source, system, rules } => labs::answer(source, system, *rules, automata(), script),
-        Subject::Rcheck { source, system } => rcheck::answer(source, system, automata(), script),
-    };
-    // A world whose budget has ended may look stuck.
-    script.budget.check()?;
-    answer
+        text.settings = settings.clone();
+    }
+    let subject = Subject::read(languages, &text, budget)?;
+    let which = trace.as_ref().map_or_else(|| request.instance.selection(), |trace| Ok(instance_of(trace)))?;
+    subject.play(&which, budget, |player| {
+        if let Some(trace) = trace {
+            player.load(trace, not_a_run)?;
+        }
+        for &choice in choices {
+            player.take(choice)?;
+        }
+        player.wander(random)?;
+        player.finish(trace.as_ref())
+    })
+}
+
+fn instance_of(trace: &Trace) -> Selection {
+    trace.instance.clone().map_or(Selection::Typical, Selection::Tree)
+}
+
+fn not_a_run(reason: &str) -> Failure {
+    Failure::invalid(format!("the trace is not a run of this model: {reason}"), "is it from another model?")
+}
+
+impl Subject {
+    /// The run of a counterexample that the driver has returned.
+    pub(super) fn counterexample(&self, trace: &Trace, budget: &Budget) -> Result<Option<Run>, Failure> {
+        at_most(MAX_LENGTH, trace.steps.len(), "steps")?;
+        at_most(MAX_VARIABLES, trace.variables.len(), "variables")?;
+        self.play(&instance_of(trace), budget, |player| {
+            player.load(trace, |reason| Bug::new(format!("a counterexample does not replay: {reason}")).into())?;
+            player.run(Some(trace))
+        })
+    }
+
+    fn play<T: Send>(
+        &self,
+        which: &Selection,
+        budget: &Budget,
+        with: impl FnOnce(&mut Player<'_>) -> Result<T, Failure> + Send,
+    ) -> Result<T, Failure> {
+        self.with_system(which, budget, |system| {
+            with_simulator(system, budget, |simulator| {
+                at_most(MAX_VARIABLES, simulator.variables().len(), "variables")?;
+                with(&mut Player { subject: self, system, simulator, budget, choices: Vec::new() })
+            })?
+        })
+    }
+}
+
+struct Player<'a> {
+    subject: &'a Subject,
+    system: &'a dyn Model,
+    simulator: &'a mut dyn Simulator,
+    budget: &'a Budget,
+    /// The choices taken so far.
+    choices: Vec<u64>,
+}
+
+/// Replaces a runtime error of the model by `value`. The end of the trace reports the error.
+fn on_fault<T>(result: Result<T, Halt>, value: T) -> Result<T, Failure> {
+    match result {
+        Err(Halt::Fault(_)) => Ok(value),
+        other => Ok(other?),
+    }
+}
+
+impl Player<'_> {
+    fn load(&mut self, trace: &Trace, invalid: fn(&str) -> Failure) -> Result<(), Failure> {
+        self.simulator.load(trace, self.budget).map_err(|mismatch| match mismatch {
+            Mismatch::Invalid { message, .. } => invalid(&message),
+            Mismatch::Stopped(stop) => stop.into(),
+        })
+    }
+
+    fn enabled(&mut self, listed: u64) -> Result<Enabled<Event>, Failure> {
+        let Enabled { count, steps } = on_fault(self.simulator.enabled(0..listed), Enabled::slice([], 0..0))?;
+        Ok(Enabled { count: count.min(MAX_CHOICE), steps })
+    }
+
+    /// Returns whether the step has a target, which it lacks if it causes a runtime error.
+    fn take(&mut self, choice: u64) -> Result<bool, Failure> {
+        self.budget.check()?;
+        let is_taken = on_fault(self.simulator.take(choice).map(|()| true), false)?;
+        self.choices.extend(is_taken.then_some(choice));
+        Ok(is_taken)
+    }
+
+    fn violated(&mut self) -> Result<Vec<String>, Failure> {
+        let mut names = Vec::new();
+        for (index, property) in self.system.properties().iter().enumerate() {
+            if on_fault(self.simulator.violates(PropertyId::new(index)), false)? {
+                names.push(property.name.clone());
+            }
+        }
+        Ok(names)
+    }
+
+    fn wander(&mut self, RandomSteps { steps, seed }: RandomSteps) -> Result<(), Failure> {
+        let mut random = Random::new(seed);
+        for _ in 0..steps {
+            let (before, count @ 1..) = (self.violated()?, self.enabled(0)?.count) else { break };
+            if !self.take(random.below(count))? || self.violated()?.iter().any(|name| !before.contains(name)) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn finish(&mut self, loaded: Option<&Trace>) -> Result<StepAnswer, Failure> {
+        let mut chosen = Vec::new();
+        for position in 1..=self.simulator.choices() {
+            self.simulator.go_to(position)?;
+            chosen.extend(self.simulator.last().map(|step| step.event.label.replace("initially ", "")));
+        }
+        let end = self.simulator.length();
+        self.simulator.go_to(end)?;
+        let run = self.run(loaded.filter(|_| self.choices.is_empty()))?;
+        let (Enabled { count, steps }, mut enabled) = (self.enabled(MAX_LISTED)?, Vec::new());
+        for (choice, event) in (0..).zip(steps) {
+            let mut changes = Vec::new();
+            if run.is_some() && count <= MAX_PREVIEWED && on_fault(self.simulator.take(choice).map(|()| true), false)? {
+                changes.extend(self.simulator.last().into_iter().flat_map(|step| step.changes));
+                self.simulator.go_to(end)?;
+            }
+            let (keys, handles) = (event.keys.clone(), event.handles.clone());
+            enabled.push(Move { step: Step { event, changes }, keys, handles });
+        }
+        Ok(StepAnswer { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
+    }
+
+    /// The whole run, at whose end the simulator must be. `loaded` is the trace that it repeats, if there is one.
+    fn run(&mut self, loaded: Option<&Trace>) -> Result<Option<Run>, Failure> {
+        if self.simulator.values().is_none() {
+            return Ok(None);
+        }
+        let mut trace = self.simulator.save(loaded.and_then(|trace| trace.property.as_ref()), self.budget)?;
+        trace.witnesses = loaded.map(|trace| trace.witnesses.clone()).unwrap_or_default();
+        let (start, mut frames) = (self.simulator.choices(), Vec::new());
+        let events = trace.steps.iter().map(|step| Some(&step.event));
+        for (position, event) in (start..).zip([None].into_iter().chain(events)) {
+            self.budget.check()?;
+            self.simulator.go_to(position)?;
+            frames.push(Frame {
+                keys: event.map(|event| event.keys.clone()).unwrap_or_default(),
+                line: event.and_then(|event| event.span).map(|span| self.subject.source.line_column(span.start).0),
+                locations: self.simulator.locations().into_iter().unique().collect(),
+                violated: self.violated()?,
+            });
+        }
+        let boxes = trace.variables.iter().enumerate().filter(|(_, it)| it.name.is_none());
+        let boxes = boxes.filter_map(|(variable, it)| {
+            let fills = it.colors.iter().enumerate().map(|(index, value)| (value.clone(), palette::state(index)));
+            Some(PaintedBox { variable, key: it.key.clone()?, fills: fills.collect() })
+        });
+        let about = About { is_animated: true, ..About::default() };
+        let pictures = self.subject.pictures(self.system, about, self.budget).take(ANIMATED_PICTURES);
+        let style = ChartStyle { is_full: trace.steps.len() <= MAX_STEPS, is_animated: true, ..ChartStyle::default() };
+        let pictures = pictures.chain([picture("chart", "Sequence chart", chart(&trace, &style))]).collect();
+        Ok(Some(Run { pictures, boxes: boxes.collect(), frames, trace }))
+    }
 }

@@ -1,17 +1,17 @@
 /** A property with its verdict, which opens its evidence. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Evidence, ListedProperty, Outcome } from "../api";
+import type { Evidence, Outcome, Property } from "../api";
 import { Badge } from "../parts/Badge";
 import { Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
-import { duration } from "../util/words";
+import { claim, duration } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
 import type { Source } from "./source";
 import { Violated } from "./Violated";
 
 interface Props {
-  listed: ListedProperty;
+  listed: Property;
   outcome?: Outcome;
   evidence?: Evidence;
   /** Whether outcome and evidence are about an earlier text. */
@@ -49,7 +49,7 @@ export function PropertyView({
           <span class="about">
             <b>{listed.property}</b>{" "}
             <span class="claim">
-              <Prose text={listed.claim} />
+              <Prose text={claim(listed)} />
             </span>
             <span class="faint">
               <Prose text={current?.summary ?? progress ?? "not checked for this text"} />

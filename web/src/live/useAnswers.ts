@@ -1,6 +1,6 @@
 /** The results about a model, recomputed whenever it changes. */
 import { useMemo, useState } from "preact/hooks";
-import type { Evidence, ListedProperty, ModelText, Outcome, Overview } from "../api";
+import type { Evidence, ModelText, Outcome, Overview, Property } from "../api";
 import { asError, useStateOf, useWork } from "../util/hooks";
 import { ask, type News } from "./client";
 
@@ -8,7 +8,7 @@ import { ask, type News } from "./client";
 const REST_MS = 15;
 
 interface Row {
-  listed: ListedProperty;
+  listed: Property;
   /** The model that `outcome` and `evidence` are about. */
   of?: ModelText;
   outcome?: Outcome;
@@ -77,10 +77,10 @@ function learn(known: Known, news: News, model: ModelText): Known {
     case "progress":
       return change(news.property, { progress: news.text });
     case "verdict": {
-      const { listed, answer } = news.outcome;
+      const { answer } = news.outcome;
       // A runtime error is reported although it was not listed.
       const isListed = known.rows.some((row) => row.listed.property === answer.property);
-      const rows = isListed ? known.rows : [...known.rows, { listed }];
+      const rows = isListed ? known.rows : [...known.rows, { listed: answer }];
       return change(answer.property, { of: model, outcome: news.outcome, evidence: undefined }, rows);
     }
     case "advice":

@@ -8,7 +8,7 @@ import { Diagnostics } from "../parts/Diagnostics";
 import { Failure, Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
 import { Table } from "../parts/Table";
-import { count } from "../util/words";
+import { claim, count } from "../util/words";
 
 export interface Version {
   label: string;
@@ -74,7 +74,7 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
   const names = new Set(sides.flatMap((side) => side.rows.map(({ listed }) => listed.property)));
   const rows = [...names].map((name) => {
     const [before, now] = [cellOf(sides[0], name), cellOf(sides[1], name)];
-    const [was, is] = sides.map((side) => side.rows.find((row) => row.listed.property === name)?.listed.claim);
+    const [was, is] = sides.map((side) => side.rows.filter((row) => row.listed.property === name).map((row) => claim(row.listed))[0]);
     return {
       name,
       claims: was && is && was !== is ? [was, is] : null,

@@ -1,4 +1,8 @@
 /** Small pieces of English, and names of files. */
+import type { Property } from "../api";
+
+/** The statement that a proof establishes. "Proved" next to a bare error condition would suggest the opposite. */
+export const claim = ({ kind, formula }: Property) => `${kind === "error" ? "never " : ""}\`${formula}\``;
 
 export const count = (number: number | string, noun: string) => `${number} ${noun}${Number(number) === 1 ? "" : "s"}`;
 

@@ -63,7 +63,7 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
 const id = one.outcome.answer.property;
             return (
               <PropertyView
-                listed={one.outcome.listed}
+                listed={one.outcome.answer}
  outcome={one.outcome}
                 evidence={one.evidence}
                 source={sourceOf(`${stem(example.path)}-${id}`, one)}

@@ -1,0 +1,109 @@
+//! The calls about parameterized models: `explain`, `certify` and `grow`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use paramcheck_driver::{self as driver, Plan, text};
+use paramcheck_interface::{Bug, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection};
+use paramcheck_picture::MAX_COMPONENTS;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::subject::Subject;
+use super::{InstanceChoice, Languages, ModelText, at_most};
+
+/// The request of the call `explain`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ExplainRequest {
+    /// The model.
+    pub model: ModelText,
+    /// The name of a property.
+    pub property: String,
+    /// The instance in which the invariants are shown.
+    #[serde(default)]
+    pub instance: InstanceChoice,
+}
+
+/// Checks a property, and explains the result.
+///
+/// # Errors
+/// The model has errors, or no such property or instance; or the result has no explanation.
+pub fn explain(languages: Languages<'_>, request: &ExplainRequest, budget: &Budget) -> Result<Explanation, Failure> {
+    at_most(MAX_COMPONENTS, request.instance.size.unwrap_or(0), "components of a proof")?;
+    let subject = Subject::read(languages, &request.model, budget)?;
+    let (family, ids) = (subject.family()?, subject.find(Some(std::slice::from_ref(&request.property)))?);
+    let results = driver::check_all(&*subject.model, &ids, &Plan::default(), &Options::default(), budget)?;
+    let answer = results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))??;
+    // An interrupted search may have found other invariants than those that the page shows.
+    budget.check()?;
+    family.explain(&answer, &request.instance.selection()?, true, budget)
+}
+
+/// The request of the call `certify`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CertifyRequest {
+    /// The model.
+    pub model: ModelText,
+    /// The text of a certificate.
+    pub certificate: String,
+}
+
+/// The result of checking a certificate.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Certification {
+    /// Whether the certificate is a proof.
+    pub accepted: bool,
+    /// The statement that it proves, or the reason why it is rejected.
+    pub text: String,
+}
+
+/// Checks a certificate.
+///
+/// # Errors
+/// The model has errors or is a single system, or a limit is reached.
+pub fn certify(languages: Languages<'_>, request: &CertifyRequest, budget: &Budget) -> Result<Certification, Failure> {
+    let subject = Subject::read(languages, &request.model, budget)?;
+    match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
+        Ok(Certified::Accepted(answer)) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
+        Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
+        Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
+        Err(failure) => Err(failure),
+    }
+}
+
+/// The request of the call `grow`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct GrowRequest {
+    /// The model.
+    pub model: ModelText,
+    /// A rewriting tree, which may have open nodes.
+    pub tree: Growth,
+}
+
+/// A partial rewriting tree, and pictures of its smallest completion.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct GrowAnswer {
+    /// The tree.
+    #[serde(flatten)]
+    pub grown: Grown,
+    /// The pictures that depend on the instance.
+    pub pictures: Vec<Picture>,
+}
+
+/// Completes a rewriting tree, and draws its instance.
+///
+/// # Errors
+/// The tree does not fit the model or is too large, or a limit is reached.
+pub fn grow(languages: Languages<'_>, request: &GrowRequest, budget: &Budget) -> Result<GrowAnswer, Failure> {
+    let subject = Subject::read(languages, &request.model, budget)?;
+    let grown = subject.family()?.grow(&request.tree, budget)?;
+    let mut pictures = subject.draw(&Selection::Tree(grown.instance.clone()), budget)?.pictures;
+    let outputs = subject.info.pictures.iter().filter(|output| output.needs == Needs::Instance);
+    pictures.retain(|picture| outputs.clone().any(|output| output.name == picture.kind));
+    Ok(GrowAnswer { grown, pictures })
+}

@@ -1,0 +1,174 @@
+//! The content of a report: everything that the page would request, computed in advance.
+
+use std::collections::BTreeMap;
+use std::sync::mpsc;
+use std::time::Duration;
+
+use itertools::Itertools;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use paramcheck_interface::{Crosscheck, Explanation, Failure, Picture, Selection, Verdict};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+
+use super::ask::Inquiry;
+use super::subject::{Reading, Subject};
+use super::{AskEvent, Evidence, Example, Languages, Outcome, Overview};
+
+/// Proofs are drawn in every size up to this one.
+const MAX_SIZE: usize = 12;
+/// The minimum number of larger sizes in which a proof is drawn.
+const MIN_LARGER: usize = 2;
+
+/// The data in an HTML report: its `<script id="data">` holds it in gzip and Base64.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Report {
+    /// The title.
+    pub title: String,
+    /// The version of paramcheck.
+    pub version: &'static str,
+    /// The models that it shows in full.
+    pub models: Vec<Reported>,
+    /// On the index page of a site, the models that have pages of their own.
+    pub cards: Vec<Card>,
+    /// On the other pages of a site, the link to the index page.
+    pub home: Option<String>,
+}
+
+/// The answer to the call `report`.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct ReportFile {
+    /// The report as an HTML document.
+    pub html: String,
+}
+
+/// A model with its results.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Reported {
+    /// The model.
+    pub example: Example,
+    /// Its diagnostics, properties and pictures.
+    pub about: Overview,
+    /// The results, in the order of the properties.
+    pub results: Vec<ReportedResult>,
+    /// The verdicts compared with an independent method.
+    pub crosscheck: Option<Crosscheck>,
+    /// The diagnostics, for the terminal.
+    #[serde(skip)]
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+/// A result with its evidence.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct ReportedResult {
+    /// The result.
+    pub outcome: Outcome,
+    /// The evidence.
+    pub evidence: Evidence,
+    /// The explanation of a proof in larger instances, in ascending order of size.
+    pub larger: Vec<Explanation>,
+}
+
+/// A model on the index page of a site.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Card {
+    /// The model's path below its folder.
+    pub path: String,
+    topic: String,
+    description: String,
+    /// The link to its page.
+    pub href: String,
+    picture: Option<Picture>,
+    verdicts: Vec<NamedVerdict>,
+}
+
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+struct NamedVerdict {
+    property: String,
+    verdict: Verdict,
+}
+
+impl Report {
+    /// A report that is not part of a site.
+    pub fn new(title: String, models: Vec<Reported>) -> Self {
+        Report { title, version: env!("CARGO_PKG_VERSION"), models, cards: Vec::new(), home: None }
+    }
+}
+
+impl Reported {
+    /// Checks a model, with `time` per property. A model with errors has only its diagnostics. An interactive report
+    /// also has pictures, proofs in larger instances and the cross-check. `observe` sees each event as it happens.
+    ///
+    /// # Errors
+    /// See [`ask`](super::ask()).
+    pub fn new(
+        languages: Languages<'_>,
+        example: Example,
+        is_interactive: bool,
+        time: Duration,
+        budget: &Budget,
+        observe: &(dyn Fn(&AskEvent) + Sync),
+    ) -> Result<Self, Failure> {
+        let mut reading = Reading::new(languages, &example.model, &budget.within(time))?;
+        observe(&AskEvent::Model { model: reading.overview.clone() });
+        if is_interactive {
+            reading.illustrate(&budget.within(time));
+        }
+        let Reading { subject, overview: about, diagnostics } = reading;
+        let mut reported = Reported { example, about, results: Vec::new(), crosscheck: None, diagnostics };
+        let Some(subject) = &subject else { return Ok(reported) };
+        let (sender, events) = mpsc::channel();
+        let emit = &|event| {
+            observe(&event);
+            _ = sender.send(event);
+        };
+        Inquiry { subject, with_evidence: true, time, budget, emit }.run(&subject.find(None)?)?;
+        let (mut outcomes, mut found) = (BTreeMap::new(), BTreeMap::new());
+        for event in events.try_iter() {
+            match event {
+                AskEvent::Verdict { outcome } | AskEvent::Advice { outcome } => {
+                    outcomes.insert(outcome.answer.property.name.clone(), outcome);
+                }
+                AskEvent::Evidence { property, evidence } => _ = found.insert(property, evidence),
+                _ => {}
+            }
+        }
+        let results = subject.model.properties().iter().filter_map(|property| {
+            let (outcome, evidence) = outcomes.remove(&property.name).zip(found.remove(&property.name))?;
+            Some(ReportedResult { outcome, evidence, larger: Vec::new() })
+        });
+        reported.results = results.collect();
+        if is_interactive {
+            reported.illustrate(subject, &|| budget.within(time))?;
+        }
+        Ok(reported)
+    }
+
+    /// Adds the larger instances of proofs, and the cross-check. Parts that reach a limit are left out.
+    fn illustrate(&mut self, subject: &Subject, budget: &dyn Fn() -> Budget) -> Result<(), Failure> {
+        for ReportedResult { outcome, evidence, larger } in &mut self.results {
+            let Some(shown) = evidence.explanation.as_ref().filter(|it| !it.invariants.is_empty()) else { continue };
+            let (family, budget) = (subject.family()?, budget());
+            let sizes = self.about.sizes.iter().copied().filter(|size| Some(*size) > shown.size).enumerate();
+            let sizes = sizes.take_while(|&(count, size)| count < MIN_LARGER || size <= MAX_SIZE);
+            let explain = |size| family.explain(&outcome.answer, &Selection::Sizes(size..=size), true, &budget);
+            larger.extend(sizes.map_while(|(_, size)| explain(size).ok()));
+        }
+        let answers = self.results.iter().map(|result| (*result.outcome.answer).clone()).collect_vec();
+        self.crosscheck = subject.compare(&answers, None, &budget()).ok();
+        Ok(())
+    }
+
+    /// The model's card, which links to `href`.
+    pub fn card(&self, href: String) -> Card {
+        let Example { path, topic, description, .. } = self.example.clone();
+        let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
+        let answers = self.results.iter().map(|result| &result.outcome.answer);
+        let verdicts = answers.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
+        Card { path, topic, description, href, picture, verdicts: verdicts.collect() }
+    }
+}

@@ -1,0 +1,275 @@
+//! Loading the model of a request, and the calls `model` and `draw`, which decide nothing.
+
+use std::sync::Arc;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use paramcheck_driver as driver;
+use paramcheck_interface::{
+    About, Extent, Failure, Family, Inclusion, Info, Loaded, Model, Needs, Picture, Property, Schedule,
+    Selection, Settings,
+};
+use paramcheck_picture::MAX_COMPONENTS;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::{Languages, at_most};
+use crate::cli::DiagnosticReport;
+
+/// The maximum number of diagnostics. Locating each takes a pass through the text.
+const MAX_DIAGNOSTICS: usize = 200;
+/// The maximum number of components of a selected instance.
+const MAX_SIZE: usize = 1_000;
+
+/// The text of a model, with its settings.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ModelText {
+    /// The name of its file. No file is opened.
+    pub name: String,
+    /// The text.
+    pub text: String,
+    /// The language; by default, the extension of the name determines it.
+    pub language: Option<String>,
+    /// The parameters, schedule, fairness and language options.
+    #[serde(default)]
+    pub settings: Settings,
+}
+
+impl ModelText {
+    /// A model with the default settings.
+    pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
+        ModelText { name: name.into(), text: text.into(), ..ModelText::default() }
+    }
+}
+
+/// An instance of a parameterized model; by default a small one that shows its structure.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct InstanceChoice {
+    /// The number of components. The most balanced instance of this size is taken.
+    pub size: Option<usize>,
+    /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size.
+    pub tree: Option<String>,
+}
+
+impl InstanceChoice {
+    pub(super) fn selection(&self) -> Result<Selection, Failure> {
+        at_most(MAX_SIZE, self.size.unwrap_or(0), "components")?;
+        Ok(match (&self.tree, self.size) {
+            (Some(tree), _) => Selection::Tree(tree.clone()),
+            (None, Some(size)) => Selection::Sizes(size..=size),
+            (None, None) => Selection::Typical,
+        })
+    }
+}
+
+/// A request that consists of a model.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ModelRequest {
+    /// The model.
+    pub model: ModelText,
+}
+
+/// The content of a model.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Overview {
+    /// The name of its language.
+    pub language: &'static str,
+    /// Errors and warnings; of very many, the first ones.
+    pub diagnostics: Vec<DiagnosticReport>,
+    /// A short description; absent if the text has errors.
+    pub title: Option<String>,
+    /// The declared parameters, including those without a value.
+    pub parameters: Vec<String>,
+    /// The schedules of the language.
+    pub schedules: &'static [Schedule],
+    /// The options of the language.
+    pub options: Vec<OfferedOption>,
+    /// Whether the model has instances of different sizes.
+    pub is_parameterized: bool,
+    /// The properties that are checked by default.
+    pub properties: Vec<Property>,
+    /// The sizes that have an instance and can be drawn, in ascending order. The call `ask` leaves this empty.
+    pub sizes: Vec<usize>,
+    /// The pictures, the most informative first. The call `ask` leaves this empty.
+    pub pictures: Vec<Picture>,
+}
+
+/// An option of a language.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct OfferedOption {
+    /// The name.
+    pub name: &'static str,
+    /// Its description.
+    pub help: &'static str,
+    /// The possible values, the default first; empty for a flag.
+    pub values: &'static [&'static str],
+}
+
+/// The request of the call `draw`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DrawRequest {
+    /// The model.
+    pub model: ModelText,
+    /// The instance to draw.
+    #[serde(default)]
+    pub instance: InstanceChoice,
+}
+
+/// The pictures of a model in its initial state.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Drawing {
+    /// The number of components, if an instance is drawn.
+    pub size: Option<usize>,
+    /// The pictures, the most informative first.
+    pub pictures: Vec<Picture>,
+}
+
+/// Describes and draws a model. Errors in its text are part of the answer.
+///
+/// # Errors
+/// The language does not exist, or a limit is reached.
+pub fn model(languages: Languages<'_>, request: &ModelRequest, budget: &Budget) -> Result<Overview, Failure> {
+    let mut reading = Reading::new(languages, &request.model, budget)?;
+    reading.illustrate(budget);
+    Ok(reading.overview)
+}
+
+/// Draws a model.
+///
+/// # Errors
+/// The model has errors, or no such instance.
+pub fn draw(languages: Languages<'_>, request: &DrawRequest, budget: &Budget) -> Result<Drawing, Failure> {
+    Subject::read(languages, &request.model, budget)?.draw(&request.instance.selection()?, budget)
+}
+
+/// The result of loading a text, which may have errors.
+pub(super) struct Reading {
+    pub subject: Option<Subject>,
+    pub overview: Overview,
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+impl Reading {
+    pub(super) fn new(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
+        let language = driver::language_of(languages, &text.name, text.language.as_deref())?;
+        let (info, source) = (language.info(), Arc::new(SourceFile::new(&text.name, &text.text)));
+        let Loaded { model, mut diagnostics, parameters } =
+            driver::load(languages, language, Arc::clone(&source), &text.settings, budget);
+        if model.is_none() && !diagnostics.iter().any(Diagnostic::is_error) {
+            budget.check()?;
+        }
+        if diagnostics.len() > MAX_DIAGNOSTICS {
+            diagnostics.sort_by_key(|diagnostic| !diagnostic.is_error());
+            diagnostics.truncate(MAX_DIAGNOSTICS);
+        }
+        let options = info.options.iter().filter(|option| !option.is_for_formatting);
+        let properties = model.iter().flat_map(|model| model.properties());
+        let overview = Overview {
+            language: info.name,
+            diagnostics: diagnostics.iter().map(|it| DiagnosticReport::new(it, Some(&source))).collect(),
+            title: model.as_ref().map(|model| model.summary().title),
+            parameters,
+            schedules: info.schedules,
+            options: options.map(|it| OfferedOption { name: it.name, help: it.help, values: it.values }).collect(),
+            is_parameterized: model.as_ref().is_some_and(|model| model.family().is_some()),
+            properties: properties.filter(|it| it.inclusion == Inclusion::Default).cloned().collect(),
+            sizes: Vec::new(),
+            pictures: Vec::new(),
+        };
+        let subject = model.map(|model| Subject { info, source, settings: text.settings.clone(), model });
+        Ok(Reading { subject, overview, diagnostics })
+    }
+
+    /// Adds sizes and pictures to the overview. They are decoration, so a limit only leaves them out.
+    pub(super) fn illustrate(&mut self, budget: &Budget) {
+        let Some(subject) = &self.subject else { return };
+        self.overview.sizes = subject.sizes(budget).unwrap_or_default();
+        self.overview.pictures = match subject.draw(&Selection::Typical, budget) {
+            Ok(drawing) => drawing.pictures,
+            Err(_) => subject.pictures(&*subject.model, About::default(), budget).collect(),
+        };
+    }
+}
+
+/// A model without errors.
+pub(super) struct Subject {
+    pub info: &'static Info,
+    pub source: Arc<SourceFile>,
+    pub settings: Settings,
+    pub model: Box<dyn Model>,
+}
+
+impl Subject {
+    /// Loads a text, and fails with its first error.
+    pub(super) fn read(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
+        let Reading { subject, diagnostics, .. } = Reading::new(languages, text, budget)?;
+        subject.ok_or_else(|| match diagnostics.into_iter().find(Diagnostic::is_error) {
+            Some(error) => Diagnostic { message: format!("the model has errors: {}", error.message), ..error }.into(),
+            None => Failure::invalid("the model cannot be loaded", "check it on the command line"),
+        })
+    }
+
+    pub(super) fn family(&self) -> Result<&dyn Family, Failure> {
+        let message = "this model describes a single system";
+        self.model.family().ok_or_else(|| Failure::unsupported(message, "use a parameterized model"))
+    }
+
+    pub(super) fn sizes(&self, budget: &Budget) -> Result<Vec<usize>, Failure> {
+        self.model.family().map_or(Ok(Vec::new()), |family| family.sizes(MAX_COMPONENTS, budget))
+    }
+
+    /// Calls `with` on the selected instance, or on the model itself if it is a single system.
+    pub(super) fn with_system<T>(
+        &self,
+        which: &Selection,
+        budget: &Budget,
+        with: impl FnOnce(&dyn Model) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let Some(family) = self.model.family() else { return with(&*self.model) };
+        let instance = family.select(which, None, budget)?;
+        at_most(MAX_SIZE, size_of(&*instance).unwrap_or(0), "components")?;
+        with(&*instance)
+    }
+
+    pub(super) fn draw(&self, which: &Selection, budget: &Budget) -> Result<Drawing, Failure> {
+        self.with_system(which, budget, |system| {
+            Ok(Drawing { size: size_of(system), pictures: self.pictures(system, About::default(), budget).collect() })
+        })
+    }
+
+    /// The pictures of `system` that need neither a trace nor a result; in full, if that fits.
+    pub(super) fn pictures(
+        &self,
+        system: &dyn Model,
+        about: About<'_>,
+        budget: &Budget,
+    ) -> impl Iterator<Item = Picture> {
+        let outputs = self.info.pictures.iter();
+        outputs.filter(|output| matches!(output.needs, Needs::Nothing | Needs::Instance)).map(move |output| {
+            let draw = |is_full| system.draw(output.name, &About { is_full, ..about }, budget);
+            picture(output.name, output.help, draw(true).or_else(|_| draw(false)))
+        })
+    }
+}
+
+fn size_of(system: &dyn Model) -> Option<usize> {
+    match system.summary().scope.extent {
+        Extent::Instance { size, .. } => Some(size),
+        Extent::Sizes { max_size, .. } => Some(max_size),
+        Extent::AllSizes | Extent::System => None,
+    }
+}
+
+/// A picture, or the reason why it could not be drawn.
+pub(super) fn picture(kind: &str, title: &str, drawn: Result<String, impl ToString>) -> Picture {
+    let missing = drawn.as_ref().err().map(ToString::to_string);
+    Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing }
+}
