@@ -1,53 +1,107 @@
-//! `paramcheck api`: one call of the page's API. A line of JSON comes in, lines of JSON go out.
+//! `paramcheck api`: one call of the web page's API. It reads one line of JSON, and prints lines of JSON.
 //!
-//! The answers are [`paramcheck::page`]'s; here are the streams and the limits.
+//! The answers come from [`page`]; this module has the streams and the limits.
 
 use std::io::{self, BufRead, Read, Write};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use serde_json::json;
-
-use paramcheck::page::{self, AskEvent, AskRequest, Example, ModelRequest, Refusal, Report, Reported};
+use clap::{Args, ValueEnum, ValueHint};
+use paramcheck_interface::{Answer, Bug, Extent, Failure, Property, Scope, Unknown};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
-use super::args::page::{ApiArguments, Call};
+use super::command::{Command, Run};
+use super::error::Error;
 use super::exit::Exit;
+use super::options::Limits;
 use super::report::html;
-use super::{files, gallery, supervisor};
+use super::session::Session;
+use super::supervisor::{self, lock};
+use super::{Languages, files, gallery};
+use crate::page::{self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Refusal, Report, ReportFile, Reported};
 
-/// The ids of the properties of an `ask` call that have no verdict yet.
-type OpenProperties = Arc<Mutex<Vec<String>>>;
+pub(super) const COMMAND: Command = Command::new::<Arguments>("api", "Answer one call of the web page's API").hidden();
 
-/// Runs the command.
-pub(super) fn run(arguments: &ApiArguments) -> Exit {
-    let open = OpenProperties::default();
-    let shared = Arc::clone(&open);
-    supervisor::on_overrun(move |overrun| {
-        for id in overrun.while_printable(&*shared.lock().unwrap_or_else(PoisonError::into_inner)) {
-            print(&AskEvent::Verdict { answer: page::Answer::stopped(id, overrun.stop) });
-        }
-        print(&Refusal::new(overrun.stop).help("`paramcheck serve` takes --time-limit and --memory-limit"));
-        Ok(if overrun.stop == Stop::Interrupted { Exit::Interrupted } else { Exit::InputError })
-    });
-    match read(arguments.attached).and_then(|request| answer(arguments, &request, &open)) {
-        Ok(()) => Exit::AllProved,
-        Err(refusal) => {
-            print(&refusal);
-            Exit::InputError
+/// If this environment variable is set, the process ends with its standard input: the server has gone.
+pub(super) const ATTACHED: &str = "PARAMCHECK_ATTACHED";
+
+const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(20);
+const DEFAULT_MEBIBYTES: u64 = 1024;
+
+#[derive(Args)]
+#[command(after_help = "The request is one line of JSON on standard input; see docs/api.md.")]
+struct Arguments {
+    /// The name of the call
+    #[arg(value_name = "CALL", value_enum)]
+    call: Call,
+    /// The model or folder that `gallery` lists; by default, the examples
+    #[arg(value_name = "FILE|FOLDER", value_hint = ValueHint::AnyPath)]
+    root: Option<PathBuf>,
+    #[command(flatten)]
+    limits: Limits,
+}
+
+/// The calls of the API.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Call {
+    Gallery,
+    Model,
+    Ask,
+    Explain,
+    Certify,
+    Draw,
+    Step,
+    Grow,
+    Crosscheck,
+    Report,
+}
+
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        supervisor::on_overrun(|stop| Ok(refuse(stop.into())));
+        supervisor::enforce(Limits {
+            time_limit: self.limits.time_limit.or(Some(DEFAULT_TIME_LIMIT)),
+            memory_limit: self.limits.memory_limit.or(Some(DEFAULT_MEBIBYTES)),
+        })?;
+        let result = read().and_then(|request| self.answer(session.languages, &request));
+        let _atomically = io::stdout().lock();
+        let exit = result.map_or_else(refuse, |()| Exit::Success);
+        supervisor::finished(exit);
+        session.exit_with(exit);
+        Ok(())
+    }
+}
+
+impl Arguments {
+    fn answer(&self, languages: Languages, request: &str) -> Result<(), Failure> {
+        match self.call {
+            Call::Model => once(page::model, languages, request),
+            Call::Explain => once(page::explain, languages, request),
+            Call::Certify => once(page::certify, languages, request),
+            Call::Draw => once(page::draw, languages, request),
+            Call::Step => once(page::step, languages, request),
+            Call::Grow => once(page::grow, languages, request),
+            Call::Crosscheck => once(page::crosscheck, languages, request),
+            Call::Report => once(report, languages, request),
+            Call::Ask => ask(languages, parse(request)?),
+            Call::Gallery => {
+                print_last(&gallery::of(languages, self.root.as_deref()).map_err(|it| it.diagnostic)?);
+                Ok(())
+            }
         }
     }
 }
 
-/// The line of the request.
-pub(super) fn read(is_attached: bool) -> Result<String, Refusal> {
+/// Reads the line of the request.
+fn read() -> Result<String, Failure> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
-    read.map_err(|error| Refusal::new(format!("cannot read the request: {error}")))?;
-    if is_attached {
+    read.map_err(|error| Failure::invalid(format!("cannot read the request: {error}"), "send JSON in UTF-8"))?;
+    if std::env::var_os(ATTACHED).is_some() {
         std::thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             end(Exit::Interrupted)
@@ -56,66 +110,79 @@ pub(super) fn read(is_attached: bool) -> Result<String, Refusal> {
     Ok(request)
 }
 
-fn answer(arguments: &ApiArguments, request: &str, open: &OpenProperties) -> Result<(), Refusal> {
-    match arguments.call {
-        Call::Model => once(page::model, request),
-        Call::Proof => once(page::proof, request),
-        Call::Certify => once(page::certify, request),
-        Call::Draw => once(page::draw, request),
-        Call::Step => once(page::step, request),
-        Call::Grow => once(page::grow, request),
-        Call::Crosscheck => once(page::crosscheck, request),
-        Call::Ask => {
-            let request: AskRequest = parsed(request)?;
-            let limit = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
-            let limit = limit.map_err(|_| Refusal::new("`time_limit` is no number of seconds"))?;
-            page::ask(&request, &|| supervisor::budget().within(limit), &|event| {
-                let _atomically = io::stdout().lock();
-                print(&event);
-                let mut open = open.lock().unwrap_or_else(PoisonError::into_inner);
-                match event {
-                    AskEvent::Model { model } => {
-                        let all = || model.questions.into_iter().map(|question| question.id).collect();
-                        *open = request.questions.clone().unwrap_or_else(all);
-                    }
-                    AskEvent::Verdict { answer } => open.retain(|id| *id != answer.id),
-                    AskEvent::Done => supervisor::finished(Exit::AllProved),
-                    _ => {}
-                }
-            })
-        }
-        Call::Gallery => gallery::of(arguments.root.as_deref())
-            .map(|gallery| print(&gallery))
-            .map_err(|refused| Refusal { message: refused.0.message, help: refused.0.help }),
-        Call::Report => {
-            let ModelRequest { model } = parsed(request)?;
-            let title = model.name.clone();
-            let reported = Reported::of(Example::of(model), &supervisor::budget, &|_| ())?
-                .illustrated(&supervisor::budget);
-            let html = html::of(&Report::new(title, vec![reported])).map_err(Refusal::bug)?;
-            print(&json!({ "html": html }));
-            Ok(())
-        }
-    }
+fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
+    let invalid = |error| Failure::invalid(format!("invalid request: {error}"), "docs/api.md describes the calls");
+    serde_json::from_str(request).map_err(invalid)
 }
 
-/// A call with one answer.
+/// Runs a call that has one answer.
 fn once<R: DeserializeOwned, A: Serialize>(
-    call: fn(&R, &Budget) -> Result<A, Refusal>,
+    call: fn(page::Languages<'_>, &R, &Budget) -> Result<A, Failure>,
+    languages: Languages,
     request: &str,
-) -> Result<(), Refusal> {
-    call(&parsed(request)?, &supervisor::budget()).map(|answer| print(&answer))
+) -> Result<(), Failure> {
+    call(languages, &parse(request)?, &supervisor::budget()).map(|answer| print_last(&answer))
 }
 
-fn parsed<R: DeserializeOwned>(request: &str) -> Result<R, Refusal> {
-    serde_json::from_str(request).map_err(|error| {
-        Refusal::new(format!("the request is not understood: {error}"))
-            .help("docs/api.md says what a call takes")
+fn report(languages: page::Languages<'_>, request: &ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
+    let example = Example::of(request.model.clone());
+    let reported = Reported::new(languages, example, true, Duration::MAX, budget, &|_| ())?;
+    let html = html::of(&Report::new(request.model.name.clone(), vec![reported])).map_err(Bug::new)?;
+    Ok(ReportFile { html })
+}
+
+/// The properties of an `ask` call that have no verdict yet.
+#[derive(Default)]
+struct Open {
+    properties: Vec<Property>,
+    is_parameterized: bool,
+}
+
+/// Streams the events. If the supervisor ends the process, the open properties are reported as unknown.
+fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
+    let open = Arc::new(Mutex::new(Open::default()));
+    let (shared, name, settings) = (Arc::clone(&open), request.model.name.clone(), request.model.settings.clone());
+    supervisor::on_overrun(move |stop| {
+        let open = lock(&shared);
+        let scope = Scope::new(if open.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
+        for property in supervisor::while_printable(&open.properties) {
+            let answer = Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into());
+            print(&AskEvent::Verdict { outcome: Outcome::new(answer, &name, &settings) });
+        }
+        Ok(refuse(stop.into()))
+    });
+    page::ask(languages, &request, &supervisor::budget(), &|event| {
+        let _atomically = io::stdout().lock();
+        print(&event);
+        let mut open = lock(&open);
+        match event {
+            AskEvent::Model { model: page::Overview { mut properties, is_parameterized, .. } } => {
+                properties.retain(|it| request.properties.as_ref().is_none_or(|names| names.contains(&it.name)));
+                *open = Open { properties, is_parameterized };
+            }
+            AskEvent::Verdict { outcome } => open.properties.retain(|it| it.name != outcome.answer.property.name),
+            AskEvent::Done => supervisor::finished(Exit::Success),
+            _ => {}
+        }
     })
 }
 
-/// Prints a line. Where nobody reads, the work ends.
-pub(super) fn print(value: &impl Serialize) {
+/// Prints a refusal, and returns its exit code.
+fn refuse(failure: Failure) -> Exit {
+    let exit = if failure == Failure::Stopped(Stop::Interrupted) { Exit::Interrupted } else { Exit::InputError };
+    print(&Refusal::from(failure));
+    exit
+}
+
+/// Prints the only line of an answer, so that no refusal can follow it.
+fn print_last(value: &impl Serialize) {
+    let _atomically = io::stdout().lock();
+    print(value);
+    supervisor::finished(Exit::Success);
+}
+
+/// Prints a line. If nobody reads it, the process ends.
+fn print(value: &impl Serialize) {
     let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
     let mut output = io::stdout().lock();
     if writeln!(output, "{}", printable::filter(&line, false)).and_then(|()| output.flush()).is_err() {

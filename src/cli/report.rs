@@ -1,228 +1,239 @@
-//! `paramcheck report`: what the page shows of models, as one file of HTML, as a site, or in Markdown.
+//! `paramcheck report`: the results of models with their evidence, as one HTML file, as a site, or in Markdown.
+//!
+//! Nothing is written until all of it is ready, so a limit or a signal leaves no partial report.
 
 pub(super) mod html;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
-use std::{fs, io};
 
+use clap::{Args, ValueHint};
 use itertools::Itertools;
-
-use paramcheck::page::{self, AskEvent, Example, Language, Report, Reported, Subject, Verdict};
-use paramcheck::report::text::plural;
-use paramcheck_files::Mode;
-use paramcheck_text::limits::Budget;
+use paramcheck_driver::text::{self, plural};
+use paramcheck_interface::{Bug, Failure, Verdict};
+use paramcheck_text::limits::Stop;
+use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 
-use super::args::page::{ReportArguments, ReportFormat};
-use super::console::Console;
+use super::command::{Command, Run};
+use super::error::Error;
 use super::exit::Exit;
-use super::supervisor::{self, Overrun, Watch};
-use super::{Failure, files, gallery, outputs};
+use super::model::is_assignment;
+use super::options::{Destination, Limits, SettingOptions};
+use super::outputs::Format;
+use super::session::Session;
+use super::supervisor::{self, lock};
+use super::{files, gallery};
+use crate::page::{self, AskEvent, Example, Report, Reported};
 
-/// The first page of a site.
+pub(super) const COMMAND: Command = Command::new::<Arguments>("report", "Write results and their evidence as HTML or Markdown");
+
+const HTML: Format = Format { name: "html", extensions: &["html", "htm"] };
+const MARKDOWN: Format = Format { name: "markdown", extensions: &["md", "markdown"] };
+
+/// The index page of a site.
 const HOME: &str = "index.html";
 
-/// The time that one property may take if the call has no `--time-limit`.
+/// The time per property if the call has no `--time-limit`.
 const TIME_PER_PROPERTY: Duration = Duration::from_secs(20);
 
-/// A call in progress.
-struct Writer<'a> {
-    arguments: &'a ReportArguments,
-    console: &'a mut Console,
-    format: ReportFormat,
-    exit: Exit,
-    /// The number of models that share the remaining time.
-    open: usize,
-    verdicts: Verdicts,
+#[derive(Args)]
+#[command(after_help = "\
+The format is html, or markdown if --output ends in .md. A folder, or a new name without an extension, gets a site.
+The exit code is 0 for all verdicts, and 2 if a model has errors. Without --time-limit, a model gets 20 seconds
+per property.
+
+Examples:
+  paramcheck report ring.rs -o ring.html       one file to send
+  paramcheck report *.rs --as markdown         for a code review
+  paramcheck report examples -o site           a gallery, and a page for each model")]
+struct Arguments {
+    /// Models, folders of models, and the values of parameters: n=3, or a range n=2..5
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::AnyPath)]
+    words: Vec<PathBuf>,
+    #[command(flatten)]
+    settings: SettingOptions,
+    #[command(flatten)]
+    destination: Destination,
+    #[command(flatten)]
+    limits: Limits,
 }
 
-/// The verdicts so far, by file and property. They are printed if the supervisor ends the process before the report
-/// is written.
+/// A model to report on.
+struct Entry {
+    /// The name of its file in messages.
+    file: String,
+    example: Example,
+}
+
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        let verdicts = Verdicts::default();
+        let shared = verdicts.clone();
+        supervisor::on_overrun(move |stop| shared.abandon(stop));
+        supervisor::enforce(self.limits)?;
+        match self.write(session, &verdicts) {
+            Err(Error::Failure(Failure::Stopped(stop))) => {
+                let _atomically = io::stdout().lock();
+                let exit = verdicts.abandon(stop)?;
+                supervisor::finished(exit);
+                session.exit_with(exit);
+                Ok(())
+            }
+            other => other,
+        }
+    }
+}
+
+impl Arguments {
+    fn write(&self, session: &mut Session, verdicts: &Verdicts) -> Result<(), Error> {
+        let output = self.destination.output.as_deref().filter(|path| !files::is_stdin(path));
+        let is_html = match self.destination.format.as_deref() {
+            None => !output.is_some_and(|path| MARKDOWN.matches(path)),
+            Some("html") => true,
+            Some("markdown") => false,
+            Some(other) => {
+                let other = printable::escape(other);
+                return Err(Error::usage(format!("--as: a report is written as html or markdown, not as `{other}`")));
+            }
+        };
+        // Only after this are the inputs inside folders known.
+        let (title, entries) = self.read(session)?;
+        let count = plural(entries.len(), "model");
+        let site = output.filter(|path| is_html && (path.is_dir() || !path.exists() && path.extension().is_none()));
+        let (written, path) = if let Some(folder) = site {
+            let mut taken = BTreeSet::from([HOME.to_owned()]);
+            let names = entries.iter().map(|entry| page_name(&entry.example.path, &mut taken)).collect_vec();
+            for page in taken.iter().map(|name| folder.join(name)) {
+                HTML.check_option("--output", Some(&page), session.languages)?;
+                if page.symlink_metadata().is_ok_and(|found| found.is_dir()) {
+                    return Err(Error::usage(format!("--output: `{}` is a folder", files::name(&page))));
+                }
+            }
+            let models = check(session, entries, true, verdicts)?;
+            let pages = pages(title, names.into_iter().zip(models), folder).map_err(Bug::new)?;
+            (std::fs::create_dir_all(folder).and_then(|()| paramcheck_files::write_all(&pages)), folder.join(HOME))
+        } else {
+            if is_html { HTML } else { MARKDOWN }.check_option("--output", output, session.languages)?;
+            let models = check(session, entries, is_html, verdicts)?;
+            let text = match is_html {
+                true => html::of(&Report::new(title, models)).map_err(Bug::new)?,
+                false => page::markdown(&models),
+            };
+            let Some(path) = output else { return session.print(&text) };
+            (files::replace(path, &text), path.to_owned())
+        };
+        written.map_err(|error| files::unwritable(&format!("`{}`", files::name(&path)), &error))?;
+        supervisor::on_overrun(|stop| Ok(stop.into()));
+        session.print(&format!("{}: written, {count}\n", files::name(&path)))
+    }
+
+    /// The title of the report, and its models.
+    fn read(&self, session: &mut Session) -> Result<(String, Vec<Entry>), Error> {
+        let (mut words, roots): (Vec<_>, Vec<_>) = self.words.iter().cloned().partition(|word| is_assignment(word));
+        files::reject_stdin_twice(roots.iter().map(PathBuf::as_path))?;
+        let (mut titles, mut examples) = (Vec::new(), BTreeMap::new());
+        for root in &roots {
+            let gallery = gallery::of(session.languages, Some(root))?;
+            for reason in &gallery.skipped {
+                session.console.problem(reason);
+                session.raise(Exit::InputError);
+            }
+            titles.push(gallery.title);
+            for example in gallery.models {
+                let path = if root.is_dir() { root.join(&example.path) } else { root.clone() };
+                words.push(path.clone());
+                examples.insert(path, example);
+            }
+        }
+        if examples.is_empty() {
+            return Err(Error::usage("there is no model to report on: name a file, or a folder with models in it"));
+        }
+        let mut entries = Vec::new();
+        for input in self.settings.inputs(&words, session.languages)? {
+            let mut example = examples.get(&input.path).ok_or_else(|| Bug::new("an input was not read"))?.clone();
+            let file = files::name(&input.path);
+            // Files of different folders may have the same name.
+            if roots.len() > 1 {
+                example.path.clone_from(&file);
+            }
+            example.model.language = Some(input.language.info().name.to_owned());
+            example.model.settings = input.settings;
+            entries.push(Entry { file, example });
+        }
+        Ok((titles.into_iter().exactly_one().unwrap_or_else(|_| plural(entries.len(), "model")), entries))
+    }
+}
+
+/// Checks the models, which share the time, and reports their diagnostics.
+fn check(session: &mut Session, entries: Vec<Entry>, is_html: bool, verdicts: &Verdicts) -> Result<Vec<Reported>, Error> {
+    let (count, mut models) = (entries.len(), Vec::new());
+    for Entry { file, example } in entries {
+        let source = Arc::new(SourceFile::new(&file, &example.model.text));
+        session.source = Some(Arc::clone(&source));
+        let reported = session.search(|session, budget| {
+            session.show_progress(Some(&file));
+            let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+            let share = left.map(|left| left.div_f64((count - models.len()) as f64));
+            let (time, budget) = (share.unwrap_or(TIME_PER_PROPERTY), budget.within(share.unwrap_or(Duration::MAX)));
+            Reported::new(session.languages, example, is_html, time, &budget, &|event| verdicts.observe(&file, event))
+        });
+        if supervisor::is_interrupted() {
+            return Err(Stop::Interrupted.into());
+        }
+        let reported = reported?;
+        reported.diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
+        models.push(reported);
+    }
+    Ok(models)
+}
+
+/// The files of a site, given the name of each model's page.
+fn pages(title: String, models: impl Iterator<Item = (String, Reported)>, folder: &Path) -> io::Result<Vec<(PathBuf, String)>> {
+    let (mut home, mut pages) = (Report::new(title, Vec::new()), Vec::new());
+    for (name, reported) in models {
+        home.cards.push(reported.card(name.clone()));
+        let report = Report::new(reported.example.path.clone(), vec![reported]);
+        pages.push((folder.join(name), html::of(&Report { home: Some(HOME.to_owned()), ..report })?));
+    }
+    pages.push((folder.join(HOME), html::of(&home)?));
+    Ok(pages)
+}
+
+/// The verdicts so far, by file and property.
 #[derive(Clone, Default)]
 struct Verdicts(Arc<Mutex<BTreeMap<(String, String), Verdict>>>);
 
 impl Verdicts {
     fn observe(&self, file: &str, event: &AskEvent) {
-        let mut verdicts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut set = |id: &str, verdict| {
-            verdicts.insert((file.to_owned(), id.to_owned()), verdict);
-        };
+        let mut verdicts = lock(&self.0);
+        let mut set = |name: &str, verdict| _ = verdicts.insert((file.to_owned(), name.to_owned()), verdict);
         match event {
-            AskEvent::Model { model } => {
-                model.questions.iter().for_each(|open| set(&open.id, Verdict::Unknown))
-            }
-            AskEvent::Verdict { answer } => set(&answer.id, answer.verdict),
+            AskEvent::Model { model } => model.properties.iter().for_each(|it| set(&it.name, Verdict::Unknown)),
+            AskEvent::Verdict { outcome } => set(&outcome.answer.property.name, outcome.answer.verdict()),
             _ => {}
         }
     }
 
-    /// Prints them to standard error, since standard output may be meant for the report.
-    fn print(&self, overrun: &Overrun) -> io::Result<Exit> {
-        for ((file, id), verdict) in
-            overrun.while_printable(&*self.0.lock().unwrap_or_else(PoisonError::into_inner))
-        {
-            writeln!(io::stderr(), "{file}: {:<8}  {id}", verdict.word())?;
+    /// Prints the verdicts of a report that cannot be finished. Standard output may be meant for the report, so they
+    /// go to standard error.
+    fn abandon(&self, stop: Stop) -> io::Result<Exit> {
+        for ((file, name), verdict) in supervisor::while_printable(&*lock(&self.0)) {
+            let line = format!("{file}: {}  {name}", text::verdict(*verdict, false));
+            writeln!(io::stderr(), "{}", printable::escape(&line))?;
         }
-        overrun.explain(None);
-        Ok(overrun.exit())
+        supervisor::explain(stop, None);
+        writeln!(io::stderr(), "{}the report was not written", if stop == Stop::Interrupted { "interrupted: " } else { "" })?;
+        Ok(stop.into())
     }
 }
 
-/// Runs the command.
-pub(super) fn run(arguments: &ReportArguments, console: &mut Console) -> Result<Exit, Failure> {
-    files::refuse_stdin_twice(arguments.files.iter().map(PathBuf::as_path))?;
-    let output = arguments.output.as_deref().filter(|path| !files::is_stdin(path));
-    let format = arguments.format();
-    let verdicts = Verdicts::default();
-    let shared = verdicts.clone();
-    supervisor::on_overrun(move |overrun| shared.print(overrun));
-    let mut writer = Writer { arguments, console, format, exit: Exit::AllProved, open: 0, verdicts };
-    let Some((title, examples)) = writer.read() else { return Ok(Exit::InputError) };
-    writer.open = examples.len();
-    let count = plural(examples.len(), "model");
-    let Some(path) = output else {
-        let text = writer.document(title, examples)?;
-        writer.console.print(&text)?;
-        return Ok(writer.exit);
-    };
-    let is_folder = path.is_dir() || !path.exists() && path.extension().is_none();
-    // Only now are the inputs inside folders known.
-    let written = if format == ReportFormat::Html && is_folder {
-        let mut taken = BTreeSet::from([HOME.to_owned()]);
-        let pages = examples.into_iter().map(|it| (page_name(&it.path, &mut taken), it)).collect();
-        for name in &taken {
-            outputs::check_option("--output", &path.join(name), format.name())?;
-        }
-        writer.site(title, pages, path).map(|()| path.join(HOME))
-    } else {
-        outputs::check_option("--output", path, format.name())?;
-        writer
-            .document(title, examples)
-            .and_then(|text| files::replace(path, &text))
-            .map(|()| path.to_owned())
-    };
-    match written {
-        Ok(page) => writer.console.print(&format!("{}: written, {count}\n", files::name(&page)))?,
-        Err(error) => {
-            writer.console.diagnostic(&files::unwritable(&format!("`{}`", files::name(path)), &error), None);
-            return Ok(Exit::InputError);
-        }
-    }
-    Ok(writer.exit)
-}
-
-impl Writer<'_> {
-    fn problem(&mut self, message: &str) {
-        self.console.problem(message);
-        self.exit = Exit::InputError;
-    }
-
-    /// The title and the models; `None`, with the reason reported, where the call names what is not there.
-    fn read(&mut self) -> Option<(String, Vec<Example>)> {
-        let is_parameter = |word: &&PathBuf| word.to_string_lossy().contains('=') && !word.exists();
-        let (parameters, paths): (Vec<_>, Vec<_>) = self.arguments.files.iter().partition(is_parameter);
-        let (mut titles, mut examples) = (Vec::new(), Vec::new());
-        for path in &paths {
-            let mut gallery = self.console.accept(gallery::of(Some(path)))?;
-            gallery.skipped.iter().for_each(|reason| self.problem(reason));
-            for example in &mut gallery.models {
-                // Files of several folders may have one name.
-                if paths.len() > 1 {
-                    example.path = located(path, example);
-                }
-                if example.model.language() == Language::Labs {
-                    example.model.parameters = parameters.iter().map(|word| files::name(word)).collect();
-                }
-            }
-            titles.push(gallery.title);
-            examples.append(&mut gallery.models);
-        }
-        if examples.is_empty() {
-            self.problem("there is no model to report on: name a file, or a folder with models in it");
-            return None;
-        }
-        if !parameters.is_empty() && examples.iter().all(|example| example.model.parameters.is_empty()) {
-            self.problem(&format!(
-                "`{}` is no file, and only agents (.labs) have parameters",
-                files::name(parameters[0])
-            ));
-            return None;
-        }
-        Some((titles.into_iter().exactly_one().unwrap_or_else(|_| plural(examples.len(), "model")), examples))
-    }
-
-    /// Where the caller finds the file of a model.
-    fn file_of(&self, example: &Example) -> String {
-        match self.arguments.files.iter().filter(|path| path.exists()).exactly_one() {
-            Ok(root) => located(root, example),
-            Err(_) => example.path.clone(),
-        }
-    }
-
-    /// The answers about a model; what is wrong with it is reported.
-    fn answer(&mut self, example: Example) -> Option<Reported> {
-        self.open = self.open.saturating_sub(1);
-        let source = SourceFile::new(self.file_of(&example), &example.model.text);
-        let (subject, diagnostics) =
-            Subject::load(&example.model).map_err(|refusal| self.problem(&refusal.message)).ok()?;
-        self.console.diagnostics(&diagnostics, &source);
-        if subject.is_none() {
-            self.exit = Exit::InputError;
-        }
-        let watch = Watch::new(self.console.shows_progress(false));
-        let deadline = watch.share(self.open + 1).map(|share| Instant::now() + share);
-        let budget = || match deadline {
-            Some(_) => Budget { deadline, ..supervisor::budget() },
-            None => supervisor::budget().within(TIME_PER_PROPERTY),
-        };
-        let reported = watch.run(&source.name, |_| {
-            Reported::of(example, &budget, &|event| self.verdicts.observe(&source.name, event)).map(
-                |reported| match self.format {
-                    ReportFormat::Html => reported.illustrated(&budget),
-                    ReportFormat::Markdown => reported,
-                },
-            )
-        });
-        reported.map_err(|refusal| self.problem(&format!("{}: {refusal}", source.name))).ok()
-    }
-
-    fn document(&mut self, title: String, examples: Vec<Example>) -> io::Result<String> {
-        let models = examples.into_iter().filter_map(|example| self.answer(example)).collect_vec();
-        match self.format {
-            ReportFormat::Html => html::of(&Report::new(title, models)),
-            ReportFormat::Markdown => Ok(page::markdown(&models)),
-        }
-    }
-
-    /// Writes nothing until all pages are ready, so that a limit leaves no partial site.
-    fn site(&mut self, title: String, pages: Vec<(String, Example)>, folder: &Path) -> io::Result<()> {
-        let mut home = Report::new(title, Vec::new());
-        let mut ready = Vec::new();
-        for (name, example) in pages {
-            let Some(reported) = self.answer(example) else { continue };
-            home.cards.push(reported.card(name.clone()));
-            let report = Report::new(reported.example.path.clone(), vec![reported]);
-            let page = html::of(&Report { home: Some(HOME.to_owned()), ..report })?;
-            ready.push((name, page));
-        }
-        ready.push((HOME.to_owned(), html::of(&home)?));
-        fs::create_dir_all(folder)?;
-        ready.iter().try_for_each(|(name, page)| files::write(&folder.join(name), Mode::Generated, page))
-    }
-}
-
-/// The file of a model that was found at `root`.
-fn located(root: &Path, example: &Example) -> String {
-    files::name(&if root.is_dir() { root.join(&example.path) } else { root.into() })
-}
-
-/// A name for the page of the model at `path`: harmless in a folder and in a link, and not `taken` before.
+/// A name for the page of the model at `path` that is safe in a folder and in a link, and is not `taken` yet.
 fn page_name(path: &str, taken: &mut BTreeSet<String>) -> String {
-    let words = path.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let words = path.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let mut stem = words.map(str::to_ascii_lowercase).join("-");
     stem.truncate(100);
     let names = (1..=taken.len() + 1).map(|number| match number {

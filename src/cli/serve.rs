@@ -1,20 +1,23 @@
-//! `paramcheck serve`: the page in a browser.
+//! `paramcheck serve`: the web page.
 //!
-//! HTTP is the crate `web-server`'s. Here are the files of the page, and who answers a call: this program again,
-//! as `paramcheck api`.
+//! HTTP is in `paramcheck-web-server`. This module has the files of the page, and starts `paramcheck api` for each
+//! call.
 
-use std::path::PathBuf;
-use std::process::Command;
+use std::path::{Path, PathBuf};
 
-use clap::ValueEnum;
-
+use clap::{Args, ValueEnum, ValueHint};
+use paramcheck_interface::Failure;
 use paramcheck_web_server::{Answerer, Asset, Server, Site};
 
-use super::args::page::{Call, ServeArguments};
-use super::console::Console;
-use super::exit::Exit;
-use super::report::html::LICENCES;
-use super::{Failure, files, gallery};
+use super::api::{ATTACHED, Call};
+use super::command::{Command, Run};
+use super::error::Error;
+use super::options::Limits;
+use super::report::html::LICENSES;
+use super::session::Session;
+use super::{files, gallery};
+
+pub(super) const COMMAND: Command = Command::new::<Arguments>("serve", "Edit, check and simulate models in a browser");
 
 static ASSETS: [Asset; 5] = [
     Asset { name: "", media_type: "text/html; charset=utf-8", text: include_str!("../../web/page.html") },
@@ -28,17 +31,37 @@ static ASSETS: [Asset; 5] = [
         media_type: "text/css; charset=utf-8",
         text: include_str!("../../web/dist/page.css"),
     },
-    Asset { name: "LICENSES.txt", media_type: "text/plain; charset=utf-8", text: LICENCES },
+    Asset { name: "LICENSES.txt", media_type: "text/plain; charset=utf-8", text: LICENSES },
     Asset {
-        name: "api.schema.json",
+        name: "json.schema.json",
         media_type: "application/json",
-        text: include_str!("../../docs/api.schema.json"),
+        text: include_str!("../../docs/json.schema.json"),
     },
 ];
 
+#[derive(Clone, Args)]
+#[command(after_help = "\
+Prints an address to open in a browser. Only this machine is served, and no file is changed.
+The limits apply to each request of the page; without them, it gets 20 seconds and 1024 MiB.
+
+Examples:
+  paramcheck serve                 the examples, by topic
+  paramcheck serve ring.rs         one model
+  paramcheck serve models          the models of a folder")]
+struct Arguments {
+    /// A model or a folder of models; by default, the examples
+    #[arg(value_name = "FILE|FOLDER", value_hint = ValueHint::AnyPath)]
+    root: Option<PathBuf>,
+    /// The port; 0 selects a free one
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    port: u16,
+    #[command(flatten)]
+    limits: Limits,
+}
+
 struct Page {
     program: PathBuf,
-    arguments: ServeArguments,
+    arguments: Arguments,
 }
 
 impl Site for Page {
@@ -48,49 +71,30 @@ impl Site for Page {
 
     fn answerer(&self, call: &str) -> Option<Answerer> {
         let streams = Call::from_str(call, false).ok()? == Call::Ask;
-        let ServeArguments { root, limits, .. } = &self.arguments;
-        let mut command = Command::new(&self.program);
-        command.args(["api", call, "--attached"]);
-        command.arg(format!("--time-limit={}", limits.time_limit.as_secs_f64()));
-        command.arg(format!("--memory-limit={}", limits.memory_limit));
-        if let Some(root) = root {
-            // In one word, for a name may look like an option.
-            let mut option = std::ffi::OsString::from("--root=");
-            option.push(root);
-            command.arg(option);
-        }
+        let Arguments { root, limits, .. } = &self.arguments;
+        let mut command = std::process::Command::new(&self.program);
+        command.env(ATTACHED, "1").args(["api", call]);
+        command.args(limits.time_limit.map(|limit| format!("--time-limit={}", limit.as_secs_f64())));
+        command.args(limits.memory_limit.map(|limit| format!("--memory-limit={limit}")));
+        command.arg("--").args(root);
         Some(Answerer { command, streams })
     }
 }
 
-/// Runs the command.
-pub(super) fn run(arguments: ServeArguments, console: &mut Console) -> Result<Exit, Failure> {
-    if arguments
-        .root
-        .as_deref()
-        .is_some_and(|root| files::is_stdin(root) || root.exists() && !root.is_dir() && !root.is_file())
-    {
-        console.problem("a pipe or a device can't be served: name a file or a folder");
-        return Ok(Exit::InputError);
-    }
-    if console.accept(gallery::of(arguments.root.as_deref())).is_none() {
-        return Ok(Exit::InputError);
-    }
-    let server = match Server::bind(arguments.port) {
-        Ok(server) => server,
-        Err(error) => {
-            console.problem(&format!("cannot listen on port {}: {}", arguments.port, files::reason(&error)));
-            console.note("  = help: leave out --port, and a free one is taken");
-            return Ok(Exit::InputError);
+impl Run for Arguments {
+    fn run(&self, session: &mut Session) -> Result<(), Error> {
+        let is_stream = |root: &Path| files::is_stdin(root) || root.exists() && !root.is_dir() && !root.is_file();
+        if self.root.as_deref().is_some_and(is_stream) {
+            return Err(Error::usage("a pipe or a device cannot be served: name a file or a folder"));
         }
-    };
-    console.print(&format!("{}\n", server.address()))?;
-    console.note("Open this address in a browser. Ctrl-C ends the server.");
-    match std::env::current_exe().and_then(|program| server.run(Page { program, arguments })) {
-        Ok(()) => Ok(Exit::AllProved),
-        Err(error) => {
-            console.problem(&format!("cannot serve: {}", files::reason(&error)));
-            Ok(Exit::InputError)
-        }
+        gallery::of(session.languages, self.root.as_deref())?;
+        let server = Server::bind(self.port).map_err(|error| {
+            let message = format!("cannot listen on port {}: {}", self.port, files::reason(&error));
+            Failure::invalid(message, "without --port, a free port is selected")
+        })?;
+        session.print(&format!("{}\n", server.address()))?;
+        session.note("Open this address in a browser. Ctrl-C ends the server.");
+        let served = std::env::current_exe().and_then(|program| server.run(Page { program, arguments: self.clone() }));
+        served.map_err(|error| Failure::invalid(format!("cannot serve: {}", files::reason(&error)), "start the server again").into())
     }
 }

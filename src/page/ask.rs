@@ -20,7 +20,7 @@ use paramcheck_text::limits::{Budget, Progress, Stop};
 
 use super::subject::{Reading, Subject};
 use super::{Languages, ModelText, Overview, Run};
-use crate::cli::spell;
+use crate::shell::spell;
 
 /// The interval between two progress events.
 const PULSE: Duration = Duration::from_millis(250);
@@ -106,7 +106,7 @@ pub struct Suggestion {
 impl Outcome {
     /// Describes a result about the model in `file`.
     pub fn new(answer: Answer, file: &str, settings: &Settings) -> Self {
-        let spelled = |command: &[String]| spell(file, settings, command);
+        let spelled = |command: &[String]| spell(file, None, settings, command);
         let advice = answer.advice.iter().map(|advice| Suggestion {
             text: advice.text.clone(),
             command: (!advice.command.is_empty()).then(|| spelled(&advice.command)),

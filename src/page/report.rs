@@ -9,12 +9,13 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use paramcheck_interface::{Crosscheck, Explanation, Failure, Picture, Selection, Verdict};
-use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::limits::Budget;
 
 use super::ask::Inquiry;
 use super::subject::{Reading, Subject};
 use super::{AskEvent, Evidence, Example, Languages, Outcome, Overview};
+use crate::diagnostic::DiagnosticReport;
 
 /// Proofs are drawn in every size up to this one.
 const MAX_SIZE: usize = 12;
@@ -104,7 +105,7 @@ impl Reported {
     /// also has pictures, proofs in larger instances and the cross-check. `observe` sees each event as it happens.
     ///
     /// # Errors
-    /// See [`ask`](super::ask()).
+    /// The model cannot be loaded within the limits, or evidence fails its check.
     pub fn new(
         languages: Languages<'_>,
         example: Example,
@@ -113,7 +114,7 @@ impl Reported {
         budget: &Budget,
         observe: &(dyn Fn(&AskEvent) + Sync),
     ) -> Result<Self, Failure> {
-        let mut reading = Reading::new(languages, &example.model, &budget.within(time))?;
+        let mut reading = Reading::new(languages, &example.model, budget)?;
         observe(&AskEvent::Model { model: reading.overview.clone() });
         if is_interactive {
             reading.illustrate(&budget.within(time));
@@ -126,7 +127,15 @@ impl Reported {
             observe(&event);
             _ = sender.send(event);
         };
-        Inquiry { subject, with_evidence: true, time, budget, emit }.run(&subject.find(None)?)?;
+        let inquiry = Inquiry { subject, with_evidence: true, time, budget, emit };
+        match inquiry.run(&subject.find(None)?) {
+            Err(Failure::Input(error)) => {
+                reported.about.diagnostics.push(DiagnosticReport::new(&error, Severity::Error, Some(&subject.source)));
+                reported.diagnostics.push(error);
+                return Ok(reported);
+            }
+            other => other?,
+        }
         let (mut outcomes, mut found) = (BTreeMap::new(), BTreeMap::new());
         for event in events.try_iter() {
             match event {

@@ -69,7 +69,7 @@ pub struct StepAnswer {
     pub run: Option<Run>,
     /// The choices that were taken after the request's trace, including the random ones.
     pub choices: Vec<u64>,
-    /// The initial values that were chosen.
+    /// The labels of the choices of initial values.
     pub chosen: Vec<String>,
     /// The first of the steps that are enabled at the end.
     pub enabled: Vec<Move>,
@@ -255,7 +255,7 @@ impl Player<'_> {
         let mut chosen = Vec::new();
         for position in 1..=self.simulator.choices() {
             self.simulator.go_to(position)?;
-            chosen.extend(self.simulator.last().map(|step| step.event.label.replace("initially ", "")));
+            chosen.extend(self.simulator.last().map(|step| step.event.label));
         }
         let end = self.simulator.length();
         self.simulator.go_to(end)?;

@@ -16,7 +16,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::{Languages, at_most};
-use crate::cli::DiagnosticReport;
+use crate::diagnostic::DiagnosticReport;
 
 /// The maximum number of diagnostics. Locating each takes a pass through the text.
 const MAX_DIAGNOSTICS: usize = 200;
@@ -161,6 +161,8 @@ impl Reading {
     pub(super) fn new(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let language = driver::language_of(languages, &text.name, text.language.as_deref())?;
         let (info, source) = (language.info(), Arc::new(SourceFile::new(&text.name, &text.text)));
+        // Without a model, no property could be reported as unknown. The supervisor still enforces the time limit.
+        let budget = &Budget { deadline: None, ..budget.clone() };
         let Loaded { model, mut diagnostics, parameters } =
             driver::load(languages, language, Arc::clone(&source), &text.settings, budget);
         if model.is_none() && !diagnostics.iter().any(Diagnostic::is_error) {
@@ -174,7 +176,7 @@ impl Reading {
         let properties = model.iter().flat_map(|model| model.properties());
         let overview = Overview {
             language: info.name,
-            diagnostics: diagnostics.iter().map(|it| DiagnosticReport::new(it, Some(&source))).collect(),
+            diagnostics: diagnostics.iter().map(|it| DiagnosticReport::new(it, it.code.severity, Some(&source))).collect(),
             title: model.as_ref().map(|model| model.summary().title),
             parameters,
             schedules: info.schedules,

@@ -13,7 +13,7 @@ mod output;
 mod tests;
 
 pub use input::{IsInput, check_output, forget_inputs, open, open_within, protect, protect_stdin};
-pub use output::{Mode, abandon_writes, open_lock, remove_leftovers, write};
+pub use output::{Mode, abandon_writes, open_lock, remove_leftovers, write, write_all};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

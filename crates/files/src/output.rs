@@ -50,22 +50,8 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
         }
         path = follow_links(path)?;
     }
-    let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
-    let mut temporary = {
-        let mut pending = lock(&PENDING);
-        let temporary = tempfile::Builder::new()
-            .prefix(PREFIX)
-            .suffix(SUFFIX)
-            .make_in(folder, |path| File::create_new(path))?;
-        pending.insert(temporary.path().to_owned());
-        temporary
-    };
-    let file = temporary.as_file_mut();
-    let old = fs::symlink_metadata(&path).ok().filter(Metadata::is_file);
-    let filled = old
-        .map_or(Ok(()), |old| inherit(file, &old))
-        .and_then(|()| fill(file))
-        .and_then(|()| if mode == Mode::Scratch { Ok(()) } else { file.sync_all() });
+    let mut temporary = temporary_beside(&path)?;
+    let filled = fill_like(temporary.as_file_mut(), &path, mode, fill);
     let mut pending = lock(&PENDING);
     pending.remove(temporary.path());
     // After an error, dropping the temporary file deletes it. That must happen before the lock is released.
@@ -74,6 +60,46 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
             if mode == Mode::Create { temporary.persist_noclobber(&path) } else { temporary.persist(&path) };
         renamed.map(drop).map_err(|failure| failure.error)
     })
+}
+
+/// Writes several files as in [`Mode::Generated`]. None is replaced before all are complete, and
+/// [`abandon_writes`] cannot come between two replacements.
+///
+/// # Errors
+/// See [`write()`].
+pub fn write_all(files: &[(PathBuf, String)]) -> io::Result<()> {
+    let mut staged = Vec::new();
+    let filled = files.iter().try_for_each(|(path, text)| {
+        check_output(path)?;
+        let (mut file, temporary) = temporary_beside(path)?.into_parts();
+        staged.push(temporary);
+        fill_like(&mut file, path, Mode::Generated, |output| output.write_all(text.as_bytes()))
+    });
+    let mut pending = lock(&PENDING);
+    staged.iter().for_each(|temporary| _ = pending.remove(&**temporary));
+    filled.and_then(move |()| {
+        let mut pairs = staged.into_iter().zip(files);
+        pairs.try_for_each(|(temporary, (path, _))| temporary.persist(path).map_err(|failure| failure.error))
+    })
+}
+
+/// Creates a temporary file in the folder of `path`, and registers it.
+fn temporary_beside(path: &Path) -> io::Result<tempfile::NamedTempFile> {
+    let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
+    let mut pending = lock(&PENDING);
+    let temporary =
+        tempfile::Builder::new().prefix(PREFIX).suffix(SUFFIX).make_in(folder, |path| File::create_new(path))?;
+    pending.insert(temporary.path().to_owned());
+    Ok(temporary)
+}
+
+/// Fills a temporary file, which gets the permissions of the file at `path` if there is one.
+fn fill_like(file: &mut File, path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    if let Some(old) = fs::symlink_metadata(path).ok().filter(Metadata::is_file) {
+        inherit(file, &old)?;
+    }
+    fill(file)?;
+    if mode == Mode::Scratch { Ok(()) } else { file.sync_all() }
 }
 
 /// Deletes the temporary files of all unfinished writes, and blocks every [`write()`] to a regular file until

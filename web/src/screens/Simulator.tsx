@@ -84,7 +84,7 @@ export function Simulator({
       <Loaded from={whole} doing="Starting">
         {({ run, chosen }) => (
           <>
-            {chosen.length > 0 && <p class="faint">Initial values: {chosen.join(", ")}</p>}
+            {chosen.length > 0 && <p class="faint">{chosen.join("; ")}</p>}
             {run ? (
               <RunView run={run} position={position} onPosition={setPosition} marks={marks} onPick={pick}>
                 {choices}

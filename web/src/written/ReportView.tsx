@@ -23,7 +23,7 @@ export function ReportView({ report }: { report: Report }) {
       <Header title={report.title} home={report.home} />
       <main class="sheet stack">
         {report.cards.length > 0 && (
-          <Topics entries={report.cards}>{(card) => <CardView key={card.path} card={card} />}</Topics>
+          <Topics entries={report.cards}>{(card) => <CardView key={card.href} card={card} />}</Topics>
         )}
         {report.models.map((model) => (
           <ModelView {...model} />
