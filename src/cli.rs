@@ -5,6 +5,7 @@
 //! [`Document`](document::Document). The `supervisor` enforces limits and signals for every command.
 
 mod answers;
+mod api;
 mod bug;
 mod certify;
 mod check;
@@ -23,6 +24,7 @@ mod explore;
 mod files;
 mod fmt;
 mod folders;
+mod gallery;
 mod host;
 mod instances;
 mod lsp;
@@ -32,6 +34,8 @@ mod new;
 mod options;
 mod outputs;
 mod replay;
+mod report;
+mod serve;
 mod session;
 mod step;
 mod supervisor;
@@ -74,7 +78,9 @@ const COMMANDS: &[Command] = &[
     test::COMMAND,
     explain::COMMAND,
     completions::COMMAND,
-    // serve, report, api
+    serve::COMMAND,
+    report::COMMAND,
+    api::COMMAND,
     man::COMMAND,
     lsp::COMMAND,
     lsp::JOB,

@@ -30,8 +30,9 @@
 //! ```
 
 pub mod cli;
-
-// pub mod page;
+pub mod diagnostic;
+pub mod page;
+mod shell;
 
 pub use paramcheck_driver::{
     CheckEvent, Order, Plan, Request, Selected, check, check_all, language_of, load, select,

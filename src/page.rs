@@ -52,7 +52,9 @@ impl From<Failure> for Refusal {
         let message = failure.to_string();
         let help = match failure {
             Failure::Input(diagnostic) => diagnostic.help,
-            Failure::Stopped(_) => Some("`paramcheck serve` takes --time-limit and --memory-limit".to_owned()),
+            Failure::Stopped(_) => {
+                Some("`paramcheck serve` takes --time-limit and --memory-limit".to_owned())
+            }
             Failure::Bug(_) => Some("please report this, with the model".to_owned()),
         };
         Refusal::Refusal { message, help }

@@ -22,9 +22,12 @@ use super::report::html;
 use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{Languages, files, gallery};
-use crate::page::{self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Refusal, Report, ReportFile, Reported};
+use crate::page::{
+    self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Refusal, Report, ReportFile, Reported,
+};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("api", "Answer one call of the web page's API").hidden();
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("api", "Answer one call of the web page's API").hidden();
 
 /// If this environment variable is set, the process ends with its standard input: the server has gone.
 pub(super) const ATTACHED: &str = "PARAMCHECK_ATTACHED";
@@ -100,7 +103,9 @@ impl Arguments {
 fn read() -> Result<String, Failure> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
-    read.map_err(|error| Failure::invalid(format!("cannot read the request: {error}"), "send JSON in UTF-8"))?;
+    read.map_err(|error| {
+        Failure::invalid(format!("cannot read the request: {error}"), "send JSON in UTF-8")
+    })?;
     if std::env::var_os(ATTACHED).is_some() {
         std::thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
@@ -111,7 +116,8 @@ fn read() -> Result<String, Failure> {
 }
 
 fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
-    let invalid = |error| Failure::invalid(format!("invalid request: {error}"), "docs/api.md describes the calls");
+    let invalid =
+        |error| Failure::invalid(format!("invalid request: {error}"), "docs/api.md describes the calls");
     serde_json::from_str(request).map_err(invalid)
 }
 
@@ -124,7 +130,11 @@ fn once<R: DeserializeOwned, A: Serialize>(
     call(languages, &parse(request)?, &supervisor::budget()).map(|answer| print_last(&answer))
 }
 
-fn report(languages: page::Languages<'_>, request: &ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
+fn report(
+    languages: page::Languages<'_>,
+    request: &ModelRequest,
+    budget: &Budget,
+) -> Result<ReportFile, Failure> {
     let example = Example::of(request.model.clone());
     let reported = Reported::new(languages, example, true, Duration::MAX, budget, &|_| ())?;
     let html = html::of(&Report::new(request.model.name.clone(), vec![reported])).map_err(Bug::new)?;
@@ -141,10 +151,12 @@ struct Open {
 /// Streams the events. If the supervisor ends the process, the open properties are reported as unknown.
 fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
     let open = Arc::new(Mutex::new(Open::default()));
-    let (shared, name, settings) = (Arc::clone(&open), request.model.name.clone(), request.model.settings.clone());
+    let (shared, name, settings) =
+        (Arc::clone(&open), request.model.name.clone(), request.model.settings.clone());
     supervisor::on_overrun(move |stop| {
         let open = lock(&shared);
-        let scope = Scope::new(if open.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
+        let scope =
+            Scope::new(if open.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
         for property in supervisor::while_printable(&open.properties) {
             let answer = Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into());
             print(&AskEvent::Verdict { outcome: Outcome::new(answer, &name, &settings) });
@@ -157,10 +169,13 @@ fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
         let mut open = lock(&open);
         match event {
             AskEvent::Model { model: page::Overview { mut properties, is_parameterized, .. } } => {
-                properties.retain(|it| request.properties.as_ref().is_none_or(|names| names.contains(&it.name)));
+                properties
+                    .retain(|it| request.properties.as_ref().is_none_or(|names| names.contains(&it.name)));
                 *open = Open { properties, is_parameterized };
             }
-            AskEvent::Verdict { outcome } => open.properties.retain(|it| it.name != outcome.answer.property.name),
+            AskEvent::Verdict { outcome } => {
+                open.properties.retain(|it| it.name != outcome.answer.property.name)
+            }
             AskEvent::Done => supervisor::finished(Exit::Success),
             _ => {}
         }
@@ -169,7 +184,8 @@ fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
 
 /// Prints a refusal, and returns its exit code.
 fn refuse(failure: Failure) -> Exit {
-    let exit = if failure == Failure::Stopped(Stop::Interrupted) { Exit::Interrupted } else { Exit::InputError };
+    let exit =
+        if failure == Failure::Stopped(Stop::Interrupted) { Exit::Interrupted } else { Exit::InputError };
     print(&Refusal::from(failure));
     exit
 }

@@ -9,7 +9,7 @@ use paramcheck_interface::Template;
 use paramcheck_text::diagnostic::codes::input as codes;
 
 use super::error::Rejected;
-use super::{Languages, files, folders, new};
+use super::{Languages, files, folders};
 use crate::page::{Example, Gallery, ModelText};
 
 static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
@@ -41,7 +41,8 @@ pub(super) fn of(languages: Languages, root: Option<&Path>) -> Result<Gallery, B
 
 fn example_of(template: &Template, extension: &str) -> Example {
     let file = format!("{}.{extension}", template.name);
-    let mut model = ModelText::new(&file, new::fill(template.text, template.name, &file));
+    let mut model =
+        ModelText::new(&file, template.text.replace("FILE", &file).replacen("NAME", template.name, 1));
     let parameters = template.parameters.iter().filter_map(|text| parse_parameter(text));
     model.settings.parameters.extend(parameters.map(|(name, values)| (name, *values.start())));
     Example { description: template.help.to_owned(), ..Example::of(model) }
@@ -66,10 +67,14 @@ fn of_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>>
             match files::read_within(top, &path, files::MODEL_BYTES) {
                 Ok(source) => {
                     bytes += source.text.len();
-                    models
-                        .push(ModelText::new(files::name(path.strip_prefix(top).unwrap_or(&path)), source.text));
+                    models.push(ModelText::new(
+                        files::name(path.strip_prefix(top).unwrap_or(&path)),
+                        source.text,
+                    ));
                 }
-                Err(rejected) => skipped.push(format!("{}: {}", files::name(&path), rejected.diagnostic.message)),
+                Err(rejected) => {
+                    skipped.push(format!("{}: {}", files::name(&path), rejected.diagnostic.message))
+                }
             }
             if bytes > MAX_BYTES {
                 let message =

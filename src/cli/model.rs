@@ -6,7 +6,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, Request, Selected};
 use paramcheck_interface::{
-    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Schedule, Selection, Settings,
+    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Selection, Settings,
 };
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
@@ -15,6 +15,8 @@ use super::error::Error;
 use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions};
 use super::session::Session;
 use super::{Languages, files, folders, outputs, supervisor};
+use crate::shell;
+pub(super) use crate::shell::quoted;
 
 /// The maximum number of combinations of parameter values.
 const MAX_COMBINATIONS: usize = 10_000;
@@ -97,7 +99,7 @@ impl SettingOptions {
 }
 
 /// Whether a word has the form `name=…`, and is not the name of a file that is meant instead.
-fn is_assignment(word: &Path) -> bool {
+pub(super) fn is_assignment(word: &Path) -> bool {
     let Some(text) = word.to_str() else { return false };
     let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
     text.split_once('=').is_some_and(|(name, _)| is_name(name))
@@ -232,40 +234,14 @@ fn is_json(text: &str) -> bool {
 impl Input {
     /// The call of a command about this model, for a POSIX shell. `command` is its name, followed by its options.
     pub(super) fn spell(&self, command: &[String]) -> String {
-        let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
-        let path = self.path.to_string_lossy();
-        let is_ambiguous = path != "-" && (path.starts_with('-') || !path.contains(['.', '/']));
-        let file = if is_ambiguous { format!("./{path}") } else { path.into_owned() };
-        let mut words =
-            ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
-        words.push(file);
-        let Settings { parameters, schedule, fairness, options: own } = &self.settings;
-        words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
         let info = self.language.info();
         let is_implied = !self.is_language_known
             || self.path.extension().is_some_and(|own| info.extensions.iter().any(|it| own == *it));
-        let common = [
-            ("language", (!is_implied).then_some(info.name)),
-            ("schedule", (*schedule != Schedule::Any).then(|| schedule.name())),
-            ("fairness", fairness.map(|fairness| fairness.name())),
-        ];
-        let settings = common.into_iter().filter_map(|(name, value)| Some((name, value?)));
-        for (name, value) in settings.chain(own.iter().map(|(name, value)| (name.as_str(), value.as_str()))) {
-            let option = format!("--{name}");
-            if !options.contains(&option) {
-                words.push(option);
-                words.extend((value != "true").then(|| value.to_owned()));
-            }
-        }
-        words.iter().chain(options).map(|word| quoted(word)).join(" ")
+        shell::spell(
+            &self.path.to_string_lossy(),
+            (!is_implied).then_some(info.name),
+            &self.settings,
+            command,
+        )
     }
-}
-
-/// A text as one word for a POSIX shell.
-pub(super) fn quoted(text: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@%".contains(c);
-    if !text.is_empty() && text.chars().all(is_plain) {
-        return text.to_owned();
-    }
-    format!("'{}'", text.replace('\'', "'\\''"))
 }

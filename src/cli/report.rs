@@ -29,7 +29,8 @@ use super::supervisor::{self, lock};
 use super::{files, gallery};
 use crate::page::{self, AskEvent, Example, Report, Reported};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("report", "Write results and their evidence as HTML or Markdown");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("report", "Write results and their evidence as HTML or Markdown");
 
 const HTML: Format = Format { name: "html", extensions: &["html", "htm"] };
 const MARKDOWN: Format = Format { name: "markdown", extensions: &["md", "markdown"] };
@@ -97,13 +98,16 @@ impl Arguments {
             Some("markdown") => false,
             Some(other) => {
                 let other = printable::escape(other);
-                return Err(Error::usage(format!("--as: a report is written as html or markdown, not as `{other}`")));
+                return Err(Error::usage(format!(
+                    "--as: a report is written as html or markdown, not as `{other}`"
+                )));
             }
         };
         // Only after this are the inputs inside folders known.
         let (title, entries) = self.read(session)?;
         let count = plural(entries.len(), "model");
-        let site = output.filter(|path| is_html && (path.is_dir() || !path.exists() && path.extension().is_none()));
+        let site =
+            output.filter(|path| is_html && (path.is_dir() || !path.exists() && path.extension().is_none()));
         let (written, path) = if let Some(folder) = site {
             let mut taken = BTreeSet::from([HOME.to_owned()]);
             let names = entries.iter().map(|entry| page_name(&entry.example.path, &mut taken)).collect_vec();
@@ -115,7 +119,10 @@ impl Arguments {
             }
             let models = check(session, entries, true, verdicts)?;
             let pages = pages(title, names.into_iter().zip(models), folder).map_err(Bug::new)?;
-            (std::fs::create_dir_all(folder).and_then(|()| paramcheck_files::write_all(&pages)), folder.join(HOME))
+            (
+                std::fs::create_dir_all(folder).and_then(|()| paramcheck_files::write_all(&pages)),
+                folder.join(HOME),
+            )
         } else {
             if is_html { HTML } else { MARKDOWN }.check_option("--output", output, session.languages)?;
             let models = check(session, entries, is_html, verdicts)?;
@@ -133,7 +140,8 @@ impl Arguments {
 
     /// The title of the report, and its models.
     fn read(&self, session: &mut Session) -> Result<(String, Vec<Entry>), Error> {
-        let (mut words, roots): (Vec<_>, Vec<_>) = self.words.iter().cloned().partition(|word| is_assignment(word));
+        let (mut words, roots): (Vec<_>, Vec<_>) =
+            self.words.iter().cloned().partition(|word| is_assignment(word));
         files::reject_stdin_twice(roots.iter().map(PathBuf::as_path))?;
         let (mut titles, mut examples) = (Vec::new(), BTreeMap::new());
         for root in &roots {
@@ -150,11 +158,14 @@ impl Arguments {
             }
         }
         if examples.is_empty() {
-            return Err(Error::usage("there is no model to report on: name a file, or a folder with models in it"));
+            return Err(Error::usage(
+                "there is no model to report on: name a file, or a folder with models in it",
+            ));
         }
         let mut entries = Vec::new();
         for input in self.settings.inputs(&words, session.languages)? {
-            let mut example = examples.get(&input.path).ok_or_else(|| Bug::new("an input was not read"))?.clone();
+            let mut example =
+                examples.get(&input.path).ok_or_else(|| Bug::new("an input was not read"))?.clone();
             let file = files::name(&input.path);
             // Files of different folders may have the same name.
             if roots.len() > 1 {
@@ -169,7 +180,12 @@ impl Arguments {
 }
 
 /// Checks the models, which share the time, and reports their diagnostics.
-fn check(session: &mut Session, entries: Vec<Entry>, is_html: bool, verdicts: &Verdicts) -> Result<Vec<Reported>, Error> {
+fn check(
+    session: &mut Session,
+    entries: Vec<Entry>,
+    is_html: bool,
+    verdicts: &Verdicts,
+) -> Result<Vec<Reported>, Error> {
     let (count, mut models) = (entries.len(), Vec::new());
     for Entry { file, example } in entries {
         let source = Arc::new(SourceFile::new(&file, &example.model.text));
@@ -178,8 +194,11 @@ fn check(session: &mut Session, entries: Vec<Entry>, is_html: bool, verdicts: &V
             session.show_progress(Some(&file));
             let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
             let share = left.map(|left| left.div_f64((count - models.len()) as f64));
-            let (time, budget) = (share.unwrap_or(TIME_PER_PROPERTY), budget.within(share.unwrap_or(Duration::MAX)));
-            Reported::new(session.languages, example, is_html, time, &budget, &|event| verdicts.observe(&file, event))
+            let (time, budget) =
+                (share.unwrap_or(TIME_PER_PROPERTY), budget.within(share.unwrap_or(Duration::MAX)));
+            Reported::new(session.languages, example, is_html, time, &budget, &|event| {
+                verdicts.observe(&file, event)
+            })
         });
         if supervisor::is_interrupted() {
             return Err(Stop::Interrupted.into());
@@ -192,7 +211,11 @@ fn check(session: &mut Session, entries: Vec<Entry>, is_html: bool, verdicts: &V
 }
 
 /// The files of a site, given the name of each model's page.
-fn pages(title: String, models: impl Iterator<Item = (String, Reported)>, folder: &Path) -> io::Result<Vec<(PathBuf, String)>> {
+fn pages(
+    title: String,
+    models: impl Iterator<Item = (String, Reported)>,
+    folder: &Path,
+) -> io::Result<Vec<(PathBuf, String)>> {
     let (mut home, mut pages) = (Report::new(title, Vec::new()), Vec::new());
     for (name, reported) in models {
         home.cards.push(reported.card(name.clone()));
@@ -212,7 +235,9 @@ impl Verdicts {
         let mut verdicts = lock(&self.0);
         let mut set = |name: &str, verdict| _ = verdicts.insert((file.to_owned(), name.to_owned()), verdict);
         match event {
-            AskEvent::Model { model } => model.properties.iter().for_each(|it| set(&it.name, Verdict::Unknown)),
+            AskEvent::Model { model } => {
+                model.properties.iter().for_each(|it| set(&it.name, Verdict::Unknown))
+            }
             AskEvent::Verdict { outcome } => set(&outcome.answer.property.name, outcome.answer.verdict()),
             _ => {}
         }
@@ -226,7 +251,11 @@ impl Verdicts {
             writeln!(io::stderr(), "{}", printable::escape(&line))?;
         }
         supervisor::explain(stop, None);
-        writeln!(io::stderr(), "{}the report was not written", if stop == Stop::Interrupted { "interrupted: " } else { "" })?;
+        writeln!(
+            io::stderr(),
+            "{}the report was not written",
+            if stop == Stop::Interrupted { "interrupted: " } else { "" }
+        )?;
         Ok(stop.into())
     }
 }

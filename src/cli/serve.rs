@@ -17,7 +17,8 @@ use super::report::html::LICENSES;
 use super::session::Session;
 use super::{files, gallery};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("serve", "Edit, check and simulate models in a browser");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("serve", "Edit, check and simulate models in a browser");
 
 static ASSETS: [Asset; 5] = [
     Asset { name: "", media_type: "text/html; charset=utf-8", text: include_str!("../../web/page.html") },
@@ -83,7 +84,8 @@ impl Site for Page {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        let is_stream = |root: &Path| files::is_stdin(root) || root.exists() && !root.is_dir() && !root.is_file();
+        let is_stream =
+            |root: &Path| files::is_stdin(root) || root.exists() && !root.is_dir() && !root.is_file();
         if self.root.as_deref().is_some_and(is_stream) {
             return Err(Error::usage("a pipe or a device cannot be served: name a file or a folder"));
         }
@@ -94,7 +96,11 @@ impl Run for Arguments {
         })?;
         session.print(&format!("{}\n", server.address()))?;
         session.note("Open this address in a browser. Ctrl-C ends the server.");
-        let served = std::env::current_exe().and_then(|program| server.run(Page { program, arguments: self.clone() }));
-        served.map_err(|error| Failure::invalid(format!("cannot serve: {}", files::reason(&error)), "start the server again").into())
+        let served =
+            std::env::current_exe().and_then(|program| server.run(Page { program, arguments: self.clone() }));
+        served.map_err(|error| {
+            Failure::invalid(format!("cannot serve: {}", files::reason(&error)), "start the server again")
+                .into()
+        })
     }
 }

@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    Answer, CheckedBy, Explanation, Failure, Inclusion, Options, PropertyId, Selection, Settings, Status, Verdict,
+    Answer, CheckedBy, Explanation, Failure, Inclusion, Options, PropertyId, Selection, Settings, Status,
+    Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
@@ -145,12 +146,14 @@ pub fn ask(
     emit: &(dyn Fn(AskEvent) + Sync),
 ) -> Result<(), Failure> {
     let time = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
-    let time = time.map_err(|_| Failure::invalid("`time_limit` is out of range", "give a number of seconds"))?;
+    let time =
+        time.map_err(|_| Failure::invalid("`time_limit` is out of range", "give a number of seconds"))?;
     let Reading { subject, overview, .. } = Reading::new(languages, &request.model, budget)?;
     emit(AskEvent::Model { model: overview });
     if let Some(subject) = &subject {
         let properties = subject.find(request.properties.as_deref())?;
-        Inquiry { subject, with_evidence: request.evidence != Some(false), time, budget, emit }.run(&properties)?;
+        Inquiry { subject, with_evidence: request.evidence != Some(false), time, budget, emit }
+            .run(&properties)?;
     }
     emit(AskEvent::Done);
     Ok(())
@@ -174,7 +177,9 @@ impl Inquiry<'_> {
         thread::scope(|scope| {
             let builder = || thread::Builder::new().stack_size(STACK_BYTES);
             let (decided, started, mut workers) = (decided, started, Vec::new());
-            builder().spawn_scoped(scope, move || self.report_progress(&current)).map_err(|_| Stop::Memory)?;
+            builder()
+                .spawn_scoped(scope, move || self.report_progress(&current))
+                .map_err(|_| Stop::Memory)?;
             for _ in 0..EVIDENCE_THREADS {
                 let worker = builder().spawn_scoped(scope, || self.prepare_evidence(waiting));
                 workers.push(worker.map_err(|_| Stop::Memory)?);
@@ -209,7 +214,11 @@ impl Inquiry<'_> {
                 }
             }
             CheckEvent::Complete(_, result) => match *result {
-                Ok(answer) if plan.with_advice && model.family().is_some() && answer.verdict() != Verdict::Proved => {
+                Ok(answer)
+                    if plan.with_advice
+                        && model.family().is_some()
+                        && answer.verdict() != Verdict::Proved =>
+                {
                     (self.emit)(AskEvent::Advice { outcome: outcome(answer) });
                 }
                 Ok(_) => {}
@@ -248,8 +257,13 @@ impl Subject {
     /// The properties with these names, or else the default ones.
     pub(super) fn find(&self, names: Option<&[String]>) -> Result<Vec<PropertyId>, Failure> {
         let properties = self.model.properties();
-        if let Some(name) = names.into_iter().flatten().find(|name| properties.iter().all(|it| it.name != **name)) {
-            return Err(Failure::invalid(format!("the model has no property `{name}`"), "has the model changed?"));
+        if let Some(name) =
+            names.into_iter().flatten().find(|name| properties.iter().all(|it| it.name != **name))
+        {
+            return Err(Failure::invalid(
+                format!("the model has no property `{name}`"),
+                "has the model changed?",
+            ));
         }
         let selected = properties.iter().enumerate().filter(|(_, property)| {
             names.map_or(property.inclusion == Inclusion::Default, |names| names.contains(&property.name))
@@ -265,11 +279,14 @@ impl Subject {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }
         let shown = match (answer.trace(), self.model.family()) {
-            (Some(trace), _) => self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new)),
+            (Some(trace), _) => {
+                self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
+            }
             (None, Some(family)) => {
                 evidence.certificate = family.certificate(answer);
                 let explanation = family.explain(answer, &Selection::Typical, true, budget);
-                explanation.map(|it| evidence.explanation = Some(it).filter(|it| *it != Explanation::default()))
+                explanation
+                    .map(|it| evidence.explanation = Some(it).filter(|it| *it != Explanation::default()))
             }
             (None, None) => Ok(()),
         };
@@ -284,7 +301,9 @@ impl Subject {
 
 fn describe(checked_by: CheckedBy) -> &'static str {
     match checked_by {
-        CheckedBy::Certificate => "the certificate was accepted by a checker that shares no code with the search",
+        CheckedBy::Certificate => {
+            "the certificate was accepted by a checker that shares no code with the search"
+        }
         CheckedBy::ReferenceSemantics => "the proof was repeated on the reference semantics of the language",
         CheckedBy::Nobody => "the proof was not repeated by a second method",
         CheckedBy::OtherVerifier => "this is the result of another verifier, and was not checked",

@@ -35,7 +35,11 @@ pub struct CrosscheckRequest {
 ///
 /// # Errors
 /// The model has errors, the size is too large, or evidence fails its check.
-pub fn crosscheck(languages: Languages<'_>, request: &CrosscheckRequest, budget: &Budget) -> Result<Crosscheck, Failure> {
+pub fn crosscheck(
+    languages: Languages<'_>,
+    request: &CrosscheckRequest,
+    budget: &Budget,
+) -> Result<Crosscheck, Failure> {
     at_most(MAX_COMPONENTS, request.max_size.unwrap_or(0), "sizes")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     // A hard property must leave time for the comparison.
@@ -49,7 +53,12 @@ pub fn crosscheck(languages: Languages<'_>, request: &CrosscheckRequest, budget:
 }
 
 impl Subject {
-    pub(super) fn compare(&self, answers: &[Answer], max_size: Option<usize>, budget: &Budget) -> Result<Crosscheck, Failure> {
+    pub(super) fn compare(
+        &self,
+        answers: &[Answer],
+        max_size: Option<usize>,
+        budget: &Budget,
+    ) -> Result<Crosscheck, Failure> {
         let Some(family) = self.model.family() else {
             let comparisons = answers.iter().map(|answer| self.compare_with_reference(answer, budget));
             return Ok(Crosscheck { comparisons: comparisons.collect(), ..Crosscheck::default() });
@@ -68,13 +77,19 @@ impl Subject {
             }
             Status::Proved { .. } => consistent("the proof was not repeated by a second method"),
             Status::Unknown { .. } => consistent("there is no verdict to compare"),
-            Status::Violated { trace } => match driver::replay_on(&*self.model, trace, budget).map(|it| it.truth) {
-                Ok(Some(Truth::Violated) | None) => consistent("the reference semantics confirms the counterexample"),
-                Ok(Some(Truth::Undecided(reason))) => Ok(reason),
-                Err(ReplayError::Failed(Failure::Stopped(stop))) => Ok(stop.to_string()),
-                Ok(Some(Truth::NotViolated(message))) | Err(ReplayError::Invalid { message, .. }) => Err(message),
-                Err(ReplayError::Failed(failure)) => Err(failure.to_string()),
-            },
+            Status::Violated { trace } => {
+                match driver::replay_on(&*self.model, trace, budget).map(|it| it.truth) {
+                    Ok(Some(Truth::Violated) | None) => {
+                        consistent("the reference semantics confirms the counterexample")
+                    }
+                    Ok(Some(Truth::Undecided(reason))) => Ok(reason),
+                    Err(ReplayError::Failed(Failure::Stopped(stop))) => Ok(stop.to_string()),
+                    Ok(Some(Truth::NotViolated(message))) | Err(ReplayError::Invalid { message, .. }) => {
+                        Err(message)
+                    }
+                    Err(ReplayError::Failed(failure)) => Err(failure.to_string()),
+                }
+            }
         };
         Comparison {
             property: answer.property.name.clone(),

@@ -4,7 +4,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, Plan, text};
-use paramcheck_interface::{Bug, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection};
+use paramcheck_interface::{
+    Bug, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
+};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -29,7 +31,11 @@ pub struct ExplainRequest {
 ///
 /// # Errors
 /// The model has errors, or no such property or instance; or the result has no explanation.
-pub fn explain(languages: Languages<'_>, request: &ExplainRequest, budget: &Budget) -> Result<Explanation, Failure> {
+pub fn explain(
+    languages: Languages<'_>,
+    request: &ExplainRequest,
+    budget: &Budget,
+) -> Result<Explanation, Failure> {
     at_most(MAX_COMPONENTS, request.instance.size.unwrap_or(0), "components of a proof")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     let (family, ids) = (subject.family()?, subject.find(Some(std::slice::from_ref(&request.property)))?);
@@ -64,7 +70,11 @@ pub struct Certification {
 ///
 /// # Errors
 /// The model has errors or is a single system, or a limit is reached.
-pub fn certify(languages: Languages<'_>, request: &CertifyRequest, budget: &Budget) -> Result<Certification, Failure> {
+pub fn certify(
+    languages: Languages<'_>,
+    request: &CertifyRequest,
+    budget: &Budget,
+) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
         Ok(Certified::Accepted(answer)) => Ok(Certification { accepted: true, text: text::claim(&answer) }),

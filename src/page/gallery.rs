@@ -98,7 +98,8 @@ mod tests {
             [("a/x.rs", "// One ring,\n// twice. More.\n"), ("z.rs", ""), ("b.labs", "# Ants.\n#\n# No")];
         let index =
             "## First\n| model | shows |\n| [`z.rs`](z.rs) | a `trap` | none |\n| [y](gone.rs) | no |\n";
-        let gallery = Gallery::new("All", models.map(|(name, text)| ModelText::new(name, text)).into(), index);
+        let gallery =
+            Gallery::new("All", models.map(|(name, text)| ModelText::new(name, text)).into(), index);
         let found = gallery.models.iter().map(|one| [&*one.topic, &*one.model.name, &*one.description]);
         let expected =
             [["First", "z.rs", "a trap"], ["Models", "b.labs", "Ants"], ["a", "x.rs", "One ring, twice"]];

@@ -19,7 +19,8 @@ pub fn markdown(models: &[Reported]) -> String {
 fn section(model: &Reported) -> Vec<String> {
     let mut blocks = vec![format!("## {}", plain(&model.example.path))];
     blocks.push(list(model.about.diagnostics.iter().map(|diagnostic| {
-        let place = diagnostic.position.map(|position| format!(", line {}", position.line)).unwrap_or_default();
+        let place =
+            diagnostic.position.map(|position| format!(", line {}", position.line)).unwrap_or_default();
         format!("{} {}{place}: {}", diagnostic.severity, diagnostic.code, diagnostic.message)
     })));
     if !model.results.is_empty() {

@@ -130,7 +130,11 @@ impl Reported {
         let inquiry = Inquiry { subject, with_evidence: true, time, budget, emit };
         match inquiry.run(&subject.find(None)?) {
             Err(Failure::Input(error)) => {
-                reported.about.diagnostics.push(DiagnosticReport::new(&error, Severity::Error, Some(&subject.source)));
+                reported.about.diagnostics.push(DiagnosticReport::new(
+                    &error,
+                    Severity::Error,
+                    Some(&subject.source),
+                ));
                 reported.diagnostics.push(error);
                 return Ok(reported);
             }
@@ -160,11 +164,14 @@ impl Reported {
     /// Adds the larger instances of proofs, and the cross-check. Parts that reach a limit are left out.
     fn illustrate(&mut self, subject: &Subject, budget: &dyn Fn() -> Budget) -> Result<(), Failure> {
         for ReportedResult { outcome, evidence, larger } in &mut self.results {
-            let Some(shown) = evidence.explanation.as_ref().filter(|it| !it.invariants.is_empty()) else { continue };
+            let Some(shown) = evidence.explanation.as_ref().filter(|it| !it.invariants.is_empty()) else {
+                continue;
+            };
             let (family, budget) = (subject.family()?, budget());
             let sizes = self.about.sizes.iter().copied().filter(|size| Some(*size) > shown.size).enumerate();
             let sizes = sizes.take_while(|&(count, size)| count < MIN_LARGER || size <= MAX_SIZE);
-            let explain = |size| family.explain(&outcome.answer, &Selection::Sizes(size..=size), true, &budget);
+            let explain =
+                |size| family.explain(&outcome.answer, &Selection::Sizes(size..=size), true, &budget);
             larger.extend(sizes.map_while(|(_, size)| explain(size).ok()));
         }
         let answers = self.results.iter().map(|result| (*result.outcome.answer).clone()).collect_vec();
@@ -177,7 +184,8 @@ impl Reported {
         let Example { path, topic, description, .. } = self.example.clone();
         let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
         let answers = self.results.iter().map(|result| &result.outcome.answer);
-        let verdicts = answers.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
+        let verdicts =
+            answers.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
         Card { path, topic, description, href, picture, verdicts: verdicts.collect() }
     }
 }

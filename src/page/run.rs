@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::with_simulator;
 use paramcheck_interface::{
-    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, PropertyId, Selection, Simulator, Step,
-    Trace,
+    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, PropertyId, Selection, Simulator,
+    Step, Trace,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, palette};
 use paramcheck_text::index::Idx;
@@ -145,7 +145,8 @@ pub fn step(languages: Languages<'_>, request: &StepRequest, budget: &Budget) ->
         text.settings = settings.clone();
     }
     let subject = Subject::read(languages, &text, budget)?;
-    let which = trace.as_ref().map_or_else(|| request.instance.selection(), |trace| Ok(instance_of(trace)))?;
+    let which =
+        trace.as_ref().map_or_else(|| request.instance.selection(), |trace| Ok(instance_of(trace)))?;
     subject.play(&which, budget, |player| {
         if let Some(trace) = trace {
             player.load(trace, not_a_run)?;
@@ -172,7 +173,9 @@ impl Subject {
         at_most(MAX_LENGTH, trace.steps.len(), "steps")?;
         at_most(MAX_VARIABLES, trace.variables.len(), "variables")?;
         self.play(&instance_of(trace), budget, |player| {
-            player.load(trace, |reason| Bug::new(format!("a counterexample does not replay: {reason}")).into())?;
+            player.load(trace, |reason| {
+                Bug::new(format!("a counterexample does not replay: {reason}")).into()
+            })?;
             player.run(Some(trace))
         })
     }
@@ -244,7 +247,8 @@ impl Player<'_> {
         let mut random = Random::new(seed);
         for _ in 0..steps {
             let (before, count @ 1..) = (self.violated()?, self.enabled(0)?.count) else { break };
-            if !self.take(random.below(count))? || self.violated()?.iter().any(|name| !before.contains(name)) {
+            if !self.take(random.below(count))? || self.violated()?.iter().any(|name| !before.contains(name))
+            {
                 break;
             }
         }
@@ -263,7 +267,10 @@ impl Player<'_> {
         let (Enabled { count, steps }, mut enabled) = (self.enabled(MAX_LISTED)?, Vec::new());
         for (choice, event) in (0..).zip(steps) {
             let mut changes = Vec::new();
-            if run.is_some() && count <= MAX_PREVIEWED && on_fault(self.simulator.take(choice).map(|()| true), false)? {
+            if run.is_some()
+                && count <= MAX_PREVIEWED
+                && on_fault(self.simulator.take(choice).map(|()| true), false)?
+            {
                 changes.extend(self.simulator.last().into_iter().flat_map(|step| step.changes));
                 self.simulator.go_to(end)?;
             }
@@ -287,19 +294,22 @@ impl Player<'_> {
             self.simulator.go_to(position)?;
             frames.push(Frame {
                 keys: event.map(|event| event.keys.clone()).unwrap_or_default(),
-                line: event.and_then(|event| event.span).map(|span| self.subject.source.line_column(span.start).0),
+                line: event
+                    .and_then(|event| event.span)
+                    .map(|span| self.subject.source.line_column(span.start).0),
                 locations: self.simulator.locations().into_iter().unique().collect(),
                 violated: self.violated()?,
             });
         }
         let boxes = trace.variables.iter().enumerate().filter(|(_, it)| it.name.is_none());
         let boxes = boxes.filter_map(|(variable, it)| {
-            let fills = it.colors.iter().enumerate().map(|(index, value)| (value.clone(), palette::state(index)));
+            let fills =
+                it.colors.iter().enumerate().map(|(index, value)| (value.clone(), palette::state(index)));
             Some(PaintedBox { variable, key: it.key.clone()?, fills: fills.collect() })
         });
         let about = About { is_animated: true, ..About::default() };
         let pictures = self.subject.pictures(self.system, about, self.budget).take(ANIMATED_PICTURES);
-        let style = ChartStyle { is_full: trace.steps.len() <= MAX_STEPS, is_animated: true, ..ChartStyle::default() };
+        let style = ChartStyle { is_full: trace.steps.len() <= MAX_STEPS, is_animated: true };
         let pictures = pictures.chain([picture("chart", "Sequence chart", chart(&trace, &style))]).collect();
         Ok(Some(Run { pictures, boxes: boxes.collect(), frames, trace }))
     }

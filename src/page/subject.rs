@@ -176,11 +176,16 @@ impl Reading {
         let properties = model.iter().flat_map(|model| model.properties());
         let overview = Overview {
             language: info.name,
-            diagnostics: diagnostics.iter().map(|it| DiagnosticReport::new(it, it.code.severity, Some(&source))).collect(),
+            diagnostics: diagnostics
+                .iter()
+                .map(|it| DiagnosticReport::new(it, it.code.severity, Some(&source)))
+                .collect(),
             title: model.as_ref().map(|model| model.summary().title),
             parameters,
             schedules: info.schedules,
-            options: options.map(|it| OfferedOption { name: it.name, help: it.help, values: it.values }).collect(),
+            options: options
+                .map(|it| OfferedOption { name: it.name, help: it.help, values: it.values })
+                .collect(),
             is_parameterized: model.as_ref().is_some_and(|model| model.family().is_some()),
             properties: properties.filter(|it| it.inclusion == Inclusion::Default).cloned().collect(),
             sizes: Vec::new(),
@@ -214,7 +219,9 @@ impl Subject {
     pub(super) fn read(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let Reading { subject, diagnostics, .. } = Reading::new(languages, text, budget)?;
         subject.ok_or_else(|| match diagnostics.into_iter().find(Diagnostic::is_error) {
-            Some(error) => Diagnostic { message: format!("the model has errors: {}", error.message), ..error }.into(),
+            Some(error) => {
+                Diagnostic { message: format!("the model has errors: {}", error.message), ..error }.into()
+            }
             None => Failure::invalid("the model cannot be loaded", "check it on the command line"),
         })
     }
@@ -243,7 +250,10 @@ impl Subject {
 
     pub(super) fn draw(&self, which: &Selection, budget: &Budget) -> Result<Drawing, Failure> {
         self.with_system(which, budget, |system| {
-            Ok(Drawing { size: size_of(system), pictures: self.pictures(system, About::default(), budget).collect() })
+            Ok(Drawing {
+                size: size_of(system),
+                pictures: self.pictures(system, About::default(), budget).collect(),
+            })
         })
     }
 
@@ -257,7 +267,7 @@ impl Subject {
         let outputs = self.info.pictures.iter();
         outputs.filter(|output| matches!(output.needs, Needs::Nothing | Needs::Instance)).map(move |output| {
             let draw = |is_full| system.draw(output.name, &About { is_full, ..about }, budget);
-            picture(output.name, output.help, draw(true).or_else(|_| draw(false)))
+            picture(output.name, output.name, draw(true).or_else(|_| draw(false)))
         })
     }
 }

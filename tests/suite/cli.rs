@@ -45,7 +45,6 @@ mod replay;
 #[cfg(target_os = "linux")]
 mod report;
 mod runs;
-mod schema;
 mod serve;
 #[cfg(target_os = "linux")]
 mod signals;
@@ -59,6 +58,6 @@ mod watch;
 mod why;
 
 pub(super) use program::{
-    HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with,
+    HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with, schema,
     with_enough_time,
 };

@@ -87,14 +87,21 @@ pub fn write_all(files: &[(PathBuf, String)]) -> io::Result<()> {
 fn temporary_beside(path: &Path) -> io::Result<tempfile::NamedTempFile> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
     let mut pending = lock(&PENDING);
-    let temporary =
-        tempfile::Builder::new().prefix(PREFIX).suffix(SUFFIX).make_in(folder, |path| File::create_new(path))?;
+    let temporary = tempfile::Builder::new()
+        .prefix(PREFIX)
+        .suffix(SUFFIX)
+        .make_in(folder, |path| File::create_new(path))?;
     pending.insert(temporary.path().to_owned());
     Ok(temporary)
 }
 
 /// Fills a temporary file, which gets the permissions of the file at `path` if there is one.
-fn fill_like(file: &mut File, path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+fn fill_like(
+    file: &mut File,
+    path: &Path,
+    mode: Mode,
+    fill: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
     if let Some(old) = fs::symlink_metadata(path).ok().filter(Metadata::is_file) {
         inherit(file, &old)?;
     }

@@ -1,5 +1,8 @@
 //! Helpers that run the program.
 
+#[path = "schema.rs"]
+pub(crate) mod schema;
+
 use std::ffi::OsStr;
 use std::fs;
 use std::io::Write;
@@ -81,7 +84,7 @@ pub(crate) fn run_with(arguments: &[impl AsRef<OsStr>], input: impl AsRef<[u8]>)
 fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
     if arguments.iter().any(|argument| argument.as_ref() == "--json") && !run.output.is_empty() {
         let document = serde_json::from_str(&run.output).expect("one JSON document");
-        super::schema::assert_valid("Document", &document);
+        schema::assert_valid("Document", &document);
     }
     run
 }

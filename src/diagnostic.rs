@@ -1,0 +1,80 @@
+//! Diagnostics as JSON, for `--json` and for the web page.
+
+use paramcheck_text::diagnostic::{Diagnostic, Severity};
+use paramcheck_text::source::{SourceFile, Span};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+/// An error or a warning.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct DiagnosticReport {
+    /// The code, which `paramcheck explain` explains.
+    pub code: &'static str,
+    /// `error` or `warning`. A warning that the call denies is an error.
+    pub severity: &'static str,
+    /// The message, in one sentence.
+    pub message: String,
+    /// A hint.
+    pub help: Option<String>,
+    /// The name of the text that positions refer to: a file, or an option such as `--error`.
+    pub source: Option<String>,
+    /// The primary position, if there is one.
+    #[serde(flatten)]
+    pub position: Option<Position>,
+    /// All positions, the primary one first.
+    pub labels: Vec<LabelReport>,
+}
+
+impl DiagnosticReport {
+    /// The report of a diagnostic whose labels refer to `source`.
+    pub fn new(diagnostic: &Diagnostic, severity: Severity, source: Option<&SourceFile>) -> Self {
+        let source = source.filter(|_| !diagnostic.labels.is_empty());
+        let labels = diagnostic.labels.iter().filter_map(|label| {
+            Some(LabelReport { position: Position::new(source?, label.span), text: label.text.clone() })
+        });
+        let labels: Vec<LabelReport> = labels.collect();
+        DiagnosticReport {
+            code: diagnostic.code.id,
+            severity: if severity == Severity::Error { "error" } else { "warning" },
+            message: diagnostic.message.clone(),
+            help: diagnostic.help.clone(),
+            source: source.map(|source| source.name.clone()),
+            position: labels.first().map(|label| label.position),
+            labels,
+        }
+    }
+}
+
+/// A position with a remark.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct LabelReport {
+    /// The position.
+    #[serde(flatten)]
+    pub position: Position,
+    /// The remark; may be empty.
+    pub text: String,
+}
+
+/// A range in a text. Lines and columns count from 1, columns in characters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Position {
+    /// The first line.
+    pub line: usize,
+    /// The first column.
+    pub column: usize,
+    /// The last line.
+    pub end_line: usize,
+    /// The column after the last one.
+    pub end_column: usize,
+}
+
+impl Position {
+    /// The position of `span` in `source`.
+    pub fn new(source: &SourceFile, span: Span) -> Self {
+        let (line, column) = source.line_column(span.start);
+        let (end_line, end_column) = source.line_column(span.end.max(span.start));
+        Position { line, column, end_line, end_column }
+    }
+}

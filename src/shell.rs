@@ -1,0 +1,39 @@
+//! Commands that are suggested to the user, spelled for a POSIX shell.
+
+use itertools::Itertools;
+use paramcheck_interface::{Schedule, Settings};
+
+/// The call of a command about the model in `path`. `command` is its name, followed by its options. `language` is
+/// given if the extension does not imply it.
+pub(crate) fn spell(path: &str, language: Option<&str>, settings: &Settings, command: &[String]) -> String {
+    let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
+    let is_ambiguous = path != "-" && (path.starts_with('-') || !path.contains(['.', '/']));
+    let mut words =
+        ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
+    words.push(if is_ambiguous { format!("./{path}") } else { path.to_owned() });
+    let Settings { parameters, schedule, fairness, options: own } = settings;
+    words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
+    let common = [
+        ("language", language),
+        ("schedule", (*schedule != Schedule::Any).then(|| schedule.name())),
+        ("fairness", fairness.map(|fairness| fairness.name())),
+    ];
+    let settings = common.into_iter().filter_map(|(name, value)| Some((name, value?)));
+    for (name, value) in settings.chain(own.iter().map(|(name, value)| (name.as_str(), value.as_str()))) {
+        let option = format!("--{name}");
+        if !options.contains(&option) {
+            words.push(option);
+            words.extend((value != "true").then(|| value.to_owned()));
+        }
+    }
+    words.iter().chain(options).map(|word| quoted(word)).join(" ")
+}
+
+/// A text as one word for a POSIX shell.
+pub(crate) fn quoted(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@%".contains(c);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', "'\\''"))
+}
