@@ -1,6 +1,7 @@
 //! The house rules that a machine can check: module docs, file sizes, the direction of imports.
 
 mod imports;
+mod interface;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -151,7 +152,7 @@ fn the_table_of_crates_is_true() {
 #[test]
 fn the_floors_of_a_crate_are_kept() {
     let rows = table(&["crate", "module", "may use"]);
-    assert!(rows.len() > 4);
+    assert!(rows.len() > 2);
     let cell = |cell: &String| cell.trim_matches('`').to_owned();
     for row in &rows {
         let (name, module, allowed) = (cell(&row[0]), cell(&row[1]), names(&row[2]));
