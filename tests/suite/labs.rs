@@ -1,19 +1,20 @@
-//! Agents of LAbS: models with known answers through the library, with evidence that is held against the
-//! rules; and what is wrong, by the program.
+//! Verdicts on LAbS systems through the library: models with known results, evidence, and limits.
 
 use std::time::Duration;
 
+use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_labs::model::{Modality, System};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs::{Parameters, load};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::simulate::{Simulation, simulate};
-use paramcheck_verdict::labs::{ClosedSet, NoAnswer, NoStart, Options, Proof, Violation, decide};
+use paramcheck_verdict::labs::{self as verdict, ClosedSet, Finding, Findings, Goal, NoStart, Proof, Violation};
 
+mod deadlock;
 mod forged;
 
 #[path = "../../crates/labs/tests/support/known.rs"]
@@ -21,6 +22,29 @@ pub(super) mod known;
 
 use known::{each_run, rules};
 use serde_json::Value;
+
+/// Decides all properties of a system.
+fn decide_within(system: &System, rules: Rules, options: &Options<'_>, budget: &Budget) -> Result<Findings, NoStart> {
+    let goals: Vec<Goal<'_>> = system.properties.iter().map(Goal::from).collect();
+    verdict::decide(system, &goals, rules, options, budget)
+}
+
+fn decide(system: &System, rules: Rules, options: &Options<'_>) -> Result<Findings, NoStart> {
+    decide_within(system, rules, options, &Budget::unlimited())
+}
+
+/// The verdict of a result whose evidence has passed the recheck.
+#[track_caller]
+fn checked(finding: &Finding) -> &Status<Proof, Violation, Unknown> {
+    finding.status.as_ref().unwrap()
+}
+
+fn reason(finding: &Finding) -> Option<Reason> {
+    match checked(finding) {
+        Status::Unknown(unknown) => Some(unknown.reason),
+        Status::Proved(_) | Status::Violated(_) => None,
+    }
+}
 
 /// Whether a violation shows what it claims, as far as its stores tell.
 fn assert_shown(what: &str, system: &System, rules: &Rules, number: usize, violation: &Violation) {
@@ -45,14 +69,14 @@ fn assert_shown(what: &str, system: &System, rules: &Rules, number: usize, viola
 
 /// The states are as many as expected; they are counted where nothing is asked.
 fn assert_counted(what: &str, system: &System, run: &Value, rules: Rules) {
-    let counted = decide(system, &[], rules, &Options::default()).unwrap();
-    assert!(counted.explored.is_complete && counted.fault.is_none(), "{what}");
-    let counts = counted.explored.counts.unwrap();
+    let counted = verdict::count(system, rules, &Options::default(), &Budget::unlimited()).unwrap();
+    let counts = counted.counts.unwrap();
+    assert!(counted.incomplete.is_none() && counts.fault.is_none(), "{what}");
     let found =
         [("initial", counts.initial), ("stores", counts.stores), ("stuck_stores", counts.stuck_stores)];
     for (key, found) in found {
         if let Some(right) = run[key].as_u64() {
-            assert_eq!(found as u64, right, "{what}: {key}");
+            assert_eq!(found, right, "{what}: {key}");
         }
     }
 }
@@ -61,7 +85,7 @@ fn assert_folder(name: &str) -> usize {
     let mut compared = 0;
     each_run(name, |what, system, run| {
         for rules in rules(run) {
-            let decision = decide(system, &system.properties, rules, &Options::default());
+            let decision = decide(system, rules, &Options::default());
             if run["error"] == "no initial state" {
                 assert_eq!(decision.unwrap_err(), NoStart::NoInitialState, "{what}");
                 continue;
@@ -72,11 +96,10 @@ fn assert_folder(name: &str) -> usize {
             if !run["until"].is_string() {
                 assert_counted(what, system, run, rules);
             }
-            for (number, answer) in decision.answers.iter().enumerate() {
-                let what = format!("{what}: {}", answer.property);
-                assert_eq!(answer.bug, None, "{what}");
-                let expected = &run["properties"][&answer.property];
-                match (&answer.status, expected["verdict"].as_str()) {
+            for (number, answer) in decision.results.iter().enumerate() {
+                let name = &system.properties[number].name;
+                let (what, expected) = (format!("{what}: {name}"), &run["properties"][name]);
+                match (checked(answer), expected["verdict"].as_str()) {
                     (_, None) => continue,
                     (Status::Proved(_), Some("holds")) => {}
                     (Status::Violated(violation), Some("violated")) => {
@@ -117,20 +140,20 @@ fn with_a_fault_nothing_is_proved() {
         check { Fine = always forall A a, y of a < 2  Wrong = always forall A a, x of a = 0
                 Other = always forall A a, x of a / y of a < 9 }";
     let system = small(text);
-    let decision = decide(&system, &system.properties, Rules::default(), &Options::default()).unwrap();
+    let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
     let fault = decision.fault.unwrap();
     assert_eq!((fault.run.labels.len(), fault.property), (2, None));
     assert!(text[fault.place.unwrap().start..].starts_with("x <- x / y"));
-    let [fine, wrong, other] = decision.answers.as_slice() else { panic!() };
-    assert!(matches!(fine.status, Status::Unknown(NoAnswer::Fault)));
-    assert!(matches!(&wrong.status, Status::Violated(violation) if violation.run.labels.len() == 1));
-    assert!(matches!(other.status, Status::Unknown(NoAnswer::Fault)));
+    let [fine, wrong, other] = decision.results.as_slice() else { panic!() };
+    assert_eq!(reason(fine), Some(Reason::RuntimeError));
+    assert!(matches!(checked(wrong), Status::Violated(violation) if violation.run.labels.len() == 1));
+    assert_eq!(reason(other), Some(Reason::RuntimeError));
     // A formula without a value is one too.
     let system = small(&text.replace("x <- x / y; ", ""));
-    let decision = decide(&system, &system.properties, Rules::default(), &Options::default()).unwrap();
+    let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
     let fault = decision.fault.unwrap();
     assert_eq!((fault.run.labels.len(), fault.property.as_deref()), (2, Some("Other")));
-    assert!(matches!(decision.answers[0].status, Status::Unknown(NoAnswer::Fault)));
+    assert_eq!(reason(&decision.results[0]), Some(Reason::RuntimeError));
 }
 
 #[test]
@@ -140,12 +163,12 @@ fn initial_values_are_numbers_of_the_run() {
                 Smallest = always forall A a, x of a >= -32768 }";
     let system = small(text);
     let answers =
-        |width| decide(&system, &system.properties, Rules { width, ..Rules::default() }, &Options::default());
+        |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
     let width = |bits| Width::new(bits).unwrap();
     assert_eq!(answers(width(16)).unwrap_err(), NoStart::OutOfRange(0, 40_000));
     let proved = |width| -> Vec<bool> {
-        let answers = answers(width).unwrap().answers;
-        answers.iter().map(|one| matches!(one.status, Status::Proved(_))).collect()
+        let answers = answers(width).unwrap().results;
+        answers.iter().map(|one| matches!(checked(one), Status::Proved(_))).collect()
     };
     assert_eq!(proved(width(32)), [true; 3]);
     // 40000 wraps around to -25536, 32768 to -32768.
@@ -156,8 +179,8 @@ fn initial_values_are_numbers_of_the_run() {
         check { All = always forall A a, x of a >= 0 }",
     );
     let rules = Rules { width: width(8).wrapping(), ..Rules::default() };
-    let counted = decide(&system, &[], rules, &Options::default()).unwrap();
-    assert_eq!(counted.explored.counts.unwrap().initial, 256);
+    let counted = verdict::count(&system, rules, &Options::default(), &Budget::unlimited()).unwrap();
+    assert_eq!(counted.counts.unwrap().initial, 256);
 }
 
 #[test]
@@ -168,21 +191,17 @@ fn limits_and_bounds_leave_no_proof() {
         check { Small = always forall A a, x of a = y of a  Nine = finally forall A a, x of a = 9 }",
     );
     let with = |max_states, max_steps| {
-        let options = Options { max_states, max_steps, ..Options::default() };
-        decide(&system, &system.properties, Rules::default(), &options).unwrap()
-    };
-    let reason = |status: &Status<_, _, NoAnswer>| match status {
-        Status::Unknown(reason) => Some(reason.code()),
-        Status::Proved(_) | Status::Violated(_) => None,
+        let options = Options { max_states: Some(max_states), max_steps, ..Options::default() };
+        decide(&system, Rules::default(), &options).unwrap()
     };
     let few = with(3, None);
-    assert!(few.answers.iter().all(|one| reason(&one.status) == Some("state-limit")), "{:?}", few.answers);
+    assert!(few.results.iter().all(|one| reason(one) == Some(Reason::StateLimit)), "{:?}", few.results);
     let short = with(1_000, Some(3));
-    assert_eq!(reason(&short.answers[0].status), Some("step-bound"));
+    assert_eq!(reason(&short.results[0]), Some(Reason::Bounded));
     // After three steps it is not there yet.
-    assert!(matches!(&short.answers[1].status, Status::Violated(one) if one.run.labels.len() == 3));
+    assert!(matches!(checked(&short.results[1]), Status::Violated(one) if one.run.labels.len() == 3));
     let long = with(1_000, Some(20));
-    assert!(long.answers.iter().all(|one| matches!(one.status, Status::Proved(_))), "{:?}", long.answers);
+    assert!(long.results.iter().all(|one| matches!(checked(one), Status::Proved(_))), "{:?}", long.results);
 }
 
 /// What is answered of the only property of a text: the verdict, how the run ends, how long it is, and how many
@@ -190,19 +209,18 @@ fn limits_and_bounds_leave_no_proof() {
 #[derive(Debug, PartialEq, Eq)]
 enum Found {
     Holds,
-    Open(&'static str),
+    Open(Reason),
     Violated(Ending, usize, Option<usize>),
 }
 
 fn found(text: &str, max_states: usize, max_steps: Option<usize>) -> Found {
     let system = small(text);
-    let options = Options { max_states, max_steps, ..Options::default() };
-    let decision = decide(&system, &system.properties, Rules::default(), &options).unwrap();
-    let [answer] = decision.answers.as_slice() else { panic!("one property") };
-    assert_eq!(answer.bug, None, "{text}");
-    match &answer.status {
+    let options = Options { max_states: Some(max_states), max_steps, ..Options::default() };
+    let decision = decide(&system, Rules::default(), &options).unwrap();
+    let [answer] = decision.results.as_slice() else { panic!("one property") };
+    match checked(answer) {
         Status::Proved(_) => Found::Holds,
-        Status::Unknown(reason) => Found::Open(reason.code()),
+        Status::Unknown(reason) => Found::Open(reason.reason),
         Status::Violated(one) => {
             let closed = one.closed.map(|closed| closed.states);
             Found::Violated(one.run.ending.clone(), one.run.labels.len(), closed)
@@ -239,12 +257,11 @@ fn violations_come_with_runs() {
 /// An agent that counts `x` up to 400, and `y` whenever that is over, for ever.
 const LONG: &str = "(x < 400 -> x <- x + 1; Behavior) ++ (x = 400 -> (x, y <- 0, (y + 1) % 300; Behavior))";
 
-fn status(behavior: &str, property: &str) -> Status<Proof, Violation, NoAnswer> {
+fn status(behavior: &str, property: &str) -> Status<Proof, Violation, Unknown> {
     let text = counting(behavior, property).replace("x: 0", "x: 0; y: 0");
     let system = small(&text);
-    let decision = decide(&system, &system.properties, Rules::default(), &Options::default()).unwrap();
-    assert_eq!(decision.answers[0].bug, None, "{text}");
-    decision.answers[0].status.clone()
+    let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
+    checked(&decision.results[0]).clone()
 }
 
 #[test]
@@ -284,28 +301,28 @@ fn proofs_are_rechecked_where_states_are_few() {
     };
     let few = "x < 3 -> x <- x + 1; Behavior";
     for property in ["finally x of 0 = 2", "fairly x of 0 = 3", "fairly_inf x of 0 = 3"] {
-        assert_eq!(proof(few, property), Proof::Rechecked, "{property}");
+        assert!(matches!(proof(few, property), Proof::Rechecked(_)), "{property}");
     }
-    assert_eq!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored);
-    assert_eq!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked);
+    assert!(matches!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored(_)));
+    assert!(matches!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked(_)));
     let (values, related) = ("always x of 0 <= 400 and y of 0 < 300", "always x of 0 != 401 or y of 0 = 7");
     assert_eq!(proof(LONG, values), Proof::Values);
     assert_eq!(proof(LONG, related), Proof::Values);
     let together = "x, y <- 1 - x, 1 - y; Behavior";
-    assert_eq!(proof(together, "always x of 0 = y of 0"), Proof::Rechecked);
+    assert!(matches!(proof(together, "always x of 0 = y of 0"), Proof::Rechecked(_)));
 }
 
 #[test]
 fn values_prove_no_system_that_may_leave_the_language() {
     // Of the values of `x` alone the step might divide by 0.
     let safe = "(x = 0 -> (x, y <- 1, 1; Behavior)) ++ (x = 1 -> (x <- x / y; y <- 1; Behavior))";
-    assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked)));
+    assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked(_))));
     let faulty = "x <- 1; x <- x / y";
-    assert!(matches!(status(faulty, "always x of 0 < 2"), Status::Unknown(NoAnswer::Fault)));
+    assert!(matches!(status(faulty, "always x of 0 < 2"), Status::Unknown(Unknown { reason: Reason::RuntimeError, .. })));
     // No initial state is no proof.
     let text = counting("Nil", "always x of 0 = 0") + " assume { Q = x of 0 = 1 }";
     let system = small(&text);
-    let decision = decide(&system, &system.properties, Rules::default(), &Options::default());
+    let decision = decide(&system, Rules::default(), &Options::default());
     assert_eq!(decision.err(), Some(NoStart::NoInitialState));
 }
 
@@ -332,11 +349,11 @@ fn bounded_runs_show_what_they_come_to() {
     let of = |property: &str, steps| found(&counting(turns, property), 1_000, Some(steps));
     // In the last state, or in some state up to then.
     assert!(matches!(of("finally forall A a, x of a = 2", 3), Found::Violated(_, 3, None)));
-    assert_eq!(of("finally forall A a, x of a = 2", 2), Found::Open("step-bound"));
+    assert_eq!(of("finally forall A a, x of a = 2", 2), Found::Open(Reason::Bounded));
     assert_eq!(of("eventually forall A a, x of a = 1", 2), Found::Holds);
     assert!(matches!(of("eventually forall A a, x of a = 3", 2), Found::Violated(_, 2, None)));
     assert_eq!(of("eventually forall A a, x of a = 3", 9), Found::Holds);
-    assert_eq!(of("always forall A a, x of a < 3", 2), Found::Open("step-bound"));
+    assert_eq!(of("always forall A a, x of a < 3", 2), Found::Open(Reason::Bounded));
     assert!(matches!(of("always forall A a, x of a < 3", 3), Found::Violated(_, 3, None)));
     assert_eq!(of("always forall A a, x of a < 4", 9), Found::Holds);
     // A run that stops before is a run.
@@ -354,16 +371,15 @@ fn fair_runs_leave_no_agent_out() {
         );
         let system = small(&text);
         let rules = Rules { fairness, ..Rules::default() };
-        let decision = decide(&system, &system.properties, rules, &Options::default()).unwrap();
-        let answer = &decision.answers[0];
-        assert_eq!(answer.bug, None, "{text}");
-        match &answer.status {
+        let decision = decide(&system, rules, &Options::default()).unwrap();
+        let answer = &decision.results[0];
+        match checked(answer) {
             Status::Proved(_) => true,
             Status::Violated(violation) => {
                 assert!(matches!(violation.run.ending, Ending::BackTo(_)), "{text}");
                 false
             }
-            Status::Unknown(reason) => panic!("{reason}"),
+            Status::Unknown(reason) => panic!("{reason:?}"),
         }
     };
     let scope = "from (done = 0) until (done = 2), thereIs done = 1";
@@ -399,7 +415,7 @@ fn a_limit_leaves_open_what_is_not_seen() {
         let behavior = "x < 50 -> x, y <- x + 1, y + 1; Behavior";
         let text = counting(behavior, &format!("{modality} forall A a, {formula}"));
         let text = text.replace("x: 0", "x: 0; y: 0");
-        assert_eq!(found(&text, 10, None), Found::Open("state-limit"), "{modality}");
+        assert_eq!(found(&text, 10, None), Found::Open(Reason::StateLimit), "{modality}");
     }
 }
 
@@ -416,10 +432,10 @@ fn a_step_with_very_many_choices_ends_at_the_limit_of_time() {
         let system = small(&counting(&step, property));
         for max_steps in [None, Some(3)] {
             let budget = Budget::for_duration(Duration::from_millis(50));
-            let options = Options { max_steps, budget, ..Options::default() };
-            let decision = decide(&system, &system.properties, Rules::default(), &options).unwrap();
-            let status = &decision.answers[0].status;
-            let is_late = matches!(status, Status::Unknown(NoAnswer::Stopped(Stop::Time)));
+            let options = Options { max_steps, ..Options::default() };
+            let decision = decide_within(&system, Rules::default(), &options, &budget).unwrap();
+            let status = checked(&decision.results[0]);
+            let is_late = matches!(status, Status::Unknown(Unknown { reason: Reason::TimeLimit, .. }));
             assert!(is_late, "{property}, {max_steps:?}: {status:?}");
         }
     }
@@ -433,16 +449,15 @@ fn a_hard_question_leaves_time_to_the_others() {
         check {{ Hard = fairly x of 0 = 1  Easy = always x of 0 = 1 }}"
     ));
     let budget = Budget::for_duration(Duration::from_millis(500));
-    let options = Options { budget, ..Options::default() };
-    let decision = decide(&system, &system.properties, Rules::default(), &options).unwrap();
-    let [hard, easy] = decision.answers.as_slice() else { panic!() };
-    assert!(matches!(hard.status, Status::Unknown(NoAnswer::Stopped(Stop::Time))), "{hard:?}");
+    let decision = decide_within(&system, Rules::default(), &Options::default(), &budget).unwrap();
+    let [hard, easy] = decision.results.as_slice() else { panic!() };
+    assert!(matches!(checked(hard), Status::Unknown(Unknown { reason: Reason::TimeLimit, .. })), "{hard:?}");
     assert!(
-        matches!(&easy.status, Status::Violated(violation) if violation.run.labels.is_empty()),
+        matches!(checked(easy), Status::Violated(violation) if violation.run.labels.is_empty()),
         "{easy:?}"
     );
     // What is left is for the hard one, and how long each took is known.
-    assert!(hard.elapsed > easy.elapsed && !decision.explored.is_complete);
+    assert!(hard.elapsed > easy.elapsed);
 }
 
 #[test]
@@ -452,7 +467,7 @@ fn a_system_that_does_not_fit_has_no_answer() {
     let text = format!(
         "system {{ spawn = A: 30 }} agent A {{ interface = x: 0  Behavior = x <- 1 }} check {{ P = always {all} }}"
     );
-    assert_eq!(found(&text, 1_000, None), Found::Open("too-large"));
+    assert_eq!(found(&text, 1_000, None), Found::Open(Reason::Unsupported));
 }
 
 #[test]
@@ -462,9 +477,8 @@ fn simulations_are_as_their_seed() {
         check { Ones = finally forall A a, x of a = 1  Small = always forall A a, x of a < 3 }",
     );
     let runs = |seed, threads| {
-        let budget = Budget::unlimited();
-        let simulation = Simulation { runs: 200, steps: 5, seed, threads, keeps_runs: true, budget };
-        simulate(&system, &system.properties, Rules::default(), &simulation).unwrap()
+        let simulation = Simulation { runs: 200, steps: 5, seed, threads, keeps_runs: true };
+        simulate(&system, &system.properties, Rules::default(), simulation, &Budget::unlimited()).unwrap()
     };
     let (one, again, other) = (runs(1, 1), runs(1, 3), runs(2, 1));
     let stores = |simulated: &paramcheck_verdict::labs::simulate::Simulated| {
@@ -476,7 +490,7 @@ fn simulations_are_as_their_seed() {
     // One of four, on the average.
     let held = one.properties[0].held.iter().filter(|held| **held).count();
     assert!((20..=80).contains(&held), "{held}");
-    assert!(one.properties[0].violation.is_some() && one.properties[1].violation.is_none());
+    assert!(matches!((&one.properties[0].violation, &one.properties[1].violation), (Ok(Ok(_)), Ok(Err(_)))));
 }
 
 #[test]
@@ -489,11 +503,11 @@ fn what_is_wrong_in_a_formula_is_seen_in_scopes_as_well() {
                 Before = from (o = 1) until (c = 1), o = 1 precedes r = 1
                 Never = from (o = 1) until (c = 1), always r = 0 }",
     );
-    let decision = decide(&system, &system.properties, Rules::default(), &Options::default()).unwrap();
-    let shown = |number: usize| match &decision.answers[number].status {
+    let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
+    let shown = |number: usize| match checked(&decision.results[number]) {
         Status::Violated(violation) => Some(violation.run.labels.len()),
         Status::Proved(_) | Status::Unknown(_) => None,
     };
     assert_eq!((shown(0), shown(1), shown(2), shown(3)), (Some(2), Some(2), None, Some(2)));
-    assert!(matches!(decision.answers[2].status, Status::Proved(_)));
+    assert!(matches!(checked(&decision.results[2]), Status::Proved(_)));
 }

@@ -1,13 +1,15 @@
 //! Random systems of agents: no answer is at odds with its recheck by the rules.
 #![allow(clippy::expect_used, clippy::panic)]
 
+use paramcheck_interface::Options;
 use paramcheck_labs::format::format;
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::{Parameters, load};
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{NoStart, Options, Proof, Reductions, decide};
+use paramcheck_verdict::labs::{Findings, Goal, NoStart, Proof};
 
 #[path = "../../labs/tests/support/random.rs"]
 mod random;
@@ -32,7 +34,12 @@ fn rules(seed: u64) -> Rules {
     Rules { semantics, schedule, fairness, is_sync: chance.below(4) == 0, width }
 }
 
-/// The questions of a system, and each formula with every other modality.
+fn decide(system: &System, properties: &[Property], rules: Rules, options: &Options<'_>) -> Result<Findings, NoStart> {
+    let goals: Vec<Goal<'_>> = properties.iter().map(Goal::from).collect();
+    paramcheck_verdict::labs::decide(system, &goals, rules, options, &Budget::unlimited())
+}
+
+/// The properties of a system, and each formula with every other modality.
 fn properties(system: &System) -> Vec<Property> {
     let others = [
         Modality::Always,
@@ -54,22 +61,21 @@ fn no_answer_is_at_odds_with_its_recheck() {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
-        let options = Options { max_states: 5_000, ..Options::default() };
+        let options = Options { max_states: Some(5_000), ..Options::default() };
         let properties = properties(&system);
         let decision = match decide(&system, &properties, rules(seed), &options) {
             Ok(decision) => decision,
             Err(NoStart::NoInitialState | NoStart::Assumption(_) | NoStart::OutOfRange(..)) => continue,
             Err(reason) => panic!("{what}{reason}"),
         };
-        for answer in decision.answers {
-            assert_eq!(answer.bug, None, "{what}{}", answer.property);
-            match answer.status {
-                Status::Proved(Proof::Rechecked) => proved += 1,
+        for (property, finding) in properties.iter().zip(decision.results) {
+            match finding.status.unwrap_or_else(|bug| panic!("{what}{}: {bug:?}", property.name)) {
+                Status::Proved(Proof::Rechecked(_)) => proved += 1,
                 Status::Proved(Proof::Values) => values += 1,
                 Status::Violated(violation) => {
                     closed += usize::from(violation.closed.is_some_and(|closed| closed.is_rechecked));
                 }
-                Status::Proved(Proof::Explored) | Status::Unknown(_) => {}
+                Status::Proved(Proof::Explored(_)) | Status::Unknown(_) => {}
             }
         }
     }
@@ -123,20 +129,19 @@ fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
             system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
             "{what}"
         );
-        let reductions = Reductions { messages: true, symmetry: seed % 2 == 0 };
-        let options = Options { max_states: 5_000, reductions, ..Options::default() };
+        let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
+        let options = Options { max_states: Some(5_000), reduction, ..Options::default() };
         let Ok(decision) = decide(&system, &system.properties, rules(seed), &options) else { continue };
-        for pair in decision.answers.chunks(2) {
+        for (number, pair) in decision.results.chunks(2).enumerate() {
             let holds = [&pair[0], &pair[1]].map(|answer| {
-                assert_eq!(answer.bug, None, "{what}{}", answer.property);
-                match answer.status {
+                match answer.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
                     Status::Proved(_) => Some(true),
                     Status::Violated(_) => Some(false),
                     Status::Unknown(_) => None,
                 }
             });
             if let [Some(one), Some(other)] = holds {
-                assert_eq!(one, other, "{what}{}", pair[0].property);
+                assert_eq!(one, other, "{what}pair {number}");
                 agreed[usize::from(one)] += 1;
             }
         }

@@ -63,3 +63,12 @@ pub(super) fn together(arguments: &[&str], processes: usize, workers: usize) -> 
     let children = hosts.start_all(&[arguments, &["--workers", &workers.to_string()]].concat());
     wait(children).into_iter().map(|run| checked(arguments, run)).collect()
 }
+
+/// The properties that each of two processes decides alone.
+fn decided_alone(arguments: &[&str]) -> Vec<String> {
+    let run = together(&[arguments, &["--json"]].concat(), 2, 1).remove(1);
+    let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
+    let results = document["results"].as_array().unwrap().iter();
+    let alone = results.filter(|result| result["details"].to_string().contains("not-distributed"));
+    alone.map(|result| result["property"].as_str().unwrap().to_owned()).collect()
+}

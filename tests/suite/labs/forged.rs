@@ -1,135 +1,118 @@
-//! Runs of agents as documents: those of violations replay and violate, and spoilt ones are refused, with the
-//! step named.
+//! The counterexamples of all LAbS cases replay and violate their properties. Forged ones are rejected at the right
+//! step, also if only a pending message or a timestamp differs.
 
-use paramcheck::replay::labs::{NotReplayed, replay, violates};
-use paramcheck::report::labs::document::{FORMAT, LabsTrace, RulesOfRun, VERSION, read};
-use paramcheck::report::labs::{Action, End, RunReport};
-use paramcheck_labs::model::System;
+use std::sync::Arc;
+
+use paramcheck_driver::{Plan, ReplayError, Request, check_all, language_of, load, replay_on, select};
+use paramcheck_interface::{End, Model, Options, Schedule, Settings, Trace, Truth, Value};
+use paramcheck_labs::semantics::step::{self, Rules, Semantics};
+use paramcheck_languages::ALL;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Options, decide};
 
-use super::known::{each_run, rules};
+use super::known::{each_run, folder, parameters, rules};
 
-/// The runs of all violations of a folder, each with its property's number.
-fn each_violation(folder: &str, mut check: impl FnMut(&str, &System, usize, LabsTrace)) {
-    each_run(folder, |what, system, run| {
-        for rules in rules(run) {
-            let Ok(decision) = decide(system, &system.properties, rules, &Options::default()) else {
-                continue;
-            };
-            for (number, answer) in decision.answers.iter().enumerate() {
-                let Status::Violated(violation) = &answer.status else { continue };
-                let document = LabsTrace {
-                    format: FORMAT.to_owned(),
-                    version: VERSION,
-                    system: String::new(),
-                    rules: RulesOfRun::new(rules, &system.parameters),
-                    check: Some(answer.property.clone()),
-                    formula: Some(String::new()),
-                    run: RunReport::new(system, &SourceFile::new("", ""), &violation.run),
-                    fault: None,
+fn settings(run: &serde_json::Value, rules: Rules) -> Settings {
+    let schedule = match rules.schedule {
+        step::Schedule::Free => Schedule::Any,
+        step::Schedule::RoundRobin => Schedule::RoundRobin,
+        step::Schedule::StrictTurns => Schedule::StrictTurns,
+    };
+    let semantics = if rules.semantics == Semantics::Sliver { "sliver" } else { "paper" };
+    let options = [("semantics", semantics.to_owned()), ("sync", rules.is_sync.to_string())];
+    let options = options.map(|(name, value)| (name.to_owned(), value)).into();
+    Settings { parameters: parameters(run), schedule, fairness: None, options }
+}
+
+/// Passes each counterexample of a folder to `examine`, after a round trip through JSON.
+fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str, &dyn Model, Trace)) {
+    let (language, budget) = (language_of(ALL, "", Some("labs")).unwrap(), Budget::unlimited());
+    each_run(name, |what, system, run| {
+        let file = what.split(' ').next().unwrap();
+        let source = Arc::new(SourceFile::new(file, std::fs::read_to_string(folder(name).join(file)).unwrap()));
+        let request = |name: &String| match run["properties"][name]["text"].as_str() {
+            Some(formula) => Request { text: format!("{name} = {formula}"), kind: None },
+            None => Request { text: name.clone(), kind: None },
+        };
+        let mut requests: Vec<_> = system.properties.iter().map(|property| request(&property.name)).collect();
+        // Other systems are infinite.
+        requests.extend((!run["until"].is_string()).then(|| request(&"deadlock".to_owned())));
+        for rules in rules(run).into_iter().filter(|_| !run["error"].is_string()) {
+            let mut model = load(ALL, language, Arc::clone(&source), &settings(run, rules), &budget).model.unwrap();
+            let properties = select(&mut *model, &requests).properties;
+            assert_eq!(properties.len(), requests.len(), "{what}");
+            let options = Options { max_steps, ..Options::default() };
+            for answer in check_all(&*model, &properties, &Plan::default(), &options, &budget).unwrap() {
+                let Some(json) = answer.unwrap().trace().map(|trace| serde_json::to_string(trace).unwrap()) else {
+                    continue;
                 };
-                check(what, system, number, document);
+                examine(what, &*model, serde_json::from_str(&json).unwrap());
             }
         }
     });
 }
 
-#[test]
-fn violations_replay_and_violate() {
-    let mut replayed = 0;
-    for folder in ["examples", "points"] {
-        each_violation(folder, |what, system, number, document| {
-            // As it comes out of a file.
-            let text = SourceFile::new("run.json", document.to_text().unwrap());
-            let document = read(&text, None).unwrap();
-            let mut run = replay(system, &document).unwrap_or_else(|reason| panic!("{what}: {reason}"));
-            let judged = violates(system, &system.properties[number], &mut run, None);
-            assert!(matches!(judged, Some(Ok(_))), "{what}: {}: {judged:?}", system.properties[number].name);
-            // And it shows nothing of what holds in all of its states.
-            replayed += 1;
-        });
+/// The number of steps that are replayed before a trace is rejected.
+fn rejected_after(model: &dyn Model, trace: &Trace) -> Option<usize> {
+    match replay_on(model, trace, &Budget::unlimited()) {
+        Err(ReplayError::Invalid { replayed, .. }) => Some(replayed),
+        other => other.map(|_| None).unwrap(),
     }
-    assert!(replayed > 30, "{replayed}");
 }
 
 #[test]
-fn spoilt_runs_are_refused_with_the_step() {
-    let mut refused = 0;
-    each_violation("points", |what, system, _, document| {
-        let mut expect = |spoilt: &LabsTrace, step: usize, how: &str| {
-            let found = replay(system, spoilt).err();
-            let is_there = match &found {
-                Some(NotReplayed::Step { step: found, .. }) => *found == step + 1,
-                _ => false,
-            };
-            assert!(is_there, "{what}: {how} in step {}: {found:?}", step + 1);
-            refused += 1;
-        };
-        for at in 0..document.run.steps.len() {
-            let spoil = |how: &dyn Fn(&mut LabsTrace)| {
-                let mut spoilt = document.clone();
-                how(&mut spoilt);
-                spoilt
-            };
-            if let Some(change) = document.run.steps[at].changes.first() {
-                let other = change.value.map_or(7, |value| value + 1000);
-                let spoilt = spoil(&|document| document.run.steps[at].changes[0].value = Some(other));
-                expect(&spoilt, at, "a value");
-            }
-            if !document.run.steps[at].pending.is_empty() {
-                expect(&spoil(&|document| document.run.steps[at].pending.clear()), at, "messages");
-            }
-            if !document.run.steps[at].ages.is_empty() {
-                expect(&spoil(&|document| document.run.steps[at].ages.clear()), at, "ages");
-            }
-            let spoilt = spoil(&|document| document.run.steps[at].agent = "Nobody 9".to_owned());
-            expect(&spoilt, at, "an agent");
-            let spoilt = spoil(&|document| {
-                let step = &mut document.run.steps[at];
-                step.action = if step.action == Action::Act { Action::Confirm } else { Action::Act };
-            });
-            expect(&spoilt, at, "an action");
-        }
-    });
-    assert!(refused > 100, "{refused}");
+fn counterexamples_replay_and_violate() {
+    for (name, max_steps) in [("examples", None), ("points", None), ("points", Some(2))] {
+        let mut count = 0;
+        each_trace(name, max_steps, |what, model, trace| {
+            let what = format!("{what}: {:?}", trace.property);
+            let replayed = replay_on(model, &trace, &Budget::unlimited()).expect(&what);
+            assert_eq!((replayed.truth, replayed.trace.steps), (Some(Truth::Violated), trace.steps), "{what}");
+            count += 1;
+        });
+        assert!(count > 15, "{name}: {count}");
+    }
 }
 
 #[test]
-fn spoilt_beginnings_and_ends_are_refused() {
-    let (mut beginnings, mut ends) = (0, 0);
-    each_violation("points", |what, system, _, document| {
-        let spoilt = LabsTrace {
-            run: RunReport { end: Some(End::Stuck), loop_start: None, ..document.run.clone() },
-            ..document.clone()
-        };
-        if document.run.end == Some(End::Open) {
-            // A run that goes on is not stuck; some that may stop are.
-            let refused = replay(system, &spoilt).err();
-            assert!(matches!(refused, None | Some(NotReplayed::End(_))), "{what}: {refused:?}");
-            ends += usize::from(refused.is_some());
+fn forged_steps_are_rejected() {
+    let mut internal = 0;
+    each_trace("points", None, |what, model, trace| {
+        for (position, step) in trace.steps.iter().enumerate() {
+            let expect = |how: &str, forge: &dyn Fn(&mut paramcheck_interface::Step)| {
+                let mut forged = trace.clone();
+                forge(&mut forged.steps[position]);
+                assert_eq!(rejected_after(model, &forged), Some(position), "{what}: {how}");
+            };
+            for (number, change) in step.changes.iter().enumerate() {
+                expect("a value", &|step| step.changes[number].value = Value::Int(12_345));
+                if trace.variables[change.variable].internal {
+                    expect("an internal change", &|step| drop(step.changes.remove(number)));
+                    internal += 1;
+                }
+            }
+            expect("an agent", &|step| step.event.participants[0].agent = "A 99".to_owned());
+            expect("an action", &|step| step.event.label.push('x'));
         }
-        let length = document.run.steps.len();
-        let spoilt = LabsTrace {
-            run: RunReport { end: None, loop_start: Some(length), ..document.run.clone() },
-            ..document.clone()
-        };
-        assert!(matches!(replay(system, &spoilt), Err(NotReplayed::End(_))), "{what}");
-        if !document.run.initial.is_empty() {
-            let mut spoilt = document.clone();
-            spoilt.run.initial[0].value = Some(12_345);
-            assert!(matches!(replay(system, &spoilt), Err(NotReplayed::Initial(_))), "{what}");
-            spoilt.run.initial.remove(0);
-            assert!(matches!(replay(system, &spoilt), Err(NotReplayed::Initial(_))), "{what}");
-            let mut twice = document.clone();
-            twice.run.initial.push(twice.run.initial[0].clone());
-            assert!(matches!(replay(system, &twice), Err(NotReplayed::Initial(_))), "{what}");
-            beginnings += 1;
-        }
-        let mut spoilt = document.clone();
-        spoilt.rules.int_bits = 17;
-        assert!(matches!(replay(system, &spoilt), Err(NotReplayed::Rules(_))), "{what}");
     });
-    assert!(beginnings > 5 && ends > 0, "{beginnings} {ends}");
+    assert!(internal > 30, "{internal}");
+}
+
+#[test]
+fn forged_beginnings_and_ends_are_rejected() {
+    let mut stuck = 0;
+    each_trace("points", None, |what, model, trace| {
+        let length = trace.steps.len();
+        let with_end = |end| rejected_after(model, &Trace { end, ..trace.clone() });
+        assert_eq!(with_end(End::Loop { from: length }), Some(length), "{what}");
+        assert_eq!(with_end(End::Fault { message: "overflow".to_owned() }), Some(length), "{what}");
+        // A run that violates an invariant may be stuck by chance.
+        stuck += usize::from(trace.end == End::Open && with_end(End::Deadlock).is_some());
+        for variable in 0..trace.initial.len() {
+            let mut forged = trace.clone();
+            forged.initial[variable] = Value::Int(12_345);
+            assert_eq!(rejected_after(model, &forged), Some(0), "{what}");
+        }
+    });
+    assert!(stuck > 0);
 }

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Status,
+    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status,
     Unknown, Verdict,
 };
 use paramcheck_text::limits::Budget;
@@ -124,11 +124,16 @@ impl Engine<'_> {
     }
 }
 
-/// A runtime error that one engine finds contradicts every proof by another engine that has found none.
+/// A runtime error that one engine finds contradicts every proof by another engine that has found none, unless
+/// that engine's result about runtime errors is inconclusive: some proofs need only a part of the state space.
 fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
     let is_fault = |it: &&Answer| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
     let fault = results.iter().flatten().flatten().find(is_fault)?;
-    let others = results.iter().filter(|answers| !answers.iter().flatten().any(|answer| is_fault(&answer)));
+    let admits_fault = |it: &Answer| {
+        let is_open = matches!(&it.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
+        is_fault(&it) || is_open && it.property.inclusion == Inclusion::IfViolated
+    };
+    let others = results.iter().filter(|answers| !answers.iter().flatten().any(admits_fault));
     let proof = others.flatten().flatten().find(|answer| answer.verdict() == Verdict::Proved)?;
     let (prover, finder) = (&proof.engines.first()?.engine, &fault.engines.first()?.engine);
     let name = &proof.property.name;

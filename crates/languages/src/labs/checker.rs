@@ -10,6 +10,7 @@ use paramcheck_interface::{
 use paramcheck_labs::model::{self, Modality};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Outcome};
+use paramcheck_text::source::Span;
 use paramcheck_verdict::Status as Found;
 use paramcheck_verdict::labs::simulate::{Simulation, simulate};
 use paramcheck_verdict::labs::verifiers::Translation;
@@ -158,7 +159,10 @@ impl LabsChecker<'_> {
 
     fn faulty(&self, property: &Property, run: &FaultyRun, budget: &Budget) -> Answer {
         budget.progress.record(&property.name, Outcome::Violated);
-        self.answer(property, self.recorder().faulty_trace(run, property, budget).into())
+        let mut answer = self.answer(property, self.recorder().faulty_trace(run, property, budget).into());
+        let line = |span: Span| self.model.source.line_column(span.start).0;
+        answer.remarks.extend(run.place.map(|span| format!("the runtime error is in line {}", line(span))));
+        answer
     }
 
     fn search(&self, tasks: &[Task<'_>], fault: &Property, budget: &Budget) -> Result<Results, Failure> {
@@ -179,9 +183,7 @@ impl LabsChecker<'_> {
             results.push(answer.map(|mut answer| {
                 answer.elapsed = elapsed.max(Duration::from_nanos(1));
                 if self.options.cluster.is_some() && !goal.is_shared(self.options.max_steps) {
-                    answer
-                        .remarks
-                        .push("each process of the cluster decides this alone, in its own memory".to_owned());
+                    answer.details.push(Detail::new("not-distributed", "each process decided this property alone"));
                 }
                 let visits_all_states = match goal {
                     Goal::Property(written) => {

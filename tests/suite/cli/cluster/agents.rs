@@ -5,7 +5,7 @@ mod random;
 
 use serde_json::{Value, json};
 
-use super::together;
+use super::{decided_alone, together};
 use crate::suite::cli::{Run, file, folder, run};
 
 /// Of 40 states one leaves the language, so one process alone meets the fault.
@@ -29,19 +29,17 @@ system = A(a, true) || A(b, true) || A(c, true) || A(d, true) || A(e, true)
 SPEC forall k : A . G (k-x = 3 -> !k-up);
 SPEC G (d-x = 2 -> b-x < 2);";
 
-/// The exit code, the counts, and the answers with the lengths of their runs.
+/// The exit code, the counts, and the results with the lengths of their traces.
 fn essence(run: &Run) -> Value {
     let document: Value = serde_json::from_str(&run.output).unwrap_or_else(|_| panic!("{}", run.errors));
     let results = document["results"].as_array().unwrap();
-    let answer = |one: &Value| {
-        let steps = one["run"]["steps"].as_array().map(Vec::len);
-        json!([one["check"], one["verdict"], one["reason"]["code"], one["remarks"], steps])
+    let result = |one: &Value| {
+        let steps = one["trace"]["steps"].as_array().map(Vec::len);
+        json!([one["property"], one["verdict"], one["unknown"]["reason"], one["remarks"], steps])
     };
-    // How far a search has come when it ends early is its own matter.
-    let is_whole = run.code != 3 && document["command"] == "explore" || run.code == 0;
-    let counts = ["initial", "states", "stores", "stuck_stores", "transitions", "deadlocks", "faults"];
-    let counts = is_whole.then(|| counts.map(|name| &document["files"][0][name]));
-    json!([run.code, counts, results.iter().map(answer).collect::<Vec<_>>()])
+    // The counts of a search that ends early depend on the number of workers.
+    let counts = ["states", "transitions", "deadlocks", "details"].map(|key| &document["state_spaces"][0][key]);
+    json!([run.code, (run.code == 0).then_some(counts), results.iter().map(result).collect::<Vec<_>>()])
 }
 
 /// Gives the exit code.
@@ -67,7 +65,7 @@ fn examples(folder: &str, extension: &str) -> Vec<String> {
 #[test]
 fn examples_of_labs_have_the_same_answers() {
     for path in examples("examples/labs", ".labs") {
-        assert_same(&["verify", &path]);
+        assert_same(&["check", &path]);
         assert_same(&["explore", &path, "--max-states", "50000"]);
     }
 }
@@ -75,7 +73,8 @@ fn examples_of_labs_have_the_same_answers() {
 #[test]
 fn examples_of_rcheck_have_the_same_answers() {
     for path in examples("examples/rcheck", ".rcp") {
-        assert_same(&["verify", &path, "--error", "deadlock"]);
+        assert_same(&["check", &path]);
+        assert_same(&["check", &path, "--error", "deadlock"]);
         assert_same(&["explore", &path]);
     }
 }
@@ -83,8 +82,8 @@ fn examples_of_rcheck_have_the_same_answers() {
 #[test]
 fn instances_that_are_alike_are_exchanged() {
     let path = file(&folder("cluster-alike"), "alike.rcp", ALIKE_RCHECK);
-    assert_eq!(assert_same(&["verify", &path, "--check", "1", "--max-states", "200"]), 0);
-    assert_eq!(assert_same(&["verify", &path, "--error", "deadlock"]), 1);
+    assert_eq!(assert_same(&["check", &path, "-p", "1", "--max-states", "200"]), 0);
+    assert_eq!(assert_same(&["check", &path, "--error", "deadlock"]), 1);
 }
 
 #[test]
@@ -94,8 +93,8 @@ fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
         [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)]
     {
         let path = file(&folder, name, text);
-        assert_eq!(assert_same(&["verify", &path]), code, "{name}");
-        for command in ["verify", "explore"] {
+        assert_eq!(assert_same(&["check", &path]), code, "{name}");
+        for command in ["check", "explore"] {
             let kept = tempfile::tempdir().unwrap();
             let call = [command, &path, "--json", "--checkpoint", kept.path().to_str().unwrap()];
             let with = |more: &[&str]| together(&[&call, more].concat(), 2, 1);
@@ -112,12 +111,11 @@ fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
 #[test]
 fn what_each_process_decides_alone_is_named() {
     for (path, alone, shared) in [
-        ("examples/labs/robots.labs", "`Moves`", "NoCollision"),
-        ("examples/rcheck/lock.rcp", "`SPEC 2`", "SPEC 3"),
+        ("examples/labs/robots.labs", "Moves", "NoCollision"),
+        ("examples/rcheck/lock.rcp", "SPEC 2", "SPEC 3"),
     ] {
-        for Run { errors, .. } in together(&["verify", path], 2, 1) {
-            assert!(errors.contains(alone) && !errors.contains(shared), "{errors}");
-        }
+        let names = decided_alone(&["check", path]);
+        assert!(names.iter().any(|name| name == alone) && names.iter().all(|name| name != shared), "{names:?}");
     }
 }
 
@@ -130,8 +128,6 @@ fn a_safety_property_that_takes_a_whole_run_is_named_too() {
         SPEC G (a-x = 3 -> ((X a-x = 0) & !(X a-x = 0)));
         SPEC G a-x < 4;";
     let path = file(&folder("cluster-whole-run"), "a.rcp", text);
-    assert_eq!(assert_same(&["verify", &path]), 1);
-    for Run { errors, .. } in together(&["verify", &path], 2, 1) {
-        assert!(errors.contains("decides `SPEC 2` alone"), "{errors}");
-    }
+    assert_eq!(assert_same(&["check", &path]), 1);
+    assert_eq!(decided_alone(&["check", &path]), ["SPEC 2"]);
 }

@@ -4,7 +4,9 @@ use std::sync::atomic::{AtomicIsize, Ordering};
 use std::time::Duration;
 
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Job, Parcel, Shape, Stamp};
+use paramcheck_interface::{Bug, Options, Reason, Unknown};
+use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::{Status, labs, rcheck};
 
@@ -22,34 +24,37 @@ system = A(a, true) || A(b, true) || A(c, true) || A(d, true)
 SPEC G a-x = 0;
 SPEC G (a-x = 1 -> X a-x = 1);";
 
-type Answers = fn(Job<'_>, Option<usize>, Budget) -> Vec<&'static str>;
+type Answers = fn(&dyn Cluster, Option<u64>, Budget) -> Vec<&'static str>;
 
 const LANGUAGES: [Answers; 2] = [labs_answers, rcheck_answers];
 const RIGHT: [&str; 2] = ["violated", "proved"];
 
-fn word<P, V, N>(status: Status<P, V, N>, code: impl Fn(N) -> &'static str) -> &'static str {
-    match status {
+fn word<P, V>(status: Result<Status<P, V, Unknown>, Bug>) -> &'static str {
+    match status.unwrap() {
         Status::Proved(_) => "proved",
         Status::Violated(_) => "violated",
-        Status::Unknown(reason) => code(reason),
+        Status::Unknown(Unknown { reason: Reason::MemoryLimit, .. }) => "memory-limit",
+        Status::Unknown(_) => "unknown",
     }
 }
 
-fn of_labs(job: Option<Job<'_>>, text: &str, options: &labs::Options) -> labs::Decision {
-    let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
-    labs::decide_on(job, &system, &system.properties, Default::default(), options).unwrap()
+fn load_labs(text: &str) -> paramcheck_labs::model::System {
+    paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap()
 }
 
-fn labs_answers(job: Job<'_>, memory: Option<usize>, budget: Budget) -> Vec<&'static str> {
-    let decision = of_labs(Some(job), LABS, &labs::Options { memory, budget, ..Default::default() });
-    decision.answers.into_iter().map(|one| word(one.status, |why| why.code())).collect()
+fn labs_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
+    let (system, options) = (load_labs(LABS), Options { memory, cluster: Some(cluster), ..Options::default() });
+    let goals: Vec<labs::Goal<'_>> = system.properties.iter().map(labs::Goal::from).collect();
+    let found = labs::decide(&system, &goals, Default::default(), &options, &budget).unwrap();
+    found.results.into_iter().map(|finding| word(finding.status)).collect()
 }
 
-fn rcheck_answers(job: Job<'_>, memory: Option<usize>, budget: Budget) -> Vec<&'static str> {
+fn rcheck_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
     let system = paramcheck_rcheck::load(RCHECK, Default::default()).system.unwrap();
-    let options = rcheck::Options { memory, budget, ..Default::default() };
-    let decision = rcheck::decide_on(Some(job), &system, &options).unwrap();
-    decision.answers.into_iter().map(|one| word(one.status, |why| why.code())).collect()
+    let options = Options { memory, cluster: Some(cluster), ..Options::default() };
+    let goals = [0, 1].map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
+    let outcomes = rcheck::decide(&system, &goals, &options, &budget).unwrap();
+    outcomes.into_iter().map(|outcome| word(outcome.status)).collect()
 }
 
 /// Does `work` in three threads that play the processes.
@@ -103,11 +108,11 @@ fn a_limit_after_any_round_is_named_by_all() {
     let mut breaks = 0;
     for answers in LANGUAGES {
         let whole = Dataflow::local(1);
-        assert_eq!(answers(Job::of(&whole), None, Budget::unlimited()), RIGHT);
+        assert_eq!(answers(&whole, None, Budget::unlimited()), RIGHT);
         for rounds in 1..whole.summary().rounds as isize {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
-                (answers(Job::of(&cluster), None, Budget::unlimited()), cluster.0.summary().broke_off)
+                (answers(&cluster, None, Budget::unlimited()), cluster.0.summary().broke_off)
             });
             for (found, broke_off) in &all {
                 let is_right =
@@ -125,11 +130,11 @@ fn a_limit_after_any_round_is_named_by_all() {
 fn a_limit_before_the_first_round_is_named_by_all() {
     let (labs, rcheck) = ("examples/labs/robots.labs", "examples/rcheck/lock.rcp");
     for call in [
-        &["verify", labs][..],
+        &["check", labs][..],
         &["explore", labs],
-        &["verify", rcheck],
+        &["check", rcheck],
         &["explore", rcheck],
-        &["verify", "examples/ring.rs", "--size", "4"],
+        &["check", "examples/ring.rs", "--size", "4"],
         &["explore", "examples/ring.rs", "--size", "4"],
     ] {
         // No machine is so quick, and no process so small.
@@ -138,7 +143,7 @@ fn a_limit_before_the_first_round_is_named_by_all() {
             for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
                 let run = checked(&call, run);
                 let said = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
-                let is_named = said.contains(&limit[0][2..]) && !said.contains("process-lost");
+                let is_named = said.contains(&limit[0][2..]) && !said.contains("lost-process");
                 assert!(run.code == 3 && is_named, "{call:?} {limit:?}: {run:#?}");
             }
         }
@@ -149,13 +154,13 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
     for answers in LANGUAGES {
         let with =
-            |workers, bytes| answers(Job::of(&Dataflow::local(workers)), Some(bytes), Budget::unlimited());
+            |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // So few states do not spread evenly.
         assert!(with(16, enough).contains(&"memory-limit"));
         assert_eq!(with(16, 16 * enough), RIGHT);
         let all = in_three(|process, cluster| {
-            answers(Job::of(&cluster), (process == 1).then_some(1), Budget::unlimited())
+            answers(&cluster, (process == 1).then_some(1), Budget::unlimited())
         });
         assert_eq!(all, [["memory-limit"; 2]; 3]);
     }
@@ -164,14 +169,16 @@ fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
 #[test]
 fn a_fault_in_the_level_that_does_not_fit_is_found() {
     // The first level has many rounds of successors, and from one of its states a step leaves the language.
-    for check in ["", "P = always y of 0 + x of 0 != 5000"] {
-        let text = format!(
-            "system {{ spawn = A: 1 }}
-            agent A {{ interface = x: 0..2000; y: 0
-                Behavior = y <- [0..100] + 1 / x }}
-            check {{ {check} }}"
-        );
-        let options = labs::Options { max_states: 2100, ..Default::default() };
-        assert!(of_labs(Some(Job::of(&Dataflow::local(2))), &text, &options).fault.is_some(), "{text}");
+    let system = load_labs(
+        "system { spawn = A: 1 }
+        agent A { interface = x: 0..2000; y: 0  Behavior = y <- [0..100] + 1 / x }
+        check { P = always y of 0 + x of 0 != 5000 }",
+    );
+    let (cluster, budget) = (Dataflow::local(2), Budget::unlimited());
+    let options = Options { max_states: Some(2100), cluster: Some(&cluster), ..Options::default() };
+    assert!(labs::count(&system, Default::default(), &options, &budget).unwrap().counts.unwrap().fault.is_some());
+    for property in [&system.properties[0], &labs::always_true()] {
+        let found = labs::decide(&system, &[property.into()], Default::default(), &options, &budget).unwrap();
+        assert!(found.fault.is_some(), "{property:?}");
     }
 }

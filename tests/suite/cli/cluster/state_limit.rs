@@ -43,7 +43,7 @@ fn no_violation_is_lost_in_the_level_that_does_not_fit() {
     let folder = folder("cluster-state-limit");
     for (name, text) in MODELS {
         let path = file(&folder, name, text);
-        let mut call = vec!["verify", &path];
+        let mut call = vec!["check", &path];
         match name {
             "table.rs" => call.extend(["--size", "8", "--error", "deadlock"]),
             // A `SPEC` would be tried on random runs too.

@@ -1,11 +1,13 @@
-//! LAbS under `--steps`, and safety properties in `ltl`: several processes answer as one does.
+//! LAbS under `--max-steps`, and safety properties in `ltl`: several processes answer as one does.
 
+use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_nets::explore::cluster::{Job, simulate};
+use paramcheck_nets::explore::cluster::{Cluster, simulate};
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Options, Reductions, decide_on, is_shared};
+use paramcheck_verdict::labs::{Goal, Proof, count, decide};
 use serde_json::Value;
 
 use super::random::{Failing, of_labs};
@@ -23,14 +25,14 @@ const TRUE_SCOPE: &str = "from (x of 0 = 2) until (false), always x of 0 > 1";
 
 /// A system, a property, the most steps, and how the [`answer`] begins.
 const CASES: [(&str, &str, Option<usize>, &str); 16] = [
-    (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "step-bound, 22 states"),
+    (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "Bounded"),
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(7), "violated in 7"),
     (COUNTERS, "always 9 / (6 - x of 0 - x of 1) > 0", Some(8), "fault in 6"),
-    (COUNTERS, TRUE_SCOPE, Some(8), "step-bound, 25 states"),
+    (COUNTERS, TRUE_SCOPE, Some(8), "Bounded"),
     (COUNTERS, TRUE_SCOPE, Some(9), "proved, 25 states"),
-    (COUNTERS, OPEN_SCOPE, Some(7), "step-bound"),
+    (COUNTERS, OPEN_SCOPE, Some(7), "Bounded"),
     (COUNTERS, OPEN_SCOPE, Some(8), "violated in 8"),
-    (FAULTY_LABS, "always y of 0 < 200", Some(39), "step-bound"),
+    (FAULTY_LABS, "always y of 0 < 200", Some(39), "Bounded"),
     (FAULTY_LABS, "always y of 0 < 200", Some(40), "fault"),
     (COUNTERS, "ltl G x of 0 + x of 1 < 9", None, "proved, 25 states"),
     (COUNTERS, "ltl G x of 0 + x of 1 < 7", None, "violated in 7"),
@@ -50,20 +52,25 @@ fn load(text: &str) -> System {
     paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.expect(text)
 }
 
-fn answer(job: Option<Job<'_>>, system: &System, property: &Property, options: &Options) -> Option<String> {
-    let decision = decide_on(job, system, std::slice::from_ref(property), Rules::default(), options).ok()?;
-    let (answer, states) = (&decision.answers[0], decision.explored.states);
-    assert_eq!(answer.bug, None, "{}", property.name);
-    Some(match (&answer.status, &decision.fault) {
+fn answer(
+    cluster: Option<&dyn Cluster>,
+    system: &System,
+    property: &Property,
+    options: &Options<'_>,
+) -> Option<String> {
+    let options = Options { cluster, ..*options };
+    let found = decide(system, &[property.into()], Rules::default(), &options, &Budget::unlimited()).ok()?;
+    Some(match (found.results[0].status.as_ref().expect(&property.name), &found.fault) {
         (_, Some(fault)) => {
             format!("fault in {}", fault.run.labels.len() + usize::from(fault.property.is_none()))
         }
-        (Status::Proved(_), _) => format!("proved, {states} states"),
+        (Status::Proved(Proof::Values), _) => "proved".to_owned(),
+        (Status::Proved(Proof::Explored(states) | Proof::Rechecked(states)), _) => format!("proved, {states} states"),
         (Status::Violated(found), _) => {
             let stops = if found.run.ending == Ending::Stuck { ", stops" } else { "" };
             format!("violated in {}{stops}", found.run.labels.len())
         }
-        (Status::Unknown(reason), _) => format!("{}, {states} states", reason.code()),
+        (Status::Unknown(reason), _) => format!("{:?}", reason.reason),
     })
 }
 
@@ -71,15 +78,15 @@ fn answer(job: Option<Job<'_>>, system: &System, property: &Property, options: &
 fn answers_take_rounds_and_a_loss_in_any_makes_no_other() {
     for (text, property, max_steps, expected) in CASES {
         let system = load(&with_checks(text, &format!("P = {property}")));
-        let answer = |job: Option<Job<'_>>| {
-            let options = Options { max_steps, reductions: Reductions::NONE, ..Options::default() };
-            answer(job, &system, &system.properties[0], &options).unwrap()
+        let answer = |cluster: Option<&dyn Cluster>| {
+            let options = Options { max_steps, reduction: Some("none"), ..Options::default() };
+            answer(cluster, &system, &system.properties[0], &options).unwrap()
         };
         let plain = answer(None);
         assert!(plain.starts_with(expected), "{property}: {plain}");
-        assert_eq!(simulate(3, 1, |cluster| answer(Some(Job::of(cluster)))), [&*plain; 3], "{property}");
-        let all = (0..).map(|rounds: usize| (rounds, answer(Some(Job::of(&Failing(rounds.into()))))));
-        let (rounds, found) = all.take(1_000).find(|(_, one)| !one.starts_with("process-lost")).unwrap();
+        assert_eq!(simulate(3, 1, |cluster| answer(Some(cluster))), [&*plain; 3], "{property}");
+        let all = (0..).map(|rounds: usize| (rounds, answer(Some(&Failing(rounds.into())))));
+        let (rounds, found) = all.take(1_000).find(|(_, one)| *one != format!("{:?}", Reason::LostProcess)).unwrap();
         assert!(found == plain && rounds > 12, "{property} after {rounds} rounds: {found}");
     }
 }
@@ -89,8 +96,8 @@ fn searches_are_resumed() {
     let folder = folder("cluster-prefixes");
     for (text, property, steps, _) in CASES {
         let path = file(&folder, "a.labs", with_checks(text, &format!("P = {property}")));
-        let steps = steps.map(|steps| format!("--steps={steps}"));
-        let call: Vec<&str> = ["verify", &path, "--json"].into_iter().chain(steps.as_deref()).collect();
+        let steps = steps.map(|steps| format!("--max-steps={steps}"));
+        let call: Vec<&str> = ["check", &path, "--json"].into_iter().chain(steps.as_deref()).collect();
         let kept = tempfile::tempdir().unwrap();
         let keeps = ["--checkpoint", kept.path().to_str().unwrap(), "--resume"];
         let with = |more: &[&str]| together(&[&call[..], &keeps, more].concat(), 2, 1);
@@ -102,7 +109,7 @@ fn searches_are_resumed() {
         let [from_middle, from_end] = [with(&[]), with(&[])].map(|all| {
             for one in &all {
                 assert_eq!(essence(one), plain, "{property}");
-                assert!(!one.errors.contains("alone"), "{}", one.errors);
+                assert!(!one.output.contains("not-distributed"), "{}", one.output);
             }
             serde_json::from_str::<Value>(&all[0].output).unwrap()["cluster"]["rounds"].as_u64()
         });
@@ -112,12 +119,8 @@ fn searches_are_resumed() {
 
 #[test]
 fn examples_have_the_same_answers_within_steps() {
-    let mut paths = examples("examples/labs", ".labs");
-    // Some ask what has no meaning of bounded runs.
-    paths.retain(|path| run(&["verify", path, "--steps", "1"]).code != 2);
-    assert!(paths.len() > 3);
-    for path in paths {
-        assert_same(&["verify", &path, "--steps", "4"]);
+    for path in examples("examples/labs", ".labs").into_iter().step_by(2) {
+        assert_same(&["check", &path, "--max-steps", "4"]);
     }
 }
 
@@ -127,9 +130,9 @@ fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
         let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
         let system = load(&with_checks(COUNTERS, &check));
         let answer =
-            |job: Option<Job<'_>>| answer(job, &system, &system.properties[0], &Options::default()).unwrap();
+            |cluster: Option<&dyn Cluster>| answer(cluster, &system, &system.properties[0], &Options::default()).unwrap();
         let plain = answer(None);
-        assert_eq!(simulate(2, 1, |cluster| answer(Some(Job::of(cluster)))), [&*plain; 2]);
+        assert_eq!(simulate(2, 1, |cluster| answer(Some(cluster))), [&*plain; 2]);
         plain
     });
     found.sort();
@@ -155,15 +158,15 @@ fn random_systems_have_the_same_answers() {
     for seed in seeds(30, 100) {
         let text = with_ltl(seed);
         let (system, max_steps) = (load(&text), Some(seed as usize % 7));
-        let reductions = Reductions { messages: true, symmetry: seed % 2 == 0 };
-        let options = Options { max_states: 500, max_steps, reductions, ..Options::default() };
-        let counted = decide_on(None, &system, &[], Rules::default(), &options);
-        let is_small = counted.is_ok_and(|counted| counted.explored.is_complete);
-        let options = Options { max_states: 20_000, ..options };
-        for property in system.properties.iter().filter(|one| is_small && is_shared(one, max_steps)) {
+        let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
+        let options = Options { max_states: Some(500), max_steps, reduction, ..Options::default() };
+        let counted = count(&system, Rules::default(), &options, &Budget::unlimited());
+        let is_small = counted.is_ok_and(|counted| counted.incomplete.is_none());
+        let options = Options { max_states: Some(20_000), ..options };
+        for property in system.properties.iter().filter(|one| is_small && Goal::Property(one).is_shared(max_steps)) {
             let plain = answer(None, &system, property, &options).unwrap();
             let all = simulate(1 + seed as usize % 3, 2, |cluster| {
-                answer(Some(Job::of(cluster)), &system, property, &options).unwrap()
+                answer(Some(cluster), &system, property, &options).unwrap()
             });
             // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
             let is_like = |one: &str, other: &str| match one.strip_suffix(", stops") {

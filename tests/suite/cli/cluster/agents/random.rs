@@ -3,9 +3,12 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paramcheck_distributed::Dataflow;
+use paramcheck_emulation::labs::engine::Counts;
+use paramcheck_interface::Options;
 use paramcheck_labs::model::{Modality, Property};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Job, Parcel, Shape, Stamp};
+use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::{Status, labs, rcheck};
 
@@ -23,59 +26,56 @@ const STOPS: &str = "stops";
 /// Counts, and per question the length of its run or the reason; nothing of a system that is of no use here.
 type Answers = Option<(String, Vec<String>)>;
 
-fn labs_answers(job: Option<Job<'_>>, text: &str) -> Answers {
+fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
     let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
     let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
-    let options = labs::Options { max_states: MAX_STATES, ..labs::Options::default() };
-    let decided = |properties| labs::decide_on(job, &system, properties, Rules::default(), &options).ok();
-    if job.is_none() && !decided(&[])?.explored.is_complete {
+    let (options, budget) = (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let count = || labs::count(&system, Rules::default(), &options, &budget).ok();
+    if cluster.is_none() && count()?.incomplete.is_some() {
         return None;
     }
-    let answers = decided(&properties)?.answers.into_iter().map(|answer| {
-        assert_eq!(answer.bug, None, "{text}");
-        match answer.status {
-            Status::Proved(_) => "proved".to_owned(),
-            Status::Violated(found) => found.run.labels.len().to_string(),
-            Status::Unknown(reason) => reason.code().to_owned(),
-        }
+    let goals: Vec<labs::Goal<'_>> = properties.iter().map(labs::Goal::from).collect();
+    let found = labs::decide(&system, &goals, Rules::default(), &options, &budget).ok()?;
+    let answers = found.results.into_iter().map(|finding| match finding.status.expect(text) {
+        Status::Proved(_) => "proved".to_owned(),
+        Status::Violated(found) => found.run.labels.len().to_string(),
+        Status::Unknown(unknown) => format!("{:?}", unknown.reason),
     });
-    let labs::Decision { explored, fault, .. } = decided(&[])?;
-    let counts =
-        explored.is_complete.then(|| format!("{explored:?} {:?}", fault.map(|one| one.run.labels.len())));
-    Some((counts.unwrap_or_default(), answers.collect()))
+    let labs::Explored { counts, incomplete } = count()?;
+    // Of two different runtime errors, either may be named.
+    let counts = counts.filter(|_| incomplete.is_none()).map(|it| (Counts { fault: None, ..it }, it.fault.is_some()));
+    let fault = found.fault.map(|faulty| faulty.run.labels.len());
+    Some((counts.map(|counts| format!("{counts:?} {fault:?}")).unwrap_or_default(), answers.collect()))
 }
 
-fn rcheck_answers(job: Option<Job<'_>>, text: &str) -> Answers {
+fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let system = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default()).system?;
-    let options = rcheck::Options { max_states: MAX_STATES, deadlock: true, ..rcheck::Options::default() };
-    let rcheck::Decision { answers, deadlock, fault, .. } = rcheck::decide_on(job, &system, &options).ok()?;
-    let answers = answers.into_iter().chain(deadlock).chain(fault).enumerate().map(|(at, answer)| {
-        assert_eq!(answer.bug, None, "{text}");
-        match answer.status {
-            Status::Proved(_) => "proved".to_owned(),
-            // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
-            Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => {
-                STOPS.to_owned()
-            }
-            Status::Violated(found) => found.run.steps.len().to_string(),
-            Status::Unknown(reason) => reason.code().to_owned(),
-        }
+    let (options, budget) = (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let specs = (0..system.specs.len()).map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
+    let goals: Vec<_> = specs.chain([rcheck::Goal::Deadlock, rcheck::Goal::Fault]).collect();
+    let outcomes = rcheck::decide(&system, &goals, &options, &budget).ok()?;
+    let answers = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
+        Status::Proved(_) => "proved".to_owned(),
+        // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
+        Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => STOPS.to_owned(),
+        Status::Violated(found) => found.run.steps.len().to_string(),
+        Status::Unknown(unknown) => format!("{:?}", unknown.reason),
     });
-    let counted = rcheck::count_on(job, &system, &options).ok()?;
+    let counted = rcheck::count(&system, &options, &budget).ok()?;
     let counts = counted.incomplete.is_none().then(|| format!("{:?}", counted.counts));
     Some((counts.unwrap_or_default(), answers.collect()))
 }
 
-fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<Job<'_>>, &str) -> Answers) {
+fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<&dyn Cluster>, &str) -> Answers) {
     let (cluster, mut compared) = (Dataflow::local(3), 0);
     for seed in seeds(40, 200) {
         let text = text(seed);
         let is_whole = |(counts, all): &(String, Vec<String>)| {
-            !counts.is_empty() && all.iter().all(|one| one != "state-limit")
+            !counts.is_empty() && all.iter().all(|one| one != "StateLimit")
         };
         let Some(plain) = answers(None, &text).filter(is_whole) else { continue };
-        let found = answers(Some(Job::of(&cluster).part(seed)), &text).unwrap();
+        let found = answers(Some(&cluster), &text).unwrap();
         let is_like = |one: &str, other: &str| one == other || one == STOPS && other.parse::<usize>().is_ok();
         let agree =
             found.1.iter().zip(&plain.1).all(|(one, other)| is_like(one, other) || is_like(other, one));
@@ -125,12 +125,12 @@ fn a_loss_in_any_round_makes_no_other_answer() {
         let (_, plain) = answers(None, text).unwrap();
         for rounds in 0.. {
             let cluster = Failing(rounds.into());
-            let (_, found) = answers(Some(Job::of(&cluster)), text).unwrap();
+            let (_, found) = answers(Some(&cluster), text).unwrap();
             if found == plain {
                 assert!(rounds > 10, "{text}");
                 break;
             }
-            let is_right = found.iter().zip(&plain).all(|(one, plain)| one == plain || one == "process-lost");
+            let is_right = found.iter().zip(&plain).all(|(one, plain)| one == plain || one == "LostProcess");
             assert!(is_right && cluster.0.into_inner() == 0, "after {rounds} rounds: {found:?}\n{text}");
         }
     }
