@@ -9,6 +9,7 @@ mod api;
 mod bug;
 mod certify;
 mod check;
+mod cluster;
 mod command;
 mod completions;
 mod console;

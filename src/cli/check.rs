@@ -6,21 +6,23 @@ use std::sync::Arc;
 use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_driver::text;
+use paramcheck_interface::cluster::Cluster;
 use paramcheck_interface::{Advice, Answer, Explanation, Failure, Inclusion, Kind, Options, Verdict};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
 use super::answers::Task;
+use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::model::{Input, Subject};
 use super::options::{
-    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, ScopeOptions,
-    SearchOptions, Seed, TraceFile,
+    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
+    SearchOptions, TraceFile,
 };
 use super::outputs::Format;
 use super::session::Session;
-use super::{files, supervisor, trace, watch};
+use super::{files, trace, watch};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("check", "Decide the properties of models (the default command)");
@@ -38,11 +40,8 @@ struct Arguments {
     scope: ScopeOptions,
     #[command(flatten)]
     engines: EngineOptions,
-    /// Examine N random runs instead of the whole state space
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = options::ENGINE)]
-    simulate: Option<u64>,
     #[command(flatten)]
-    seed: Seed,
+    random: RandomRuns,
     #[command(flatten)]
     limits: Limits,
     #[command(flatten)]
@@ -62,10 +61,17 @@ struct Arguments {
     /// Check again whenever a file changes, until Ctrl-C
     #[arg(long, help_heading = options::OUTPUT)]
     watch: bool,
+    #[command(flatten)]
+    cluster: ClusterOptions,
 }
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
+        self.cluster.exclude("--watch", self.watch)?;
+        self.cluster.exclude("--list", self.list)?;
+        self.cluster.exclude("--simulate", self.random.is_given())?;
+        // Only the default engine is distributed, and two engines would mix up their rounds.
+        self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
         if !self.watch {
             return self.run_once(session);
         }
@@ -76,7 +82,6 @@ impl Run for Arguments {
 
 impl Arguments {
     fn run_once(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
         session.present(self.presentation);
         let inputs = self.models.inputs(session.languages)?;
         for (option, path) in [("--trace", &self.trace.trace), ("--certificate", &self.certificate)] {
@@ -92,7 +97,9 @@ impl Arguments {
             ));
         }
         let mut trace_path = self.trace.trace.as_deref();
-        session.each_input(&inputs, &mut |session, input| self.check(session, input, &mut trace_path))?;
+        self.cluster.each_input(session, &inputs, self.limits, &mut |session, input, cluster| {
+            self.check(session, input, cluster, &mut trace_path)
+        })?;
         if let Some(path) = trace_path {
             session.note(&format!("no trace written to {}: no violation was found", files::name(path)));
         }
@@ -104,6 +111,7 @@ impl Arguments {
         &self,
         session: &mut Session,
         input: &Input,
+        cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
         let mut subject = Subject::load(session, input)?;
@@ -133,11 +141,9 @@ impl Arguments {
             session
                 .note("the model declares no property; select one with --property, or try --error deadlock");
         }
-        let options = Options {
-            simulate: self.simulate,
-            seed: self.seed.seed,
-            ..self.search.options(Some(&self.engines))
-        };
+        let options = Options { cluster, ..self.random.added_to(self.search.options(Some(&self.engines))) };
+        // The processes of a cluster get no time slices, which their clocks would end at different points.
+        let later_inputs = if cluster.is_some() { 0 } else { session.later_inputs() };
         let task = Task {
             subject: &subject,
             properties: &properties,
@@ -145,7 +151,7 @@ impl Arguments {
             options,
             with_advice: !self.presentation.quiet || self.presentation.json,
             // Each later model counts as one property.
-            share: properties.len() as f64 / (properties.len() + session.later_inputs()).max(1) as f64,
+            share: properties.len() as f64 / (properties.len() + later_inputs).max(1) as f64,
         };
         task.run(session, &mut |session, mut answer, budget| {
             session.raise(answer.verdict().into());

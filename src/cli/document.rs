@@ -8,6 +8,7 @@ use paramcheck_text::printable;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
+pub use super::cluster::ClusterReport;
 use super::supervisor;
 pub use crate::diagnostic::DiagnosticReport;
 
@@ -45,6 +46,9 @@ pub struct Document {
     /// The results of `test` that are not as expected.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<InFile<Difference>>,
+    /// The cluster, if the call has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
     /// The limit because of which the process was ended abruptly. Details may then be missing, and long lists
     /// may be cut short.
     #[serde(serialize_with = "or_overrun")]

@@ -11,7 +11,8 @@ use super::error::Error;
 use super::instances::table;
 use super::model::{Input, Subject};
 use super::options::{
-    Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, ScopeOptions, SearchOptions, TraceFile,
+    Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, RandomRuns, ScopeOptions,
+    SearchOptions, TraceFile,
 };
 use super::outputs::{self, Format};
 use super::session::Session;
@@ -39,6 +40,8 @@ struct Arguments {
     scope: ScopeOptions,
     #[command(flatten)]
     engines: EngineOptions,
+    #[command(flatten)]
+    random: RandomRuns,
     #[command(flatten)]
     limits: Limits,
     #[command(flatten)]
@@ -96,7 +99,7 @@ impl Run for Arguments {
                 subject
             }
         };
-        let options = self.search.options(Some(&self.engines));
+        let options = self.random.added_to(self.search.options(Some(&self.engines)));
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let answer = match (needs, &properties[..]) {

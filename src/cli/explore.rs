@@ -2,15 +2,17 @@
 
 use clap::Args;
 use paramcheck_driver::{self as driver, text};
+use paramcheck_interface::Options;
+use paramcheck_interface::cluster::Cluster;
 use paramcheck_text::limits::Stop;
 
+use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
 use super::model::{Input, Subject};
 use super::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions, SearchOptions};
 use super::session::Session;
-use super::supervisor;
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>(
     "explore",
@@ -36,22 +38,30 @@ struct Arguments {
     presentation: Presentation,
     #[command(flatten)]
     listed: ListLimit,
+    #[command(flatten)]
+    cluster: ClusterOptions,
 }
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
         session.present(self.presentation);
         let inputs = self.models.inputs(session.languages)?;
-        session.each_input(&inputs, &mut |session, input| self.explore(session, input))
+        self.cluster.each_input(session, &inputs, self.limits, &mut |session, input, cluster| {
+            self.explore(session, input, cluster)
+        })
     }
 }
 
 impl Arguments {
-    fn explore(&self, session: &mut Session, input: &Input) -> Result<(), Error> {
+    fn explore(
+        &self,
+        session: &mut Session,
+        input: &Input,
+        cluster: Option<&dyn Cluster>,
+    ) -> Result<(), Error> {
         let mut subject = Subject::load(session, input)?;
         subject.narrow(&self.scope)?;
-        let options = self.search.options(None);
+        let options = Options { cluster, ..self.search.options(None) };
         driver::validate(session.languages, subject.info, &options)?;
         session.header(&subject)?;
         let (mut listed, mut unlisted, mut printed) = (0, 0, Ok(()));

@@ -301,6 +301,28 @@ impl SearchOptions {
     }
 }
 
+/// `--simulate` and `--seed`.
+#[derive(Args)]
+pub(super) struct RandomRuns {
+    /// Examine N random runs instead of the whole state space
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = ENGINE)]
+    simulate: Option<u64>,
+    #[command(flatten)]
+    seed: Seed,
+}
+
+impl RandomRuns {
+    /// Whether `--simulate` is given.
+    pub(super) fn is_given(&self) -> bool {
+        self.simulate.is_some()
+    }
+
+    /// Adds these options to `options`.
+    pub(super) fn added_to<'a>(&self, options: Options<'a>) -> Options<'a> {
+        Options { simulate: self.simulate, seed: self.seed.seed, ..options }
+    }
+}
+
 /// `--seed`.
 #[derive(Args)]
 pub(super) struct Seed {

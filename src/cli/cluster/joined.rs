@@ -1,132 +1,266 @@
-//! From the options to a running [`Dataflow`], and what is said of it at the end.
+//! Joining a cluster, running a command on it, and reporting how that went.
 
-use std::path::Path;
-use std::sync::Arc;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use paramcheck::report::document::ClusterReport;
+use clap::{ArgMatches, Args, FromArgMatches};
+use itertools::Itertools;
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Problem, Summary};
-use paramcheck_nets::explore::cluster::{Job, Shape};
+use paramcheck_interface::Failure;
+use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_text::limits::{Budget, Stop};
 
-use super::call::Call;
-use super::{ClusterArguments, Command, Console, Exit, Failure, OPTIONS, usage};
-use crate::cli::files::{self, MODEL_BYTES, Refused, TRACE_BYTES};
+use super::{ClusterOptions, ClusterReport, OPTIONS, Work};
+use crate::cli::error::{Error, Rejected};
+use crate::cli::exit::Exit;
+use crate::cli::files::{self, MODEL_BYTES};
+use crate::cli::model::Input;
+use crate::cli::options::Limits;
+use crate::cli::outputs;
 use crate::cli::session::Session;
-use crate::cli::supervisor::REACHED;
+use crate::cli::supervisor::{self, REACHED};
 
 /// The default of `--patience`.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The files of a call.
-struct Inputs {
-    model: String,
-    candidate: String,
-    hosts: Option<Hosts>,
+/// The arguments that may differ between processes, or that are compared in another way. Every other one must be
+/// equal, so that a new option is safe by default.
+const UNCOMPARED: [&str; 21] = [
+    "words",
+    "language-options",
+    "time_limit",
+    "memory_limit",
+    "threads",
+    "json",
+    "quiet",
+    "verbose",
+    "full",
+    "limit",
+    "color",
+    "deny",
+    "trace",
+    "certificate",
+    "watch",
+    "workers",
+    "hosts",
+    "process",
+    "patience",
+    "checkpoint",
+    "resume",
+];
+
+/// The processes must agree on this option, but a run may be resumed with another value.
+const MAX_STATES: &str = "--max-states";
+
+/// The options of a call that determine its results, with their values as typed. It adds no argument of its own.
+pub(super) struct CallOptions(BTreeMap<String, String>);
+
+impl Args for CallOptions {
+    fn augment_args(command: clap::Command) -> clap::Command {
+        command
+    }
+
+    fn augment_args_for_update(command: clap::Command) -> clap::Command {
+        command
+    }
 }
 
-pub(super) fn run(command: Command<'_>, console: &mut Console) -> Result<Exit, Failure> {
-    let (call, cluster) = (Call::of(command), command.cluster());
-    // They are read twice: to be compared, and by the command.
-    let is_stream = |path: &Path| files::is_stdin(path) || path.exists() && !path.is_file() && !path.is_dir();
-    if is_stream(call.model) || call.candidate.is_some_and(is_stream) {
-        return Err(usage(&format!("{OPTIONS} need files, not standard input or pipes")));
+impl FromArgMatches for CallOptions {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        // The groups that clap derives have the names of their types.
+        let is_compared = |id: &&str| id.starts_with(char::is_lowercase) && !UNCOMPARED.contains(id);
+        let option = |id: &str| {
+            let name = match id {
+                "properties" => "--property".to_owned(),
+                "errors" => "--error".to_owned(),
+                _ => format!("--{}", id.replace('_', "-")),
+            };
+            Some((name, format!("{:?}", matches.get_raw(id)?.collect_vec())))
+        };
+        Ok(CallOptions(matches.ids().map(clap::Id::as_str).filter(is_compared).filter_map(option).collect()))
     }
-    let inputs = match read(&call, cluster) {
-        Ok(inputs) => inputs,
-        Err(refused) => {
-            let mut session = Session::<(), ()>::about(call.model, call.style, console);
-            session.diagnostic(&refused.0, refused.1.as_ref());
-            return session.finish();
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|options| *self = options)
+    }
+}
+
+pub(super) fn run(
+    options: &ClusterOptions,
+    session: &mut Session,
+    inputs: &[Input],
+    limits: Limits,
+    work: &mut Work<'_>,
+) -> Result<(), Error> {
+    let hosts = options.hosts.as_deref().map(read_hosts).transpose()?;
+    let processes = hosts.as_ref().map_or(1, |hosts| hosts.addresses().len());
+    let shape =
+        Shape { process: options.process.unwrap_or(0), processes, workers: options.workers.unwrap_or(1) };
+    if shape.process >= processes {
+        return Err(Error::usage(format!(
+            "--process counts the hosts from 0: give at most {}",
+            processes - 1
+        )));
+    }
+    let dataflow = match join(options, session, &describe(inputs)?, hosts, shape) {
+        Ok(dataflow) => dataflow.watching(REACHED.clone()),
+        Err(refusal) => {
+            let (problem, exit) = match refusal {
+                NotMet::Refused(problem) => (problem, Exit::InputError),
+                NotMet::Missing(problem) => (problem, Exit::Unknown),
+            };
+            show(session, &problem, exit);
+            record(session, shape, Summary { broke_off: Some(problem.message), ..Summary::default() });
+            return Ok(());
         }
     };
-    let processes = inputs.hosts.as_ref().map_or(1, |hosts| hosts.addresses().len());
-    let shape =
-        Shape { process: cluster.process.unwrap_or(0), processes, workers: cluster.workers.unwrap_or(1) };
-    if shape.process >= processes {
-        return Err(usage(&format!("--process counts the hosts from 0: give at most {}", processes - 1)));
-    }
-    let dataflow = match join(&call, cluster, inputs, shape, console) {
-        Ok(dataflow) => Arc::new(dataflow.watching(REACHED.clone())),
-        Err(failure) => return refuse(&call, shape, failure, console),
-    };
-    let observed = Arc::downgrade(&dataflow);
-    console.report_cluster(move || Some(report(shape, observed.upgrade()?.summary())));
-    let exit = command.run_on(Some(Job::of(&*dataflow)), console)?;
+    supervisor::enforce(limits)?;
+    let mut position = 0;
+    session.each_input(inputs, &mut |session, input| {
+        let result = work(session, input, Some(&ForInput { cluster: &dataflow, position }));
+        if let Err(Error::Failure(Failure::Stopped(stop))) = result {
+            // The others then name this limit, and not the loss of a process.
+            REACHED.stop(stop);
+        }
+        position += 1;
+        result
+    })?;
+    let report = record(session, shape, dataflow.summary());
     if let Some(problem) = dataflow.problem() {
-        tell(problem, console);
-        return Ok(exit.max(Exit::InputError));
+        show(session, problem, Exit::InputError);
+    } else if report.broke_off.is_some() {
+        session.raise(Exit::Unknown);
+        session.note(&report.to_string());
+    } else if !session.style(false).quiet {
+        session.note(&report.to_string());
     }
-    let report = report(shape, dataflow.summary());
-    if !call.style.is_quiet || report.broke_off.is_some() {
-        console.note(&report.to_string());
-    }
-    Ok(if report.broke_off.is_some() { exit.max(Exit::Unknown) } else { exit })
+    Ok(())
 }
 
-fn read(call: &Call<'_>, cluster: &ClusterArguments) -> Result<Inputs, Refused> {
-    let model = files::read(call.model, MODEL_BYTES)?.text;
-    let candidate = call.candidate.map(|path| files::read(path, TRACE_BYTES)).transpose()?;
-    let hosts = cluster.hosts.as_deref().map(|path| {
-        let source = files::read(path, MODEL_BYTES)?;
-        Hosts::parse(&source.text).map_err(|wrong| Box::new((wrong, Some(source))))
-    });
-    Ok(Inputs {
-        model,
-        candidate: candidate.map(|source| source.text).unwrap_or_default(),
-        hosts: hosts.transpose()?,
-    })
+fn read_hosts(path: &std::path::Path) -> Result<Hosts, Box<Rejected>> {
+    outputs::protect(path);
+    let source = files::read(path, MODEL_BYTES)?;
+    Hosts::parse(&source.text).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: Some(source) }))
+}
+
+/// The parts of the inputs on which the processes must agree, by the names that messages use.
+fn describe(inputs: &[Input]) -> Result<[(&'static str, String); 3], Error> {
+    let mut texts = Vec::new();
+    for path in inputs.iter().map(|input| &input.path).dedup() {
+        // Each file is read twice: here, and by the command.
+        if files::is_stdin(path) || path.exists() && !path.is_file() && !path.is_dir() {
+            return Err(Error::usage(format!("{OPTIONS} need files, not standard input or pipes")));
+        }
+        texts.push(files::read(path, MODEL_BYTES)?.text);
+    }
+    Ok([
+        ("the model", format!("{texts:?}")),
+        ("the language", inputs.iter().map(|input| input.language.info().name).join(" ")),
+        (
+            "the parameters",
+            format!("{:?}", inputs.iter().map(|input| &input.settings.parameters).collect_vec()),
+        ),
+    ])
 }
 
 fn join(
-    call: &Call<'_>,
-    cluster: &ClusterArguments,
-    inputs: Inputs,
+    options: &ClusterOptions,
+    session: &Session,
+    inputs: &[(&str, String)],
+    hosts: Option<Hosts>,
     shape: Shape,
-    console: &mut Console,
 ) -> Result<Dataflow, NotMet> {
     let Shape { process, workers, .. } = shape;
-    if inputs.hosts.is_none() && cluster.checkpoint.is_none() {
+    if hosts.is_none() && options.checkpoint.is_none() {
         return Ok(Dataflow::alone(workers, None)?);
     }
     let mut identity = Identity::of_program()?;
-    identity.add("the command", call.style.command);
-    identity.add("the model", &inputs.model);
-    identity.add("the ending of the model's file", &format!("{:?}", call.model.extension()));
-    identity.add("--candidate", &inputs.candidate);
-    identity.add("the parameters", &format!("{:?}", call.parameters));
-    call.options.iter().for_each(|(name, value)| identity.add(name, &format!("{value:?}")));
-    let open = |path| Folder::open(path, identity.clone(), shape, cluster.resume);
-    let folder = cluster.checkpoint.as_deref().map(open).transpose();
-    let Some(hosts) = inputs.hosts else { return Ok(Dataflow::alone(workers, folder?)?) };
-    identity.add("--max-states", &call.max_states.to_string());
-    identity.add("whether there is a --checkpoint", &cluster.checkpoint.is_some().to_string());
+    session.edit_document(|document| identity.add("the command", document.command));
+    let given = options.call.0.iter().map(|(name, value)| (name.as_str(), value));
+    for (name, value) in inputs.iter().map(|(name, value)| (*name, value)).chain(given) {
+        if name != MAX_STATES {
+            identity.add(name, value);
+        }
+    }
+    let open = |path| Folder::open(path, identity.clone(), shape, options.resume);
+    let folder = options.checkpoint.as_deref().map(open).transpose();
+    let Some(hosts) = hosts else { return Ok(Dataflow::alone(workers, folder?)?) };
+    identity.add(MAX_STATES, options.call.0.get(MAX_STATES).map_or("", String::as_str));
+    identity.add("whether there is a --checkpoint", &options.checkpoint.is_some().to_string());
     let meeting =
-        Meeting { hosts, process, workers, identity, patience: cluster.patience.unwrap_or(PATIENCE) };
+        Meeting { hosts, process, workers, identity, patience: options.patience.unwrap_or(PATIENCE) };
     meeting.join(folder, |missing| {
-        if !call.style.is_quiet && !call.style.is_json {
-            console.note(&format!("cluster: waiting for {missing}"));
+        if !session.style(false).quiet {
+            session.note(&format!("cluster: waiting for {missing}"));
         }
     })
 }
 
-/// Ends a call whose run does not begin.
-fn refuse(call: &Call<'_>, shape: Shape, failure: NotMet, console: &mut Console) -> Result<Exit, Failure> {
-    let (problem, exit) = match failure {
-        NotMet::Refused(problem) => (problem, Exit::InputError),
-        NotMet::Missing(problem) => (problem, Exit::Unknown),
-    };
-    tell(&problem, console);
-    let report = report(shape, Summary { broke_off: Some(problem.message), ..Summary::default() });
-    console.report_cluster(move || Some(report.clone()));
-    Ok(Session::<(), ()>::about(call.model, call.style, console).finish()?.max(exit))
+fn show(session: &Session, Problem { message, help }: &Problem, exit: Exit) {
+    session.console.problem(message);
+    session.console.note(&format!("  = help: {help}"));
+    session.raise(exit);
 }
 
-fn tell(Problem { message, help }: &Problem, console: &mut Console) {
-    console.problem_with_help(message, help);
-}
-
-fn report(shape: Shape, summary: Summary) -> ClusterReport {
+/// Puts the report into the document.
+fn record(session: &Session, shape: Shape, summary: Summary) -> ClusterReport {
     let (Shape { process, processes, workers }, Summary { rounds, bytes_sent, level, broke_off }) =
         (shape, summary);
-    ClusterReport { process, processes, workers, rounds, bytes_sent, level, broke_off }
+    let report = ClusterReport { process, processes, workers, rounds, bytes_sent, level, broke_off };
+    session.edit_document(|document| document.cluster = Some(report.clone()));
+    report
+}
+
+/// The cluster as one input sees it. A language names a search only within its model, so this renames the searches
+/// to keep the checkpoints of different inputs apart.
+#[derive(Debug)]
+struct ForInput<'a> {
+    cluster: &'a dyn Cluster,
+    position: u64,
+}
+
+impl ForInput<'_> {
+    /// The names of jobs are hashes, so adding to them gives no more collisions than hashing again.
+    fn rename(&self, job: u64) -> u64 {
+        job.wrapping_add(self.position)
+    }
+}
+
+impl Cluster for ForInput<'_> {
+    fn shape(&self) -> Shape {
+        self.cluster.shape()
+    }
+
+    fn exchange(
+        &self,
+        stamp: Stamp,
+        parcels: Vec<Vec<Parcel>>,
+        budget: &Budget,
+    ) -> Result<Vec<Vec<Parcel>>, Stop> {
+        self.cluster.exchange(Stamp { job: self.rename(stamp.job), ..stamp }, parcels, budget)
+    }
+
+    fn checkpoints(&self) -> Option<&dyn Checkpoints> {
+        self.cluster.checkpoints().map(|_| self as &dyn Checkpoints)
+    }
+}
+
+impl Checkpoints for ForInput<'_> {
+    fn levels(&self, job: u64) -> usize {
+        self.cluster.checkpoints().map_or(0, |saved| saved.levels(self.rename(job)))
+    }
+
+    fn save(
+        &self,
+        job: u64,
+        level: usize,
+        worker: usize,
+        words: &mut dyn Iterator<Item = &[u64]>,
+    ) -> Result<(), Stop> {
+        self.cluster.checkpoints().ok_or(Stop::Lost)?.save(self.rename(job), level, worker, words)
+    }
+
+    fn load(&self, job: u64, level: usize, worker: usize) -> Result<Vec<u64>, Stop> {
+        self.cluster.checkpoints().ok_or(Stop::Lost)?.load(self.rename(job), level, worker)
+    }
 }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use serde_json::Value;
 
 use super::super::{Run, file, folder, run};
-use super::together;
+use super::{decided_alone, together};
 use crate::suite::processes::random::Generator;
 use crate::suite::support::{random, scale};
 
@@ -17,10 +17,13 @@ fn answer(run: &Run) -> (i32, Value) {
     fn strip(value: &mut Value) {
         match value {
             Value::Object(entries) => {
-                entries.retain(|key, _| !["time_ms", "bytes_per_state", "cluster"].contains(&key.as_str()));
+                entries.retain(|key, _| !["time_ms", "cluster"].contains(&key.as_str()));
                 entries.values_mut().for_each(strip);
             }
-            Value::Array(items) => items.iter_mut().for_each(strip),
+            Value::Array(items) => {
+                items.retain(|item| !["not-distributed", "memory"].iter().any(|key| item["key"] == *key));
+                items.iter_mut().for_each(strip);
+            }
             _ => {}
         }
     }
@@ -65,18 +68,20 @@ fn models(path: &Path, ending: &str) -> Vec<String> {
 fn examples_of_rewriting_systems() {
     let models = models(Path::new("examples"), ".rs");
     assert!(models.len() > 80);
-    for model in models {
-        let rounds = (4..20).find_map(|size| compare(&["explore", &model, "--max-size", &size.to_string()]));
-        assert!(rounds > Some(0), "{model}");
+    for model in models.iter().step_by(if scale::count(0, 1) == 0 { 12 } else { 1 }) {
+        for command in ["explore", "check"] {
+            let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
+            assert!(rounds > Some(0), "{command} {model}");
+        }
     }
 }
 
 #[test]
 fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
-    assert!(models.iter().filter(|model| compare(&["verify", model]).unwrap() > 0).count() > 20);
-    assert!(is_shared(&["verify", "examples/ccs/peterson.ccs", "--fair"]));
-    let in_turn = |model: &str| is_shared(&["verify", model, "--schedule", "round-robin"]);
+    assert!(models.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() > 20);
+    assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
+    let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
     assert!(models.iter().step_by(3).filter(|model| in_turn(model)).count() > 5);
     assert!(in_turn("tests/cases/found/round-robin-once.ccs"));
 }
@@ -93,7 +98,7 @@ fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() 
         let folder = folder("cluster-interpreted");
         let model =
             file(&folder, "model.ccs", text + "check deadlock; check once = always !(did d & can d);");
-        let call = [&["verify", &model, "--json"], schedule].concat();
+        let call = [&["check", &model, "--json"], schedule].concat();
         let (plain, levels) = (answer(&run(&call)), folder.join("levels"));
         let resume = |limit: &[&str]| {
             together(
@@ -114,12 +119,10 @@ fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() 
 #[test]
 fn one_instance_with_reductions_and_markings() {
     for (model, size) in [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")] {
-        assert!(is_shared(&["verify", model, "--size", size, "--max-states", "50_000_000_000"]));
+        assert!(is_shared(&["check", model, "--size", size, "--max-states", "50_000_000_000"]));
         for reduction in ["stubborn", "symmetry", "all"] {
             assert!(is_shared(&[
-                "explore",
-                model,
-                "--size",
+                "check", model, "--size",
                 size,
                 "--error",
                 "deadlock",
@@ -128,11 +131,10 @@ fn one_instance_with_reductions_and_markings() {
             ]));
         }
     }
-    assert!(is_shared(&["explore", PHILOSOPHERS, "--size", "20", "--error", "deadlock"]));
-    let call = ["explore", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
-    let without = compare(&call);
+    assert!(is_shared(&["check", PHILOSOPHERS, "--size", "20", "--error", "deadlock"]));
+    let call = ["check", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
     for marking in ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"] {
-        assert!(compare(&[&call[..], &["--marking", marking]].concat()) > without);
+        assert!(is_shared(&[&call[..], &["--marking", marking]].concat()));
     }
 }
 
@@ -143,7 +145,7 @@ fn random_systems() {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] +=
-            usize::from(is_shared(&["explore", &model, "--max-size", "4", "--reduction", reduction]));
+            usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
     for seed in scale::seeds(10, 16) {
         let (ending, text) = match seed % 3 {
@@ -152,7 +154,7 @@ fn random_systems() {
         };
         let checks = "check deadlock; check on = always !terminated; check once = always !(did a & can a);";
         shared[1] +=
-            usize::from(is_shared(&["verify", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
+            usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
     }
     assert!(shared.iter().all(|count| *count > 2), "{shared:?}");
 }
@@ -161,16 +163,22 @@ fn random_systems() {
 fn what_each_process_decides_alone_is_named() {
     let text = "P = a.b.P; system P; check deadlock; check soon = eventually did b;";
     let model = file(&folder("cluster-alone-processes"), "loop.ccs", text);
-    let notes = |arguments: &[&str]| {
-        let errors = together(arguments, 2, 1).remove(1).errors;
-        errors.lines().filter(|line| line.contains(" alone")).join("\n")
+    assert_eq!(decided_alone(&["check", &model]), ["soon"]);
+    assert!(decided_alone(&["check", &model, "-p", "deadlock"]).is_empty());
+    assert_eq!(decided_alone(&["check", "examples/philosophers/everybody-eats.rs", "--size", "4"]).len(), 1);
+}
+
+#[test]
+fn the_checkpoints_of_several_inputs_are_kept_apart() {
+    let folder = folder("cluster-inputs");
+    let counter = |bound| {
+        let text = "system { extern = _n  spawn = A: _n } agent A { interface = x: 0
+            Behavior = x < BOUND -> x <- x + 1; Behavior }";
+        file(&folder, &format!("{bound}.labs"), text.replace("BOUND", bound))
     };
-    assert_eq!(notes(&["verify", &model]), "cluster: each process decides `soon` alone, in its own memory");
-    assert_eq!(notes(&["verify", &model, "--check", "deadlock"]), "");
-    for command in ["explore", "verify"] {
-        assert_eq!(
-            notes(&[command, "examples/philosophers/everybody-eats.rs", "--size", "4"]).lines().count(),
-            1
-        );
+    let (call, levels) = (["explore", &counter("3"), &counter("5"), "n=1..2", "--json"], folder.join("levels"));
+    for _ in 0..2 {
+        let resumed = run(&[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"]].concat());
+        assert_eq!(answer(&resumed), answer(&run(&call)));
     }
 }

@@ -15,10 +15,10 @@ use super::{Hosts, together, wait};
 
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =
-    ["explore", "examples/philosophers/alt-philo-sym.rs", "--size", "16", "--error", "deadlock"];
+    ["check", "examples/philosophers/alt-philo-sym.rs", "--size", "16", "--error", "deadlock"];
 /// More states than any machine has room for.
 const ENDLESS: [&str; 6] =
-    ["explore", "examples/philosophers/alt-philo-asym.rs", "--size", "64", "--error", "deadlock"];
+    ["check", "examples/philosophers/alt-philo-asym.rs", "--size", "64", "--error", "deadlock"];
 
 /// Waits for something that must happen.
 #[track_caller]
@@ -43,8 +43,8 @@ pub(super) fn assert_says(runs: &[Run], code: i32, text: &str) {
 #[track_caller]
 fn assert_undecided(runs: &[Run], code: i32, text: &str) {
     assert_says(runs, code, text);
-    assert!(runs.iter().all(|run| run.output.contains("not decided  deadlock")), "{runs:#?}");
-    assert!(runs.iter().all(|run| !run.output.contains("complete")), "{runs:#?}");
+    assert!(runs.iter().all(|run| run.output.contains("unknown   deadlock")), "{runs:#?}");
+    assert!(runs.iter().all(|run| !run.output.contains("proved")), "{runs:#?}");
 }
 
 /// All answer [`SMALL`] as one process does without a cluster.
@@ -199,7 +199,7 @@ fn the_checkpoints_of_another_run_are_refused_and_kept() {
     assert_answered(&[run(&call)]);
     assert_says(&[run(&call[..call.len() - 1])], 2, "checkpoints of an earlier run");
     let model = file(&folder, "model.rs", fs::read_to_string(SMALL[1]).unwrap() + "\n");
-    for (index, other, what) in [(1, &*model, "the model"), (3, "12", "the choice of instances")] {
+    for (index, other, what) in [(1, &*model, "the model"), (3, "12", "--size")] {
         let mut call = call.clone();
         call[index] = other;
         assert_says(&[run(&call)], 2, &format!("differs in: {what}\n"));

@@ -48,8 +48,8 @@ fn all_refuse_one_that_differs() {
     for (odd, what) in [
         (vec!["explore", &model, "--size", "4"], "the model"),
         (
-            call(&["--error", "deadlock", "--max-states", "9", "--workers", "2"]),
-            "--error, --max-states, --workers",
+            call(&["--reduction", "none", "--max-states", "9", "--workers", "2"]),
+            "--max-states, --reduction, --workers",
         ),
     ] {
         let hosts = Hosts::new(3);
@@ -101,10 +101,9 @@ fn wrong_calls_are_refused() {
         (call(&["--workers", "1024"]), "from 1 to 128"),
         (call(&["--resume"]), "--checkpoint"),
         (call(&["--checkpoint", &good]), "cannot write"),
-        (call(&["--workers", "2", "--watch"]), "cannot be used with"),
-        (call(&["--workers", "2", "--shard", "1/2"]), "cannot be used with"),
+        (vec![CALL[1], "--workers", "2", "--watch"], "cannot be used with"),
         (vec!["explore", "-", "--workers", "2"], "not standard input"),
-        (vec!["verify", CALL[1], "--workers", "2", "--backend", "all"], "another --backend"),
+        (vec![CALL[1], "--workers", "2", "--engine", "all"], "cannot be used with --engine"),
     ] {
         assert_says(&[run(&call)], 2, message);
     }
