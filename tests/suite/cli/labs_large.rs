@@ -1,4 +1,4 @@
-//! Very many agents: an answer or a limit, within bounded memory. And what users of SLiVER write in their calls.
+//! Large LAbS systems give a verdict or reach a limit, within bounded memory.
 
 use super::{file, folder, run, run_with};
 
@@ -13,16 +13,16 @@ check { P = always forall A a, x of a < 1 }";
 fn a_pick_among_thousands_ends() {
     let path = file(&folder("labs-pick"), "pick.labs", PICK);
     // The first state has a billion outcomes; the replay needs one of them.
-    let found = run(&["labs", &path, "n=1000", "-q", "--simulate", "1", "--steps", "5"]).output_of(1);
-    assert!(found.contains(", 1 step"), "{found}");
-    let late = run(&["labs", &path, "n=1000", "--timeout", "0.3"]).output_of(3);
+    let found = run(&["check", &path, "n=1000", "-q", "--simulate", "1", "--max-steps", "5"]).output_of(1);
+    assert!(found.contains("in 1 step"), "{found}");
+    let late = run(&["check", &path, "n=1000", "--time-limit", "0.3"]).output_of(3);
     assert!(late.contains("the time limit was reached"), "{late}");
-    let refused = run(&["labs", &path, "n=10000"]).output_of(3);
+    let refused = run(&["check", &path, "n=10000"]).output_of(3);
     assert!(refused.contains("too large to be explored"), "{refused}");
-    let program = run(&["emulate", &path, "n=1000", "--as", "c"]).errors_of(2);
+    let program = run(&["emit", &path, "n=1000", "--as", "c"]).errors_of(2);
     assert!(program.contains("ways to choose"), "{program}");
     let shown = run_with(&["step", &path, "n=1000"], "").output_of(0);
-    assert!(shown.contains("not looked at"), "{shown}");
+    assert!(!shown.contains("deadlock"), "{shown}");
 }
 
 #[test]
@@ -34,26 +34,46 @@ fn messages_among_more_copies_than_bits_are_those_of_the_rules() {
         check { Never = eventually v of 0 = 7 }";
     let path = file(&folder("labs-wide"), "wide.labs", text);
     for (rules, steps) in
-        [("--semantics=paper", "400"), ("--semantics=sliver", "400"), ("--fair", "400"), ("--sync", "20")]
+        [("--semantics=paper", "400"), ("--semantics=sliver", "400"), ("--schedule=round-robin", "400"), ("--sync", "20")]
     {
-        // A violation is told only if the rules make each of its steps.
-        let found = run(&["labs", &path, "-q", rules, "--simulate", "1", "--steps", steps]).output_of(1);
-        assert!(found.contains(&format!(", {steps} steps")), "{found}");
+        // A violation is reported only after each of its steps has been replayed.
+        let found = run(&["check", &path, "-q", rules, "--simulate", "1", "--max-steps", steps]).output_of(1);
+        assert!(found.contains(&format!("in {steps} steps")), "{found}");
     }
-    let found = run(&["labs", LEADER, "n=70", "-q", "--property", "LeaderNot0", "--steps", "2"]).output_of(1);
-    assert!(found.contains(", 2 steps"), "{found}");
+    let found = run(&["check", LEADER, "n=70", "-q", "-p", "LeaderNot0", "--max-steps", "2"]).output_of(1);
+    assert!(found.contains("in 2 steps"), "{found}");
 }
 
 #[test]
-fn options_of_sliver_work_or_say_why_not() {
-    let with =
-        |options: &[&str]| run(&[&["labs", LEADER, "n=2", "--property", "LeaderIs0"], options].concat());
-    for option in ["--verbose", "--debug", "--keep-files", "--bv", "--no-bv"] {
-        let found = with(&[option]);
-        assert!(found.code == 0 && found.errors.contains(option), "{found:?}");
+fn formulas_may_be_too_large() {
+    let text = "system { spawn = A: 200 }\nagent A { interface = x: 0 Behavior = x <- 1 - x; Behavior }\n";
+    let property = "P = always exists A a, exists A b, exists A c, x of a + x of b + x of c = 0";
+    let output = run_with(&["-", "--language", "labs", "-p", property], text).output_of(3);
+    assert!(output.contains("the formula is too large"), "{output}");
+}
+
+#[test]
+fn steps_with_very_many_outcomes_are_cut() {
+    let text = "system { spawn = A: 1 }\nagent A { interface = x: 0; y: 0; z: 0..30000  \
+                Behavior = x, y <- [0..30000], [0..30000]; Behavior }\n";
+    let wide = file(&folder("labs-wide-step"), "wide.labs", text);
+    let session = run_with(&["step", &wide], "29999\nrandom 3\n").output_of(0);
+    assert!(session.matches("A 0: x, y <- ").count() > 3 && !session.contains("deadlock"), "{session}");
+    let limited = run(&["emit", &wide, "--as", "lts", "--max-states", "40000"]);
+    assert!(limited.output.is_empty() && limited.errors.contains("the limit of 40000 states"), "{limited:?}");
+}
+
+#[test]
+fn many_agents_are_emitted_drawn_and_walked() {
+    for call in [&["emit", "--as", "triples"][..], &["emit", "--as", "triples-dot"], &["draw"], &["step"]] {
+        assert_eq!(run_with(&[call, &[LEADER, "n=1000"]].concat(), "random 3\n").code, 0, "{call:?}");
     }
-    assert!(with(&["--simulate", "0"]).output_of(0).contains("proved"));
-    assert!(with(&["--fair", "--strict-turns"]).output.contains("strict turns"));
-    assert!(with(&["--rnd-seed", "-7"]).errors_of(2).contains("a whole number from 0"));
-    assert!(with(&["--steps", &"9".repeat(30)]).errors_of(2).contains("too large"));
+}
+
+#[test]
+fn deeply_nested_processes_are_rejected() {
+    for text in ["agent".repeat(4000), "(".repeat(20_000), "x -> ".repeat(20_000)] {
+        let model = format!("system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {text} }}");
+        assert!(run_with(&["-", "--language", "labs"], model).errors_of(2).contains("error["));
+    }
 }

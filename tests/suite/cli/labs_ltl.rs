@@ -1,4 +1,4 @@
-//! The modality `ltl` of agents: how it is read, printed, answered and refused.
+//! LTL properties of LAbS: parsing, formatting and verdicts.
 
 use insta::assert_snapshot;
 use paramcheck_labs::format::format;
@@ -35,28 +35,28 @@ fn formulas_are_answered_under_each_schedule() {
         ("F u of 0 != 1", [1, 1, 1]),
     ] {
         let check = format!("P = ltl {formula}");
-        let code = |schedule| run(&["labs", &path, "--property", &check, schedule]).code;
-        assert_eq!(["--no-fair", "--fair=weak", "--fair"].map(code), codes, "{formula}");
+        let code = |schedule| run(&["check", &path, "-p", &check, schedule]).code;
+        assert_eq!(["--schedule=any", "--fairness=weak", "--schedule=round-robin"].map(code), codes, "{formula}");
     }
-    let faulty = run(&["verify", &path, "--check", "P = ltl G F 2 / (2 - x of 0) > 0"]).output_of(1);
+    let faulty = run(&["check", &path, "-p", "P = ltl G F 2 / (2 - x of 0) > 0"]).output_of(1);
     assert!(faulty.contains("violated  fault") && faulty.contains("unknown   P"), "{faulty}");
 }
 
 #[test]
-fn what_can_not_take_a_formula_says_so() {
+fn other_verifiers_and_bounded_runs_are_unsupported() {
     let text = format!("{COUNTERS} check {{ P = ltl G F x of 0 = 1 }}");
     let path = file(&folder("labs-ltl-refused"), "counters.labs", text);
     for language in ["c", "promela", "smv", "mcl"] {
-        let errors = run(&["emulate", &path, "--as", language, "--check", "P"]).errors_of(2);
-        assert!(errors.contains("`ltl` is not written for other verifiers"), "{errors}");
+        let errors = run(&["emit", &path, "--as", language, "-p", "P"]).errors_of(2);
+        assert!(errors.contains("`ltl` properties are not translated"), "{errors}");
     }
-    assert!(run(&["verify", &path, "--steps", "3"]).errors_of(2).contains("leave out --steps"));
+    assert!(run(&["check", &path, "--max-steps", "3"]).output_of(3).contains("omit --max-steps"));
 }
 
 #[test]
 fn what_could_be_misread_is_refused() {
     let path = file(&folder("labs-ltl-wrong"), "counters.labs", COUNTERS);
-    let errors = |formula: &str| run(&["verify", &path, "--check", &format!("P = {formula}")]).errors_of(2);
+    let errors = |formula: &str| run(&["check", &path, "-p", &format!("P = {formula}")]).errors_of(2);
     let wrong = [
         "G x of 0 = 1",
         "ltl G x of 0 = 1 or x of 1 = 1",
