@@ -11,6 +11,7 @@ use paramcheck::simulate::agents::Agents;
 use paramcheck_emulation::labs::triples::{NotEncoded, encode};
 use paramcheck_emulation::labs::{self as packed, states::states};
 use paramcheck_emulation::rcheck::{Engine, Halt, Unfit};
+use paramcheck_interface::{Options, Unknown};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
@@ -21,7 +22,7 @@ use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_wi
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{NoAnswer, Options, count, decide};
+use paramcheck_verdict::rcheck::{Goal, count, decide};
 
 fn text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/cases/found-3/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -175,14 +176,14 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
 #[test]
 fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
-        let (system, stopped) = (rcheck(name), NoAnswer::Stopped(Stop::Work));
+        let (system, stopped) = (rcheck(name), Unknown::from(Stop::Work));
         assert_eq!(Engine::within(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
-        let options = Options { budget: work(3), deadlock: true, ..Options::default() };
-        let decision = decide(&system, &options).unwrap();
-        for answer in decision.answers.iter().chain([&decision.deadlock.unwrap()]) {
-            assert!(matches!(answer.status, Status::Unknown(reason) if reason == stopped), "{name}");
+        let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, <_>::default()));
+        let (goals, options): (Vec<_>, _) = (specs.chain([Goal::Deadlock]).collect(), Options::default());
+        for outcome in decide(&system, &goals, &options, &work(3)).unwrap() {
+            assert!(matches!(outcome.status, Ok(Status::Unknown(reason)) if reason == stopped), "{name}");
         }
-        assert_eq!(count(&system, &options).unwrap().incomplete, Some(stopped), "{name}");
+        assert_eq!(count(&system, &options, &work(3)).unwrap().incomplete, Some(stopped), "{name}");
     }
     let system = rcheck("attack-many-starts.rcp");
     assert_eq!(Engine::new(&system, Some(1 << 20)).err(), Some(Unfit::Stopped(Stop::Memory)));

@@ -117,9 +117,8 @@ fn properties_of_random_instances_are_those_of_their_moments() {
                     let some = !avoiding.contains(&0);
                     for (formula, expected) in [(format!("G {atom}"), all), (format!("F {atom}"), some)] {
                         let property = property(&system, &format!("it = {formula}"));
-                        let [any, weak, strong] =
-                            [Fairness::None, Fairness::Weak, Fairness::Strong]
-                                .map(|fairness| violation(&system, &net, &property, fairness).is_none());
+                        let [any, weak, strong] = [Fairness::None, Fairness::Weak, Fairness::Strong]
+                            .map(|fairness| violation(&system, &net, &property, fairness).is_none());
                         assert_eq!(any, expected, "{context}: {formula}");
                         assert!(any <= weak && weak <= strong, "{context}: {formula}");
                         *if any { &mut held } else { &mut violated } += 1;

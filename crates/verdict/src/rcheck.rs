@@ -182,6 +182,14 @@ pub fn no_start(reason: Option<Unfit>) -> Failure {
     Failure::input(&NO_START, message, "look at `init` of the agents, and at the conditions of the instances")
 }
 
+/// The name of a goal's property.
+fn name(system: &System, goal: Goal) -> String {
+    match goal {
+        Goal::Spec(position, _) => system.specs[position].name(),
+        Goal::Deadlock | Goal::Fault => goal.name(),
+    }
+}
+
 fn limits(options: &Options<'_>) -> Search {
     let memory = options.memory.and_then(|bytes| usize::try_from(bytes).ok());
     Search { fairness: Fairness::None, max_states: options.state_limit(), memory }
@@ -299,15 +307,13 @@ impl<'a> Decider<'a> {
 
     fn outcome(&mut self, goal: Goal) -> Outcome {
         let (begin, system) = (Instant::now(), self.system);
-        let (name, status) = match goal {
-            Goal::Spec(position, fairness) => {
-                let spec = &system.specs[position];
-                (spec.name(), self.searched(spec, fairness))
-            }
-            Goal::Deadlock => (goal.name(), self.deadlock()),
-            Goal::Fault => (goal.name(), self.fault()),
+        let status = match goal {
+            Goal::Spec(position, fairness) => self.searched(&system.specs[position], fairness),
+            Goal::Deadlock => self.deadlock(),
+            Goal::Fault => self.fault(),
         };
-        let status = status.inspect(|status| status.record(&name, self.budget)).map_err(Bug::new);
+        let status =
+            status.inspect(|status| status.record(&name(system, goal), self.budget)).map_err(Bug::new);
         Outcome::new(status, begin.elapsed())
     }
 

@@ -34,7 +34,12 @@ fn rules(seed: u64) -> Rules {
     Rules { semantics, schedule, fairness, is_sync: chance.below(4) == 0, width }
 }
 
-fn decide(system: &System, properties: &[Property], rules: Rules, options: &Options<'_>) -> Result<Findings, NoStart> {
+fn decide(
+    system: &System,
+    properties: &[Property],
+    rules: Rules,
+    options: &Options<'_>,
+) -> Result<Findings, NoStart> {
     let goals: Vec<Goal<'_>> = properties.iter().map(Goal::from).collect();
     paramcheck_verdict::labs::decide(system, &goals, rules, options, &Budget::unlimited())
 }

@@ -3,19 +3,19 @@
 
 use std::time::Duration;
 
-use paramcheck_emulation::backend::{About, Backend, esbmc, nusmv, spin, z3};
-use paramcheck_emulation::program::Program;
+use paramcheck_emulation::backend::{Backend, esbmc, nusmv, spin, z3};
+use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::verifiers::{Options, Question, VerifierAnswers, query};
-use paramcheck_verdict::labs::{Options as Limits, decide};
-use paramcheck_verdict::process::{Verifier, VerifierRun};
+use paramcheck_verdict::labs::verifiers::{Replies, Translation};
+use paramcheck_verdict::labs::{Goal, decide};
 
 use crate::suite::labs::known::{each_run, rules};
-use crate::suite::support::dialogue::said_within;
+use crate::suite::support::dialogue::{Function, said_within};
 
 /// A back end whose tools are run here.
 struct Tool {
@@ -23,14 +23,17 @@ struct Tool {
     patience: Duration,
 }
 
-impl Verifier for Tool {
-    fn about(&self) -> About {
-        self.backend.about()
-    }
-
-    fn query(&self, program: &Program<'_>, _: &Budget) -> VerifierRun {
-        let (answer, outputs) = said_within(self.backend, program, self.patience);
-        VerifierRun { answer, elapsed: Duration::ZERO, memory: None, transcript: format!("{outputs:#?}") }
+impl Tool {
+    fn ask(
+        &self,
+        system: &System,
+        properties: &[Property],
+        rules: Rules,
+        max_steps: Option<usize>,
+    ) -> Replies {
+        let backend = Function(&|program, _| said_within(self.backend, program, self.patience).0);
+        let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
+        translation.ask(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited()).unwrap()
     }
 }
 
@@ -51,32 +54,19 @@ fn compare(
     expected: impl Fn(&Property) -> Option<bool>,
     count: &mut Count,
 ) {
-    let options = Options { max_steps: steps, patience: None, budget: Budget::unlimited() };
-    let question = Question { name: what, text: "", system, properties, rules };
-    let ((), answers) = query(question, &[tool], &options, || ()).unwrap();
-    let [VerifierAnswers { answers, .. }] = answers.as_slice() else { panic!("{what}") };
-    for (property, answer) in properties.iter().zip(answers) {
+    for (property, answer) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
         let what = format!("{:?} on {what}, {}, {rules:?}, {steps:?}", tool.backend, property.name);
         match (&answer.status, expected(property)) {
             (Status::Violated(_), Some(false)) => count.violated += 1,
             (Status::Proved(_), Some(true)) => count.proved += 1,
-            (Status::Unknown(why), _) if why.code() == "not-replayed" || why.code() == "no-run" => {
-                panic!("{what}: {why}\n{}", answer.transcript)
-            }
-            (Status::Unknown(why), _) if why.code() == "tool-failed" => {
-                panic!("{what}: {why}\n{}", answer.transcript)
-            }
+            (Status::Unknown(why), _) if why.reason == Reason::EngineFailed => panic!("{what}: {}", why.text),
             // Bounded runs are never proved.
-            (Status::Unknown(why), Some(true))
-                if steps.is_some() && why.to_string().contains("no run of at most") =>
-            {
+            (Status::Unknown(why), Some(holds)) if why.reason == Reason::Bounded => {
+                assert!(holds, "{what}: not found");
                 count.proved += 1;
             }
-            (Status::Unknown(why), Some(false)) if why.to_string().contains("no run of at most") => {
-                panic!("{what}: not found\n{}", answer.transcript)
-            }
             (Status::Unknown(_), _) => count.none += 1,
-            (status, expected) => panic!("{what}: {status:?}, expected {expected:?}\n{}", answer.transcript),
+            (status, expected) => panic!("{what}: {status:?}, expected {expected:?}"),
         }
     }
 }
@@ -139,11 +129,12 @@ fn esbmc_agrees_on_bounded_runs() {
                 |one: &&Property| !matches!(one.modality, Modality::Fairly | Modality::FairlyInfinite);
             let asked: Vec<Property> = system.properties.iter().filter(is_bounded).cloned().collect();
             let rules = rules(run)[0];
-            let limits = Limits { max_steps: Some(STEPS), ..Limits::default() };
-            let own = decide(system, &asked, rules, &limits).unwrap();
+            let options = Options { max_steps: Some(STEPS), ..Options::default() };
+            let goals: Vec<Goal<'_>> = asked.iter().map(Goal::Property).collect();
+            let own = decide(system, &goals, rules, &options, &Budget::unlimited()).unwrap();
             let expected = |property: &Property| {
-                let answer = own.answers.iter().find(|one| one.property == property.name)?;
-                match &answer.status {
+                let position = asked.iter().position(|other| other.name == property.name)?;
+                match own.results[position].status.as_ref().unwrap() {
                     Status::Violated(_) => Some(false),
                     Status::Proved(_) => Some(true),
                     Status::Unknown(_) if own.fault.is_none() => Some(true),
@@ -167,12 +158,9 @@ fn faults_are_found() {
     let backends: [&'static dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for backend in backends {
         let tool = Tool { backend, patience: Duration::from_secs(60) };
-        let options = Options { max_steps: None, patience: None, budget: Budget::unlimited() };
-        let (name, rules, properties) = ("faults", Rules::default(), system.properties.as_slice());
-        let question = Question { name, text, system: &system, properties, rules };
-        let ((), answers) = query(question, &[&tool], &options, || ()).unwrap();
-        let fault = answers[0].fault.as_ref().unwrap();
-        assert_eq!(fault.fault.to_string(), "an index is outside of its array");
-        assert!(matches!(answers[0].answers[0].status, Status::Unknown(_)));
+        let replies = tool.ask(&system, &system.properties, Rules::default(), None);
+        let Status::Violated(found) = &replies.fault.status else { panic!("{replies:?}") };
+        assert_eq!(found.fault.to_string(), "an index is outside of its array");
+        assert!(matches!(replies.properties[0].status, Status::Unknown(_)));
     }
 }

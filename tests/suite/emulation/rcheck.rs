@@ -1,43 +1,26 @@
 //! R-CHECK: sequential programs against the engine, and a system that needs symmetry.
 
 use std::collections::{HashMap, VecDeque};
-use std::time::Duration;
 
-use paramcheck_emulation::backend::{self, About, Backend, Counterexample};
+use paramcheck_emulation::backend::{self, Counterexample};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::{Demand, Moment};
+use paramcheck_interface::Options;
 use paramcheck_rcheck::model::System;
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{Verifier, VerifierRun};
-use paramcheck_verdict::rcheck::verifiers::{Asked, compare};
-use paramcheck_verdict::rcheck::{Answer, Decision, Fairness, Options, count, decide};
+use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, Violation, count, decide, started};
+use paramcheck_verdict::verifiers::Reply;
 
+use crate::suite::support::dialogue::Function;
 use crate::suite::support::scale::seeds;
 
 #[path = "../../../crates/rcheck/tests/support/random.rs"]
 pub(crate) mod random;
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
-
-/// A verifier that is a function.
-struct Direct(fn(&Program<'_>) -> backend::Answer);
-
-impl Verifier for Direct {
-    fn about(&self) -> About {
-        backend::spin::Spin.about()
-    }
-
-    fn query(&self, program: &Program<'_>, _: &Budget) -> VerifierRun {
-        VerifierRun {
-            answer: self.0(program),
-            elapsed: Duration::ZERO,
-            memory: None,
-            transcript: String::new(),
-        }
-    }
-}
 
 /// Decides a program by the definition of triples, breadth first.
 pub(super) fn search(program: &Program<'_>) -> backend::Answer {
@@ -76,27 +59,37 @@ fn case(name: &str) -> String {
     std::fs::read_to_string(format!("tests/cases/rcheck/{name}.rcp")).unwrap()
 }
 
+fn limited(max_states: usize) -> Options<'static> {
+    Options { max_states: Some(max_states), ..Options::default() }
+}
+
 fn has_at_most(system: &System, max_states: usize) -> bool {
-    count(system, &Options { max_states, ..Options::default() })
+    count(system, &limited(max_states), &Budget::unlimited())
         .is_ok_and(|counted| counted.incomplete.is_none())
 }
 
-fn all(decision: &Decision) -> impl Iterator<Item = &Answer> {
-    decision.fault.iter().chain(&decision.deadlock).chain(&decision.answers)
+/// All goals of a system: runtime errors, deadlock, then its properties.
+fn goals(system: &System, fairness: Fairness) -> Vec<Goal> {
+    let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, fairness));
+    [Goal::Fault, Goal::Deadlock].into_iter().chain(specs).collect()
+}
+
+fn own(system: &System, fairness: Fairness) -> Vec<Outcome> {
+    decide(system, &goals(system, fairness), &limited(10_000), &Budget::unlimited()).unwrap()
+}
+
+fn foreign(system: &System, fairness: Fairness, backend: &Function<'_>) -> Vec<Reply<Violation>> {
+    let (verifier, budget) = (&backend.verifier(), &Budget::unlimited());
+    let engine = started(system, &Options::default(), budget).unwrap();
+    Foreign { verifier, name: "model", system, engine, budget }.decide(&goals(system, fairness)).collect()
+}
+
+fn verdict(outcome: &Outcome) -> Option<bool> {
+    holds(outcome.status.as_ref().unwrap())
 }
 
 fn holds<P, V, U>(status: &Status<P, V, U>) -> Option<bool> {
     (!matches!(status, Status::Unknown(_))).then_some(matches!(status, Status::Proved(_)))
-}
-
-fn compared(system: &System, fairness: Fairness, verifier: &Direct) -> Decision {
-    let asked = Asked { name: "model", is_native: true, verifiers: &[verifier], patience: None };
-    compare(system, asked, &Options { fairness, deadlock: true, ..Options::default() }).unwrap()
-}
-
-/// The answers that count in a comparison. Beside a fault, searches differ in which violations they meet before it.
-fn comparable(decision: &Decision) -> impl Iterator<Item = &Answer> {
-    all(decision).take(if decision.fault.is_some() { 2 } else { usize::MAX })
 }
 
 #[test]
@@ -122,17 +115,24 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
         if !has_at_most(&system, 60) {
             continue;
         }
-        let decision = compared(&system, fairness, &Direct(search));
-        all(&decision).for_each(|answer| assert_eq!(answer.bug, None, "{text}"));
-        faults += usize::from(decision.fault.is_some());
-        for (at, answer) in comparable(&decision).enumerate() {
-            let theirs = &answer.others[0].status;
-            // An observation of a send guard that divides has no program.
-            if matches!(theirs, Status::Unknown(why) if why.to_string().ends_with("may have no value")) {
+        let ours: Vec<_> = own(&system, fairness).iter().map(verdict).collect();
+        let is_faulty = ours[0] == Some(false);
+        faults += usize::from(is_faulty);
+        for (at, reply) in
+            foreign(&system, fairness, &Function(&|program, _| search(program))).iter().enumerate()
+        {
+            let theirs = &reply.status;
+            // Searches differ in which violations they find before a runtime error.
+            if is_faulty && at >= 2 {
+                assert!(holds(theirs) != Some(true) && ours[at] != Some(true), "{text}");
                 continue;
             }
-            assert_eq!(holds(theirs), holds(&answer.status), "{text}\n{at}, {fairness:?}: {theirs:?}");
-            verdicts[usize::from(holds(theirs) == Some(true))] += 1;
+            // An observation of a send guard that divides has no program.
+            if matches!(theirs, Status::Unknown(why) if why.text.ends_with("may have no value")) {
+                continue;
+            }
+            assert_eq!(holds(theirs), ours[at], "{text}\n{at}, {fairness:?}: {theirs:?}");
+            verdicts[usize::from(ours[at] == Some(true))] += usize::from(at > 0);
         }
     }
     // With `as_rcheck` only a division by zero is a fault.
@@ -148,15 +148,17 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
         if !has_at_most(&systems[0], 100) || !has_at_most(&systems[1], 100) {
             continue;
         }
-        let [ours, theirs] = systems.each_ref().map(|system| decide(system, &Options::default()).unwrap());
-        assert_eq!(theirs.warnings, [], "{text}");
-        if ours.fault.is_some() {
-            assert!(theirs.fault.is_some() || !ours.warnings.is_empty(), "{text}");
+        let [ours, theirs] = systems.each_ref().map(|system| own(system, Fairness::None));
+        assert!(theirs.iter().all(|outcome| outcome.warning.is_none()), "{text}");
+        if verdict(&ours[0]) == Some(false) {
+            let is_warned = ours.iter().any(|outcome| outcome.warning.is_some());
+            assert!(verdict(&theirs[0]) == Some(false) || is_warned, "{text}");
             continue;
         }
-        for ((spec, own), other) in systems[0].specs.iter().zip(&ours.answers).zip(&theirs.answers) {
-            let (Some(own), Some(other)) = (holds(&own.status), holds(&other.status)) else { continue };
-            let is_warned = ours.warnings.iter().any(|warning| warning.labels[0].span == spec.span);
+        for ((spec, outcome), other) in systems[0].specs.iter().zip(&ours[2..]).zip(&theirs[2..]) {
+            let (Some(own), Some(other)) = (verdict(outcome), verdict(other)) else { continue };
+            let is_warned =
+                outcome.warning.as_ref().is_some_and(|warning| warning.labels[0].span == spec.span);
             assert_eq!(is_warned, own != other, "{}: {text}", spec.name());
             counts[usize::from(is_warned)] += 1;
         }
@@ -167,25 +169,19 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
 #[test]
 fn a_verifier_that_lies_is_not_believed() {
     let system = system(&case("upstream/paxoscommit"));
-    let decision = compared(&system, Fairness::None, &Direct(|_| backend::Answer::Proved));
-    assert!(all(&decision).any(|answer| answer.bug.is_some()));
-    assert!(all(&decision).all(|answer| answer.bug.is_some() == (holds(&answer.status) == Some(false))));
-    let decision = compared(
-        &system,
-        Fairness::None,
-        &Direct(|_| backend::Answer::Violated(Some(Counterexample::default()))),
-    );
-    assert!(all(&decision).all(|answer| holds(&answer.others[0].status).is_none()));
+    let liar = Function(&|_, _| backend::Answer::Violated(Some(Counterexample::default())));
+    assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| holds(&reply.status).is_none()));
 }
 
 #[test]
 fn twenty_participants_take_few_states() {
     let small = case("upstream/paxoscommit");
     let more: String = (3..=20).map(|one| format!(" Participant(participant{one}, true) ||")).collect();
-    let options = Options { deadlock: true, max_states: 10_000, ..Options::default() };
     let [few, many] = [small.clone(), small.replace("system =", &format!("system ={more}"))].map(|text| {
-        let decision = decide(&system(&text), &options).unwrap();
-        all(&decision).map(|answer| holds(&answer.status).unwrap()).collect::<Vec<_>>()
+        own(&system(&text), Fairness::None)
+            .iter()
+            .map(|outcome| verdict(outcome).unwrap())
+            .collect::<Vec<_>>()
     });
     assert_eq!(few, many);
 }

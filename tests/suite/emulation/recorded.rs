@@ -1,37 +1,35 @@
 //! The verdict of another verifier is recorded before its next query, so that the supervisor can print it.
 
 use std::sync::Mutex;
-use std::time::Duration;
 
-use paramcheck_emulation::backend::{About, Backend, spin::Spin};
-use paramcheck_emulation::program::Program;
+use paramcheck_interface::Options;
+use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::{Budget, Outcome};
-use paramcheck_verdict::process::{Verifier, VerifierRun};
-use paramcheck_verdict::{Status, labs, rcheck};
+use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::verifiers::Verifier;
+use paramcheck_verdict::{Status, labs, process, rcheck};
 
-/// A verifier that notes, at each query, which verdicts on its two properties have been recorded.
-struct Observer {
-    properties: [String; 2],
-    seen: Mutex<[Option<Outcome>; 2]>,
-}
-
-impl Verifier for Observer {
-    fn about(&self) -> About {
-        Spin.about()
-    }
-
-    fn query(&self, program: &Program<'_>, budget: &Budget) -> VerifierRun {
-        *self.seen.lock().unwrap() = self.properties.each_ref().map(|name| budget.progress.outcome(name));
-        let answer = super::rcheck::search(program);
-        VerifierRun { answer, elapsed: Duration::ZERO, memory: None, transcript: String::new() }
-    }
-}
+use crate::suite::support::dialogue::Function;
 
 /// Checks that the first property was recorded as proved and the second as violated before the last query.
-fn assert_recorded(properties: [String; 2], decide: impl FnOnce(&[&dyn Verifier])) {
-    let observer = Observer { properties, seen: Mutex::default() };
-    decide(&[&observer]);
-    assert_eq!(observer.seen.into_inner().unwrap(), [Some(Outcome::Proved), Some(Outcome::Violated)]);
+fn assert_recorded(properties: [&str; 2], decide: impl FnOnce(&Verifier<'_>, &Budget)) {
+    let seen = Mutex::new([None, None]);
+    let observer = Function(&|program, budget| {
+        *seen.lock().unwrap() = properties.map(|name| budget.progress.outcome(name));
+        super::rcheck::search(program)
+    });
+    decide(&observer.verifier(), &Budget::unlimited());
+    assert_eq!(*seen.lock().unwrap(), [Some(Outcome::Proved), Some(Outcome::Violated)]);
+}
+
+#[test]
+fn verdicts_on_processes_are_recorded() {
+    let text = "P = a.P; system P; check p = always !terminated; check q = always terminated; check r = always terminated;";
+    let system = &paramcheck_process::load(text, paramcheck_process::Language::Ccs).system.unwrap();
+    let checks = process::ProcessChecks { name: "model", system, checks: &system.checks };
+    assert_recorded(["p", "q"], |verifier, budget| {
+        checks.ask(verifier, Schedule::Any, budget).for_each(drop)
+    });
 }
 
 #[test]
@@ -40,11 +38,10 @@ fn verdicts_on_labs_are_recorded() {
                 check { P = always forall A a, x of a < 2\nQ = always forall A a, x of a = 0\n\
                 R = always forall A a, x of a = 0 }\n";
     let system = &paramcheck_labs::load(text, &paramcheck_labs::Parameters::default()).system.unwrap();
-    let (properties, rules) = (&system.properties, paramcheck_labs::semantics::step::Rules::default());
-    let question = labs::verifiers::Question { name: "model", text, system, properties, rules };
-    let options = labs::verifiers::Options { max_steps: None, patience: None, budget: Budget::unlimited() };
-    assert_recorded(["P", "Q"].map(str::to_owned), |verifiers| {
-        labs::verifiers::query(question, verifiers, &options, || ()).unwrap();
+    let (source, rules) = (&SourceFile::new("model", text), <_>::default());
+    let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
+    assert_recorded(["P", "Q"], |verifier, budget| {
+        translation.ask(verifier, &Vec::from_iter(&system.properties), budget).unwrap();
     });
 }
 
@@ -55,9 +52,12 @@ fn verdicts_on_rcheck_are_recorded() {
     let text = format!("{model}SPEC G clock-n < 5;\nSPEC G clock-n < 1;\nSPEC G clock-n < 2;\n");
     let system =
         paramcheck_rcheck::load(&text, paramcheck_rcheck::parser::Options::default()).system.unwrap();
-    assert_recorded([0, 1].map(|position| system.specs[position].name()), |verifiers| {
-        let asked = rcheck::verifiers::Asked { name: "model", is_native: false, verifiers, patience: None };
-        rcheck::verifiers::compare(&system, asked, &rcheck::Options::default()).unwrap();
+    let goals = [0, 1, 2].map(|position| rcheck::Goal::Spec(position, <_>::default()));
+    assert_recorded(["SPEC 1", "SPEC 2"], |verifier, budget| {
+        let engine = rcheck::started(&system, &Options::default(), budget).unwrap();
+        rcheck::Foreign { verifier, name: "model", system: &system, engine, budget }
+            .decide(&goals)
+            .for_each(drop);
     });
 }
 

@@ -6,6 +6,7 @@ use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::process::{NotEncoded, encode};
 use paramcheck_emulation::states;
 use paramcheck_emulation::triple::{Action, Triple};
+use paramcheck_interface::{Options, Unknown};
 use paramcheck_process::model::{Check, Goal, LabelId, System, Term, TermId};
 use paramcheck_process::semantics::bisimulation::{are_bisimilar, classes};
 use paramcheck_process::semantics::check::{Execution, Finding, Schedule, find};
@@ -15,9 +16,7 @@ use paramcheck_process::{Language, load};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{
-    self, Answer, Options, Process, ProcessChecker, ProcessChecks, StateSource, StateSpace,
-};
+use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks, ProcessProof, StateSpace};
 
 use super::class_transitions;
 use crate::suite::support::seeds;
@@ -231,15 +230,17 @@ fn checks_of_the_corpus_are_answered_from_triples() {
     }
 }
 
-/// Answers all checks of a system.
-fn answers(system: &System, options: &Options) -> Vec<Answer<Execution>> {
-    let subject = ProcessChecks { name: "random", system, checks: &system.checks };
-    let decision = process::decide(&subject, true, &[], options);
-    let answer = |mut verdict: process::CheckVerdict<Execution>| {
-        assert_eq!(verdict.bug, None);
-        verdict.answers.remove(0)
-    };
-    decision.verdicts.into_iter().map(answer).collect()
+/// The verdicts on all checks of a system.
+fn answers(
+    system: &System,
+    schedule: Schedule,
+    options: Options<'_>,
+    max_lts_states: usize,
+) -> Vec<Status<ProcessProof, Execution, Unknown>> {
+    let (process, budget) =
+        (ProcessChecks { name: "random", system, checks: &system.checks }, &Budget::unlimited());
+    let found = ProcessChecker { process, schedule, options, max_lts_states, budget }.decide();
+    found.checks.into_iter().map(|checked| checked.status.unwrap()).collect()
 }
 
 /// Random systems with these checks, where they have few states.
@@ -270,12 +271,12 @@ fn safety_checks(action: &str) -> String {
 #[test]
 fn the_engine_answers_as_the_interpreter_does() {
     let budget = Budget::unlimited();
-    let options = Options { threads: 2, max_states: 100_000, max_lts_states: 1, ..Options::default() };
+    let options = Options { threads: 2, max_states: Some(100_000), ..Options::default() };
     let mut counts = [0; 2];
     let mut check = |context: &str, system: &System, lts: &Lts| {
-        for (check, answer) in system.checks.iter().zip(answers(system, &options)) {
+        for (check, answer) in system.checks.iter().zip(answers(system, Schedule::Any, options, 1)) {
             let right = find(lts, &check.goal, Schedule::Any, &budget).unwrap();
-            match (answer.status, right) {
+            match (answer, right) {
                 (Status::Proved(_), Finding::Holds) => counts[0] += 1,
                 (Status::Violated(run), Finding::Violated(path)) if is_safety(&check.goal) => {
                     assert_eq!(run.steps.len(), path.steps.len(), "{context}: {}", check.name);
@@ -317,13 +318,14 @@ fn native_answers_are_those_of_the_rules() {
     };
     each_random(250, checks, |seed, system, lts| {
         for schedule in schedules {
-            let options = Options { schedule, max_states: 4 * MAX_STATES, ..Options::default() };
-            for (check, answer) in system.checks.iter().zip(answers(system, &options)) {
+            let options = Options { max_states: Some(4 * MAX_STATES), ..Options::default() };
+            for (check, answer) in
+                system.checks.iter().zip(answers(system, schedule, options, MAX_LTS_STATES))
+            {
                 let right = find(lts, &check.goal, schedule, &budget).unwrap();
-                match (answer.status, right) {
+                match (answer, right) {
                     (Status::Proved(_), Finding::Holds) => counts[0] += 1,
                     (Status::Violated(run), Finding::Violated(shortest)) => {
-                        assert_eq!(answer.steps, Some(run.steps.len()));
                         if is_safety(&check.goal) {
                             assert_eq!(run.steps.len(), shortest.steps.len());
                         }
@@ -444,15 +446,17 @@ fn triples_of_random_systems_are_bisimilar() {
 fn a_violation_among_the_states_found_counts() {
     let text = "A = a.b.c.d.A; system A ^ 14 | e.0; check x = always !did e; check y = always !did d;";
     let system = load(text, Language::Ccs).system.unwrap();
-    let subject = ProcessChecks { name: "wide", system: &system, checks: &system.checks };
-    for source in [StateSource::Triples, StateSource::Rules] {
+    let process = ProcessChecks { name: "wide", system: &system, checks: &system.checks };
+    let (options, budget) = (Options { max_states: Some(20), ..Options::default() }, &Budget::unlimited());
+    for structure in [Some(structure(&system)), None] {
         for max_lts_states in [10, 100] {
-            let options = Options { max_states: 20, max_lts_states, ..Options::default() };
-            let found = ProcessChecker::new(&subject, &options, source).decide();
-            assert_eq!((found.explored.states, found.explored.is_complete), (20, false));
-            let [first, second] = found.answers.try_into().unwrap();
-            assert!(matches!(first.unwrap().status, Status::Violated(run) if run.steps.len() == 1));
-            assert!(matches!(second.unwrap().status, Status::Unknown(why) if why.code() == "state-limit"));
+            let checker =
+                ProcessChecker { process, schedule: Schedule::Any, options, max_lts_states, budget };
+            let found = checker.decide_from(structure.as_ref());
+            assert_eq!((found.explored.states, found.explored.incomplete.is_some()), (20, true));
+            let [first, second] = found.checks.try_into().unwrap();
+            assert!(matches!(first.status, Ok(Status::Violated(run)) if run.steps.len() == 1));
+            assert!(matches!(second.status, Ok(Status::Unknown(why)) if why == Unknown::state_limit(20)));
         }
     }
 }

@@ -1,13 +1,16 @@
 //! Back ends queried without the program's own runner: jobs run one after the other, outputs handed back.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{self, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use paramcheck_emulation::backend::{Answer, Backend, Command as Run, Next, Output, Unknown};
+use paramcheck_emulation::backend::{About, Answer, Backend, Command as Run, Next, Output, Unknown, spin};
 use paramcheck_emulation::program::Program;
+use paramcheck_interface::Options;
+use paramcheck_interface::host::{self, Finished, Host, HostError};
 use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_verdict::verifiers::Verifier;
 
 use super::tools::{Scratch, program};
 
@@ -76,4 +79,63 @@ fn output_within(command: &mut Command, folder: &Path, patience: Duration) -> Op
     };
     let [stdout, stderr] = paths.map(|path| fs::read(path).unwrap());
     Some(process::Output { status, stdout, stderr })
+}
+
+/// A back end that is a function, and runs no job.
+pub(crate) struct Function<'a>(pub &'a (dyn Fn(&Program<'_>, &Budget) -> Answer + Sync));
+
+impl Function<'_> {
+    pub(crate) fn verifier(&self) -> Verifier<'_> {
+        Verifier::with_backend(self, &Options { host: Some(&NoHost), ..Options::default() }).unwrap()
+    }
+}
+
+impl std::fmt::Debug for Function<'_> {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("Function")
+    }
+}
+
+impl Backend for Function<'_> {
+    fn about(&self) -> About {
+        let mut about = spin::Spin.about();
+        about.tools = &[];
+        about
+    }
+
+    fn next(&self, program: &Program<'_>, _: &[Output], budget: &Budget) -> Next {
+        Next::Answer(self.0(program, budget))
+    }
+}
+
+/// The host of a [`Function`].
+#[derive(Debug)]
+struct NoHost;
+
+impl Host for NoHost {
+    fn find(&self, _: &[&str]) -> Option<PathBuf> {
+        None
+    }
+
+    fn scratch(&self) -> Result<Box<dyn host::Scratch>, HostError> {
+        Ok(Box::new(NoHost))
+    }
+}
+
+impl host::Scratch for NoHost {
+    fn path(&self) -> &Path {
+        unreachable!()
+    }
+
+    fn write(&self, _: &str, _: &str) -> Result<(), HostError> {
+        unreachable!()
+    }
+
+    fn contains(&self, _: &str) -> bool {
+        unreachable!()
+    }
+
+    fn run(&self, _: &Path, _: &[String], _: Option<u64>, _: &Budget) -> Result<Finished, HostError> {
+        unreachable!()
+    }
 }

@@ -106,7 +106,9 @@ impl Translation<'_> {
                 }
                 Err(why) => Reply::unknown(why),
             };
-            self.bounded(reply.unless_faulty(&fault))
+            let reply = self.bounded(reply.unless_faulty(&fault));
+            reply.status.record(&property.name, budget);
+            reply
         };
         let properties = properties.iter().enumerate().map(ask).collect();
         Ok(Replies { fault: self.bounded(fault), properties })

@@ -44,7 +44,8 @@ impl ProcessChecks<'_> {
             let Some(question) = &Question::of_check(check) else {
                 return Reply::unsupported("LTL properties are not written for other verifiers");
             };
-            verifier.decide(&Program { model: self.name, structure, question, schedule }, budget, |run| {
+            let program = Program { model: self.name, structure, question, schedule };
+            let reply = verifier.decide(&program, budget, |run| {
                 let triples = run.steps.iter().filter_map(|id| structure.triples.get(*id));
                 let steps: Vec<RunStep> = triples
                     .filter_map(|triple| {
@@ -57,7 +58,9 @@ impl ProcessChecks<'_> {
                     Mismatch::Stopped(stop) => Unconfirmed::Stopped(stop),
                     Mismatch::Wrong(why) => Unconfirmed::Wrong(why.to_owned()),
                 })
-            })
+            });
+            reply.status.record(&check.name, budget);
+            reply
         })
     }
 

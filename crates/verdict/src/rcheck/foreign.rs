@@ -43,7 +43,9 @@ impl Foreign<'_> {
             }
             let budget = share(self.budget, open);
             open -= 1;
-            self.reply(goal, &budget).unless_faulty(&faults)
+            let reply = self.reply(goal, &budget).unless_faulty(&faults);
+            reply.status.record(&super::name(self.system, goal), &budget);
+            reply
         })
     }
 

@@ -2,7 +2,7 @@
 
 use paramcheck_emulation::packed::{Interpreted, Packed, PackedSystem, Violation};
 use paramcheck_emulation::question::{Demand, Question};
-use paramcheck_nets::explore::cluster::{Job, simulate};
+use paramcheck_nets::explore::cluster::{Cluster, simulate};
 use paramcheck_nets::explore::engine::{self, SearchOptions};
 use paramcheck_nets::explore::system::Wide;
 
@@ -12,23 +12,31 @@ use super::*;
 fn several_processes_take_turns_as_one_does() {
     let (mut kinds, mut counted) = ([0; 2], 0);
     each_random(200, safety_checks, |seed, system, lts| {
-        let subject = ProcessChecks { name: "random", system, checks: &system.checks };
+        let process = ProcessChecks { name: "random", system, checks: &system.checks };
         // With 0, no answer is read off a labelled transition system that a process has made alone.
         for max_lts_states in [0, 6] {
-            let decide = |job: Option<Job<'_>>| {
-                let options =
-                    Options { schedule: Schedule::RoundRobin, max_lts_states, ..Options::default() };
-                let found = process::decide_on(job, &subject, true, &[], &options);
-                assert!(job.is_none() || found.alone.is_empty());
-                let answers = found.verdicts.iter().map(|verdict| {
-                    let answer = verdict.answer().unwrap_or_else(|| panic!("{seed}: {verdict:?}"));
-                    (matches!(answer.status, Status::Proved(_)), answer.steps, verdict.never_offered.clone())
+            let decide = |cluster: Option<&dyn Cluster>| {
+                let (options, budget) = (Options { cluster, ..Options::default() }, &Budget::unlimited());
+                let checker = ProcessChecker {
+                    process,
+                    schedule: Schedule::RoundRobin,
+                    options,
+                    max_lts_states,
+                    budget,
+                };
+                let found = checker.decide();
+                let answers = found.checks.into_iter().map(|checked| {
+                    assert!(cluster.is_none() || !checked.is_alone);
+                    match checked.status.unwrap() {
+                        Status::Violated(run) => (false, Some(run.steps.len()), checked.never_offered),
+                        status => (matches!(status, Status::Proved(_)), None, checked.never_offered),
+                    }
                 });
-                (answers.collect::<Vec<_>>(), found.explored.map(|all| (all.states, all.transitions)))
+                (answers.collect::<Vec<_>>(), (found.explored.states, found.explored.transitions))
             };
             let (right, counts) = decide(None);
             let triples = StateSpace::new(&structure(system), usize::MAX, &Budget::unlimited()).lts.states();
-            for found in simulate(1 + seed as usize % 3, 2, |cluster| decide(Some(Job::of(cluster)))) {
+            for found in simulate(1 + seed as usize % 3, 2, |cluster| decide(Some(cluster))) {
                 assert_eq!(found.0, right, "{seed}");
                 // One machine counts by the rules, which may tell more states apart.
                 assert!(found.1 == counts || triples != lts.states(), "{seed}: {:?} {counts:?}", found.1);
