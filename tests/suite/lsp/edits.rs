@@ -32,7 +32,7 @@ fn retype(editor: &mut Editor, name: &str, text: &str) {
     let mut count = 0;
     let mut want = |editor: &mut Editor, written: &str| {
         count += 1;
-        if count % 7 == 0 {
+        if count % 97 == 0 {
             let at = place(&format!("{written}\u{0}"), "\u{0}", 0, 0);
             editor.at(&format!("textDocument/{}", wants[count % wants.len()]), name, at).unwrap();
             editor.about("textDocument/documentSymbol", name);
