@@ -11,14 +11,10 @@ mod certify_live;
 mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;
-mod collective_steps;
 mod commands;
-mod crosscheck;
 mod draw;
-mod emit;
 mod engines;
 mod evidence;
-mod explore;
 mod figures;
 mod instances;
 mod interpreter;
@@ -26,7 +22,6 @@ mod json;
 mod labs;
 mod labs_large;
 mod labs_ltl;
-mod lassos;
 mod limits;
 mod list;
 mod live;
@@ -40,14 +35,11 @@ mod program;
 mod rcheck;
 mod rcheck_backends;
 mod rcheck_dialect;
-mod replay;
 #[cfg(target_os = "linux")]
 mod report;
-mod runs;
 mod serve;
 #[cfg(target_os = "linux")]
 mod signals;
-mod step;
 #[cfg(target_os = "linux")]
 mod supervisor;
 mod text;

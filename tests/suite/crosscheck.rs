@@ -4,19 +4,15 @@
 use std::fs;
 use std::path::Path;
 
-use paramcheck::replay::{ends_in, replay};
-use paramcheck::report::crosscheck::{Compared, details};
-use paramcheck::report::text::{self, Style};
-use paramcheck::report::trace::TraceDocument;
-use paramcheck::report::{build, reproducer};
+use paramcheck_interface::Settings;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Reach;
 use paramcheck_verdict::crosscheck::{Agreement, Observation, Plan, compare, sweep};
-use paramcheck_verdict::{EngineChoice, Options, Status, Verdict, decide};
+use paramcheck_verdict::{EngineChoice, Status, Tuning, Verdict, decide};
 
+use super::replay::{case_text, check, is_counterexample, model};
 use super::support::{case, errors, expected, system};
 
 /// States visited per model, in all instances together: this decides how far each is explored.
@@ -43,7 +39,7 @@ impl Checked {
         let model: System = system(&fs::read_to_string(path).unwrap());
         let errors = errors(&model);
         let sweep = sweep(&model, &errors, &PLAN, &Budget::unlimited());
-        let options = Options { engine, max_states: 10_000, ..Options::default() };
+        let options = Tuning { engine, max_states: 10_000, ..Tuning::default() };
         let verdicts: Vec<Verdict> =
             errors.iter().map(|error| decide(&model, error, &options).unwrap()).collect();
         let compare = |(position, verdict): (usize, &Verdict)| {
@@ -199,15 +195,14 @@ fn collectives() {
     examples("tests/cases/collectives");
 }
 
-/// The verdicts of both engines, and of either.
 #[cfg(feature = "mona")]
 #[test]
-fn table1_by_both_engines() {
+fn table1_by_mona() {
     use paramcheck_verdict::MonaSetup;
     use paramcheck_wsks::mona::Worker;
 
     let worker = Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() };
-    cases("table1", &EngineChoice::Both(MonaSetup { worker, memory: None }));
+    cases("table1", &EngineChoice::Mona(MonaSetup { worker, memory: None }));
 }
 
 /// Every × of the paper's Table 1, where traps and mutexes leave a candidate, is resolved: as violated, with
@@ -219,21 +214,13 @@ fn every_cross_of_table_1_is_resolved() {
         if entry["paper"] != "×" {
             continue;
         }
-        let model = case(&file);
-        let error = model.error_named(&name).unwrap();
-        let verdict = decide(&model, &error, &Options::default()).unwrap();
-        let question = build::question(&model, &verdict);
+        let (system, text) = (case(&file), case_text(&file));
+        let verdict = decide(&system, &system.error_named(&name).unwrap(), &Tuning::default()).unwrap();
         match &verdict.status {
-            Status::Violated(_) => {
-                let document = TraceDocument::of(model.name(), &question).unwrap();
-                let replayed =
-                    replay(&model, &document).unwrap_or_else(|reason| panic!("{file} {name}: {reason}"));
-                assert_eq!(ends_in(&model, &document, &replayed, &error), Ok(Some(true)), "{file} {name}");
-                assert_eq!(
-                    Some(replayed.tree.size() as u64),
-                    entry["smallest_size"].as_u64(),
-                    "{file} {name}"
-                );
+            Status::Violated(found) => {
+                let answer = check(&mut *model(&text, &Settings::default()), &name);
+                assert!(is_counterexample(&text, answer.trace().unwrap()), "{file} {name}");
+                assert_eq!(Some(found.tree.size() as u64), entry["smallest_size"].as_u64(), "{file} {name}");
                 violated += 1;
             }
             Status::Unknown(unknown) => {
@@ -246,49 +233,18 @@ fn every_cross_of_table_1_is_resolved() {
     assert_eq!(violated, 4);
 }
 
-/// A verdict that claims the opposite about a violated error.
-fn lie(model: &System, error: &NamedError) -> Verdict {
-    let safe = NamedError { name: error.name.clone(), ..model.error_named("deadlock").unwrap() };
-    let proved = decide(model, &safe, &Options::default()).unwrap();
-    assert!(matches!(proved.status, Status::Proved(_)));
-    Verdict { error: error.clone(), ..proved }
-}
-
-/// What is written down of a contradiction is enough to see it again.
 #[test]
-fn a_contradiction_is_written_down() {
-    let text =
-        fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cases/table1/token-ring-generic.rs"));
-    let source = SourceFile::new("token-ring-generic.rs", text.unwrap());
-    let model = system(&source.text);
-    let error = model.error_named("critical").unwrap();
-    let verdict = lie(&model, &error);
-    let plan = Plan { max_size: 4, ..PLAN };
-    let seen = sweep(&model, std::slice::from_ref(&error), &plan, &Budget::unlimited());
-    let outcome = compare(&model, &verdict, &seen, 0, &plan, &Budget::unlimited());
-    let compared = Compared::new(&model, &verdict, &seen, 0, &outcome);
-    assert!(!compared.agrees);
-    assert_eq!(compared.relation, "proved-but-reached");
-    assert_eq!(compared.smallest.as_ref().map(|smallest| smallest.size), Some(3));
-    let contradiction = outcome.unwrap_err();
-    let details = details(&model, &verdict, &seen, 0);
-    let call = ["crosscheck", "it's here.rs"].map(str::to_owned);
-    let text = reproducer::text(&model, &source, &error, &contradiction, &details, &call);
-    for part in [
-        "bug: engine `direct` proved that no instance reaches `critical`, but one of 3 components does",
-        "call: paramcheck crosscheck 'it'\\''s here.rs'",
-        "verdict:\n  proved    critical  for every size",
-        "exploration: every instance of up to 4 components\n  reached in Ring.1(Chain.3(",
-        &source.text,
-    ] {
-        assert!(text.contains(part), "{part}\n{text}");
-    }
-    let style = Style { name_width: 8, ..Style::default() };
-    let line = text::crosscheck::compared(&compared, "  ", &style);
-    assert!(line.starts_with("  contradicts  critical  engine `direct` proved"), "{line}");
+fn a_proof_about_another_model_is_reported_as_a_contradiction() {
+    let text = case_text("table1/token-ring-generic.rs");
+    let one_token = text.replace("(Holder(x1), Chain(y, x2))", "(Node(x1), Chain(y, x2))");
+    let proof = check(&mut *model(&one_token, &Settings::default()), "critical");
+    let faulty = model(&text, &Settings::default());
+    let found = faulty.family().unwrap().crosscheck(&[proof], 4, &Default::default(), &Budget::unlimited());
+    let comparison = &found.comparisons[0];
+    assert!(!comparison.agrees && comparison.text.contains("but one of 3 components does"), "{comparison:?}");
 }
 
-/// Who lies for MONA is found out by exploration alone, without the other engine.
+/// Exploration alone exposes a wrong proof by MONA.
 #[cfg(all(feature = "mona", unix))]
 #[test]
 fn a_lying_engine_is_found_out() {
@@ -302,7 +258,7 @@ fn a_lying_engine_is_found_out() {
     fs::write(&liar, "#!/bin/sh\nread question\necho '\"Unsatisfiable\"'\n").unwrap();
     fs::set_permissions(&liar, fs::Permissions::from_mode(0o755)).unwrap();
     let setup = MonaSetup { worker: Worker { program: liar }, memory: None };
-    let options = Options { engine: EngineChoice::Mona(setup), ..Options::default() };
+    let options = Tuning { engine: EngineChoice::Mona(setup), ..Tuning::default() };
     let model = case("table1/alt-philo-sym.rs");
     let error = model.error_named("deadlock").unwrap();
     let verdict = decide(&model, &error, &options).unwrap();

@@ -1,319 +1,231 @@
-//! Replay of trace documents: true ones replay, altered ones are caught or still true.
+//! Replay of the traces of rewriting systems: an altered trace is rejected, or is still a counterexample.
 
-use paramcheck::replay::{ReplayError, ends_in, replay};
-use paramcheck::report::build;
-use paramcheck::report::document::Document;
-use paramcheck::report::trace::{TraceDocument, read};
-use paramcheck_model::error::NamedError;
+use std::sync::Arc;
+
+use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
+use paramcheck_interface::{
+    Answer, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
+};
 use paramcheck_model::system::System;
+use paramcheck_nets::instance::marking::{Marking, evaluate};
+use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::{Options, decide};
 use serde_json::Value;
 
-use super::support::{case, expected, system};
+use super::support::{expected, system};
 
-/// A trace of the model to the error, which is violated.
-fn document(system: &System, error: &NamedError) -> TraceDocument {
-    let verdict = decide(system, error, &Options::default()).unwrap();
-    TraceDocument::of(system.name(), &build::question(system, &verdict)).expect("violated")
+/// The text of a file in `tests/cases`.
+pub(super) fn case_text(name: &str) -> String {
+    std::fs::read_to_string(format!("{}/tests/cases/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-fn traces() -> Vec<(System, NamedError, TraceDocument)> {
-    let mut all = Vec::new();
-    for (model, error) in [
-        ("table1/alt-philo-sym.rs", "deadlock"),
-        ("classic/swimming-pool.rs", "deadlock"),
-        ("classic/tree-termination-bug.rs", "early"),
-        ("collectives/coin-toss.rs", "differ"),
-    ] {
-        let system = case(model);
-        let error = system.error_named(error).unwrap();
-        let document = document(&system, &error);
-        all.push((system, error, document));
+/// The model of all sizes.
+pub(super) fn model(text: &str, settings: &Settings) -> Box<dyn Model> {
+    let language = paramcheck_driver::language_of(paramcheck_languages::ALL, "model.rs", None).unwrap();
+    let source = Arc::new(SourceFile::new("model.rs", text));
+    language.load(source, settings, &Budget::unlimited()).model.unwrap()
+}
+
+/// The model of all instances of one size, if there are any.
+pub(super) fn instances(model: &dyn Model, size: usize) -> Option<Box<dyn Model>> {
+    model.family().unwrap().select(&Selection::Sizes(size..=size), None, &Budget::unlimited()).ok()
+}
+
+/// The result for a property, given by name or by declaration.
+pub(super) fn check(model: &mut dyn Model, property: &str) -> Answer {
+    let selected = select(model, &[Request { text: property.to_owned(), kind: None }]);
+    let results =
+        check_all(model, &selected.properties, &Plan::default(), &Options::default(), &Budget::unlimited());
+    results.unwrap().remove(0).unwrap()
+}
+
+/// Whether a trace is a run of the model, and if so the truth of its property.
+pub(super) fn replayed(text: &str, trace: &Trace) -> Option<Option<Truth>> {
+    let model = prepare(model(text, &trace.settings), trace, &Budget::unlimited()).ok()?;
+    Some(replay_on(&*model, trace, &Budget::unlimited()).ok()?.truth)
+}
+
+pub(super) fn is_counterexample(text: &str, trace: &Trace) -> bool {
+    replayed(text, trace) == Some(Some(Truth::Violated))
+}
+
+/// Whether a trace reaches its error, according to a replay that lists all steps and shares no code with ours.
+fn reaches_error(system: &System, trace: &Trace) -> bool {
+    let net = unfold(system, &parse_term(system, trace.instance.as_deref().unwrap()).unwrap());
+    let names = |marking: &Marking| -> Vec<String> {
+        let states = net.components().iter().zip(marking);
+        states
+            .map(|(component, &state)| system.types[component.component_type].states[state].name.clone())
+            .collect()
+    };
+    let claimed = |steps| trace.values_after(steps).iter().map(ToString::to_string).collect::<Vec<_>>();
+    let mut markings = vec![net.initial()];
+    for (position, step) in trace.steps.iter().enumerate() {
+        let before = &markings[position];
+        let participants = || step.event.participants.iter().map(|participant| &participant.agent);
+        let taken = net.steps(before).find(|known| {
+            known.moves.iter().map(|taken| &net.components()[taken.component].name).eq(participants())
+                && names(&known.after(before)) == claimed(position + 1)
+        });
+        let Some(after) = taken.map(|taken| taken.after(before)) else { return false };
+        markings.push(after);
     }
-    let internal = system(
-        "component A { states a, b, c; init a, c; a -go-> b; b -> c; c -stay-> c; c -go-> a; }
-         S() <- new x, y . <go(x) go(y) + stay(x)> (A(x), B(y)); B(x) <- <stay(x)> (A(x));
-         error late = #b == 1 & #c == 1;",
-    );
-    let error = internal.error_named("late").unwrap();
-    let document = document(&internal, &error);
-    all.push((internal, error, document));
+    let error = system.error_named(&trace.property.as_ref().unwrap().name).unwrap();
+    names(&markings[0]) == claimed(0)
+        && markings.iter().any(|marking| evaluate(system, &net, &error.formula, marking) == Some(true))
+}
+
+/// The JSON pointers to all values in `value`.
+fn pointers(value: &Value, here: &str) -> Vec<String> {
+    let below: Vec<_> = match value {
+        Value::Array(items) => {
+            items.iter().enumerate().map(|(index, item)| (index.to_string(), item)).collect()
+        }
+        Value::Object(items) => items.iter().map(|(key, item)| (key.clone(), item)).collect(),
+        _ => Vec::new(),
+    };
+    let below = below.into_iter().flat_map(|(key, item)| pointers(item, &format!("{here}/{key}")));
+    std::iter::once(here.to_owned()).chain(below).collect()
+}
+
+/// Values that could replace `value`.
+fn replacements(value: &Value, strings: &[&str]) -> Vec<Value> {
+    let mut all = vec![Value::Null];
+    match value {
+        Value::String(text) => {
+            all.extend(
+                strings.iter().map(|&other| Value::from(other)).chain([format!("{text}x").into(), 1.into()]),
+            );
+        }
+        Value::Number(_) => all.extend((0..8).chain([u64::MAX]).map(Value::from)),
+        Value::Array(items) => {
+            for index in 0..items.len() {
+                let [mut without, mut twice, mut swapped] = [(); 3].map(|()| items.clone());
+                without.remove(index);
+                twice.insert(index, items[index].clone());
+                swapped.swap(index, 0);
+                all.extend([without, twice, swapped].map(Value::Array));
+            }
+        }
+        Value::Null | Value::Object(_) | Value::Bool(_) => {}
+    }
+    all.retain(|other| other != value);
     all
 }
 
 #[test]
-fn traces_of_the_corpus_replay() {
-    for folder in ["table1", "more", "classic", "collectives"] {
-        for (model, error, entry) in expected(folder) {
-            if entry["smallest_size"].is_null() {
-                continue;
-            }
-            let system = case(&model);
-            let error = system.error_named(&error).unwrap();
-            let verdict = decide(&system, &error, &Options::default()).unwrap();
-            // What is not found at once is another test's matter.
-            let Some(document) = TraceDocument::of(system.name(), &build::question(&system, &verdict)) else {
-                continue;
-            };
-            let text = SourceFile::new("t", document.to_text().unwrap());
-            assert_eq!(read(&text, "", None).unwrap(), document, "{model}");
-            let replayed = replay(&system, &document).unwrap_or_else(|reason| panic!("{model}: {reason}"));
-            assert_eq!(replayed.steps.len(), document.trace.len());
-            assert_eq!(ends_in(&system, &document, &replayed, &error), Ok(Some(true)), "{model}");
-        }
-    }
-}
-
-/// The places of all values below `value`.
-fn places(value: &Value, here: &str, found: &mut Vec<String>) {
-    found.push(here.to_owned());
-    match value {
-        Value::Array(items) => {
-            items
-                .iter()
-                .enumerate()
-                .for_each(|(index, item)| places(item, &format!("{here}/{index}"), found));
-        }
-        Value::Object(items) => {
-            items.iter().for_each(|(key, item)| places(item, &format!("{here}/{key}"), found));
-        }
-        _ => {}
-    }
-}
-
-/// Other values that could stand in the place of `value`.
-fn others(value: &Value, strings: &[String]) -> Vec<Value> {
-    match value {
-        Value::String(text) => strings
-            .iter()
-            .filter(|other| *other != text)
-            .map(|other| Value::from(other.as_str()))
-            .chain([Value::from(format!("{text}x")), Value::Null, Value::from(1)])
-            .collect(),
-        Value::Number(number) => {
-            let number = number.as_u64().unwrap();
-            let mut all: Vec<Value> =
-                (0..8).chain([u64::MAX]).filter(|&n| n != number).map(Value::from).collect();
-            all.extend([Value::Null, Value::from(-1), Value::from(0.5)]);
-            all
-        }
-        Value::Null => vec![Value::from(0), Value::from(1), Value::from("out")],
-        Value::Array(items) => {
-            let mut all = vec![Value::Null, Value::Array(vec![])];
-            for index in 0..items.len() {
-                let mut without = items.clone();
-                without.remove(index);
-                let mut twice = items.clone();
-                twice.insert(index, items[index].clone());
-                let mut swapped = items.clone();
-                swapped.swap(index, 0);
-                all.extend([without, twice, swapped].map(Value::Array));
-            }
-            all.retain(|other| other != value);
-            all
-        }
-        Value::Object(_) => vec![Value::Null],
-        Value::Bool(_) => vec![],
-    }
-}
-
-fn strings(value: &Value, found: &mut Vec<String>) {
-    match value {
-        Value::String(text) => found.push(text.clone()),
-        Value::Array(items) => items.iter().for_each(|item| strings(item, found)),
-        Value::Object(items) => items.values().for_each(|item| strings(item, found)),
-        _ => {}
-    }
-}
-
-/// Whether what `document` states about steps and markings is true of the components that it names: written
-/// from `docs/json.md` alone.
-fn is_true(document: &Value) -> bool {
-    let mut states: std::collections::BTreeMap<&str, &str> = document["instance"]["components"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|component| (component["name"].as_str().unwrap(), component["initial"].as_str().unwrap()))
-        .collect();
-    for step in document["trace"].as_array().unwrap() {
-        let all = step["all"].as_array().into_iter().flatten();
-        let others = all.flat_map(|all| all["changed"].as_array().unwrap());
-        for participant in step["participants"].as_array().unwrap().iter().chain(others) {
-            let state = states.get_mut(participant["component"].as_str().unwrap()).unwrap();
-            if *state != participant["from"] {
-                return false;
-            }
-            *state = participant["to"].as_str().unwrap();
-        }
-    }
-    let marking = document["marking"].as_array().unwrap();
-    marking.len() == states.len()
-        && marking.iter().all(|place| states[place["component"].as_str().unwrap()] == place["state"])
-}
-
-/// Whether a document, as text, is accepted as a trace to the error.
-fn is_accepted(system: &System, error: &NamedError, document: &Value) -> bool {
-    let text = SourceFile::new("t", document.to_string());
-    let Ok(document) = read(&text, "", None) else { return false };
-    if document.error.as_ref() != Some(&error.name) {
-        return false;
-    }
-    let Ok(replayed) = replay(system, &document) else { return false };
-    ends_in(system, &document, &replayed, error) == Ok(Some(true))
-}
-
-#[test]
-fn every_alteration_is_caught_or_leaves_a_true_trace() {
-    let (mut caught, mut harmless) = (0, Vec::new());
-    for (system, error, document) in traces() {
-        let document = serde_json::to_value(document).unwrap();
-        assert!(is_true(&document) && is_accepted(&system, &error, &document));
-        let (mut all_places, mut all_strings) = (Vec::new(), Vec::new());
-        places(&document, "", &mut all_places);
-        strings(&document, &mut all_strings);
-        all_strings.sort();
-        all_strings.dedup();
-        for place in &all_places[1..] {
-            let old = document.pointer(place).unwrap();
-            for other in others(old, &all_strings) {
+fn every_alteration_is_rejected_or_leaves_a_counterexample() {
+    let internal = "component A { states a, b, c; init a, c; a -go-> b; b -> c; c -stay-> c; c -go-> a; }
+         S() <- new x, y . <go(x) go(y) + stay(x)> (A(x), B(y)); B(x) <- <stay(x)> (A(x));
+         error late = #b == 1 & #c == 1;";
+    let mut rejected = 0;
+    for (text, error) in [
+        (case_text("table1/alt-philo-sym.rs"), "deadlock"),
+        (case_text("classic/swimming-pool.rs"), "deadlock"),
+        (case_text("classic/tree-termination-bug.rs"), "early"),
+        (case_text("collectives/coin-toss.rs"), "differ"),
+        (internal.to_owned(), "late"),
+    ] {
+        let (system, answer) = (system(&text), check(&mut *model(&text, &Settings::default()), error));
+        let trace = answer.trace().unwrap();
+        assert!(reaches_error(&system, trace) && is_counterexample(&text, trace), "{text}");
+        let document = serde_json::to_value(trace).unwrap();
+        let pointers = pointers(&document, "");
+        let mut strings: Vec<_> = pointers.iter().filter_map(|at| document.pointer(at)?.as_str()).collect();
+        strings.sort_unstable();
+        strings.dedup();
+        // The rest of a trace describes the run, but is not part of it.
+        let of_run = ["/instance", "/variables", "/initial", "/steps", "/end"];
+        for at in pointers.iter().filter(|at| of_run.iter().any(|part| at.starts_with(part))) {
+            for other in replacements(document.pointer(at).unwrap(), &strings) {
                 let mut altered = document.clone();
-                *altered.pointer_mut(place).unwrap() = other.clone();
-                if !is_accepted(&system, &error, &altered) {
-                    caught += 1;
-                    continue;
+                *altered.pointer_mut(at).unwrap() = other.clone();
+                match serde_json::from_value::<Trace>(altered) {
+                    Ok(altered) if is_counterexample(&text, &altered) => {
+                        // Without an instance, a trace is replayed on the typical one.
+                        let altered =
+                            Trace { instance: altered.instance.or(trace.instance.clone()), ..altered };
+                        assert!(reaches_error(&system, &altered), "{at} became {other}");
+                        assert!(["/steps", "/instance"].contains(&at.as_str()), "{at} became {other}");
+                    }
+                    _ => rejected += 1,
                 }
-                assert!(is_true(&altered), "{place}: {old} became {other}");
-                harmless.push((place.clone(), old.clone(), other));
             }
         }
     }
-    assert!(caught > 5_000, "{caught}");
-    // Only the order of independent steps may change, and a name that was not known may become unknown.
-    for (place, old, other) in &harmless {
-        let sorted = |value: &Value| {
-            let mut items: Vec<String> = value.as_array().unwrap().iter().map(Value::to_string).collect();
-            items.sort();
-            items
-        };
-        assert!(place == "/trace" && sorted(old) == sorted(other), "{place}: {old} became {other}");
+    assert!(rejected > 5_000, "{rejected}");
+}
+
+/// A lasso is a counterexample under its own fairness, and under none that makes the property true.
+#[test]
+fn lassos_are_judged_under_the_fairness_of_the_trace() {
+    let mut unfair = 0;
+    for (file, property, _) in expected("liveness") {
+        let text = case_text(&file);
+        for size in 2..=4 {
+            let answers = Fairness::ALL.map(|fairness| {
+                let settings = Settings { fairness: Some(fairness), ..Settings::default() };
+                let mut selected = instances(&*model(&text, &settings), size)?;
+                Some((settings, check(&mut *selected, &property)))
+            });
+            for trace in answers.iter().flatten().filter_map(|(_, answer)| answer.trace()) {
+                assert!(is_counterexample(&text, trace), "{file}: {property}, size {size}");
+                for (settings, _) in
+                    answers.iter().flatten().filter(|(_, answer)| answer.verdict() == Verdict::Proved)
+                {
+                    let truth = replayed(&text, &Trace { settings: settings.clone(), ..trace.clone() });
+                    assert!(
+                        matches!(truth, Some(Some(Truth::NotViolated(_)))),
+                        "{file}: {property}, size {size}"
+                    );
+                    unfair += 1;
+                }
+            }
+        }
     }
-    assert!(!harmless.is_empty());
+    assert!(unfair > 10, "{unfair}");
 }
 
 #[test]
-fn keys_that_are_missing_are_missed() {
-    let (system, error, document) = traces().remove(0);
-    let document = serde_json::to_value(document).unwrap();
-    let mut all = Vec::new();
-    places(&document, "", &mut all);
-    for place in &all {
-        let keys: Vec<String> = match document.pointer(place) {
-            Some(Value::Object(items)) => items.keys().cloned().collect(),
-            _ => continue,
-        };
-        for key in keys {
-            let mut altered = document.clone();
-            altered.pointer_mut(place).unwrap().as_object_mut().unwrap().remove(&key);
-            // The root has no parent, and a trace may be to no error.
-            let is_optional = altered.pointer(&format!("{place}/{key}")).is_none()
-                && document.pointer(&format!("{place}/{key}")) == Some(&Value::Null);
-            assert!(is_optional || !is_accepted(&system, &error, &altered), "{place}/{key}");
-            // A later version may say more.
-            let mut more = document.clone();
-            more.pointer_mut(place).unwrap()["colour"] = Value::from("red");
-            assert!(is_accepted(&system, &error, &more), "{place}");
+fn lassos_of_every_form_replay_and_need_their_cycle() {
+    for (file, property) in [
+        ("liveness/ends-in-waiting.rs", "works"),
+        ("liveness/ends-in-waiting.rs", "it = possible Worker.works"),
+        ("liveness/ends-in-waiting.rs", "it = possible some waits"),
+        ("liveness/ends-in-waiting.rs", "it = true ~> some waits"),
+        ("liveness/root-lock.rs", "it = terminates"),
+        ("liveness/root-lock.rs", "it = F G Worker#1.waits"),
+    ] {
+        let text = case_text(file);
+        let answer = check(&mut *instances(&*model(&text, &Settings::default()), 4).unwrap(), property);
+        let trace = answer.trace().unwrap();
+        assert!(is_counterexample(&text, trace), "{property}");
+        if let End::Loop { from } = trace.end {
+            for end in
+                [End::Open, End::Deadlock, End::Loop { from: from + 1 }, End::Loop { from: usize::MAX }]
+            {
+                assert!(!is_counterexample(&text, &Trace { end, ..trace.clone() }), "{property}");
+            }
         }
     }
 }
 
 #[test]
-fn what_fails_is_said() {
-    let (system, _, document) = traces().remove(0);
-    let reason = |change: &dyn Fn(&mut TraceDocument)| {
-        let mut altered = document.clone();
-        change(&mut altered);
-        replay(&system, &altered).unwrap_err().to_string()
-    };
-    let lines = [
-        reason(&|one| one.system = "Ring".into()),
-        reason(&|one| one.instance.tree[1].rule = "Chain.9".into()),
-        reason(&|one| one.instance.tree[1].children = vec![1]),
-        reason(&|one| one.instance.term = "Table.1(Chain.2(Chain.1))".into()),
-        reason(&|one| one.instance.components[2].initial = "eat".into()),
-        reason(&|one| one.instance.components[2].variable = "z".into()),
-        reason(&|one| one.trace[1].node = 7),
-        reason(&|one| one.trace[1].rule = "Chain.2".into()),
-        reason(&|one| one.trace[1].interaction = Some(99)),
-        reason(&|one| one.trace[1].text.push('!')),
-        reason(&|one| one.trace[1].participants[0].component = "Phil#9".into()),
-        reason(&|one| one.trace[1].participants.swap(0, 1)),
-        reason(&|one| one.trace[1].participants.clear()),
-        reason(&|one| one.trace[2] = one.trace[1].clone()),
-        reason(&|one| drop(one.trace.pop())),
-        reason(&|one| drop(one.marking.pop())),
-    ];
-    insta::assert_snapshot!("what-fails", lines.join("\n"));
-    assert!(matches!(replay(&system, &document), Ok(replayed) if replayed.markings.len() == 4));
-}
-
-#[test]
-fn another_definition_of_the_error_is_no_proof_of_this_one() {
-    let (system, error, mut document) = traces().remove(0);
-    document.formula = Some("#Phil.eat >= 2".into());
-    let replayed = replay(&system, &document).unwrap();
-    let refused = ends_in(&system, &document, &replayed, &error);
-    assert!(matches!(refused, Err(ReplayError::Formula { .. })), "{refused:?}");
-}
-
-#[test]
-fn documents_of_runs_are_read_too() {
-    let (system, error, document) = traces().remove(0);
-    let verdict = decide(&system, &error, &Options::default()).unwrap();
-    let result = serde_json::to_value(build::question(&system, &verdict)).unwrap();
-    let run = |files: &[(&str, &[&Value])]| {
-        let mut run = Document::<(), Value>::new("check");
-        for (file, results) in files {
-            run.begin(*file);
-            run.file().unwrap().system = Some(system.name().to_owned());
-            results.iter().for_each(|&result| run.add(result.clone()));
-        }
-        SourceFile::new("run.json", run.to_text().unwrap())
-    };
-    // `explore` and `verify` have whole trace documents.
-    let mut explored = Document::<(), Value>::new("explore");
-    for (file, trace) in [("a", Value::Null), ("b", serde_json::to_value(&document).unwrap())] {
-        explored.begin(file);
-        explored.add(serde_json::json!({ "trace": trace }));
-    }
-    let explored = SourceFile::new("run.json", explored.to_text().unwrap());
-    assert_eq!(read(&explored, "b", None).unwrap(), document);
-    let mut proved = result.clone();
-    proved["verdict"] = "proved".into();
-    let mut other = result.clone();
-    other["error"] = "other".into();
-    assert_eq!(read(&run(&[("a", &[&proved, &result])]), "b", None).unwrap(), document);
-    assert_eq!(read(&run(&[("a", &[&other, &result])]), "b", Some("deadlock")).unwrap(), document);
-    assert_eq!(read(&run(&[("a", &[&other]), ("b", &[&result])]), "b", None).unwrap(), document);
-    let mut old = run(&[("a", &[&result])]);
-    old.text = old.text.replace("\"schema_version\": 2", "\"schema_version\": 1");
-    let refused = [
-        read(&run(&[("a", &[&proved])]), "a", None),
-        read(&run(&[("a", &[&other, &result])]), "a", None),
-        read(&run(&[("a", &[&other, &result])]), "a", Some("forbidden")),
-        read(&run(&[("a", &[&result, &result])]), "a", None),
-        read(&run(&[("a", &[&result, &other, &result])]), "a", Some("deadlock")),
-        read(&run(&[("a", &[&other]), ("b", &[&result])]), "c", None),
-        read(&old, "a", None),
-        read(&explored, "a", None),
-        read(&explored, "c", None),
-        read(&SourceFile::new("deep", "[".repeat(1_000_000)), "a", None),
-        read(&SourceFile::new("deep", format!("{{\"x\":{}", "{\"x\":".repeat(1_000_000))), "a", None),
-        read(&SourceFile::new("null", "null"), "a", None),
-    ];
-    let messages = refused.map(|refused| {
-        let diagnostic = refused.unwrap_err();
-        format!("{} ({})", diagnostic.message, diagnostic.help.unwrap())
-    });
-    insta::assert_snapshot!("unread", messages.join("\n"));
+fn a_trace_from_an_unreachable_state_is_no_counterexample() {
+    let (text, budget) = (case_text("../../examples/ring.rs"), Budget::unlimited());
+    let ring = model(&text, &Settings::default());
+    let select =
+        |marking| ring.family().unwrap().select(&Selection::Sizes(3..=3), Some(marking), &budget).unwrap();
+    let mut marked = select("Node#1=busy, Node#2=busy");
+    assert_eq!(check(&mut *marked, "marking").verdict(), Verdict::Proved);
+    let exclusion = marked.properties().iter().find(|property| property.name == "exclusion");
+    let saved =
+        paramcheck_driver::with_simulator(&*marked, &budget, |simulator| simulator.save(exclusion, &budget));
+    let trace = saved.unwrap().unwrap();
+    assert_eq!(replayed(&text, &trace), None);
+    assert!(matches!(replay_on(&*marked, &trace, &budget).unwrap().truth, Some(Truth::NotViolated(_))));
+    let reached = check(&mut *select("Node#1=idle, Node#2=busy, Node#3=idle"), "marking");
+    assert!(is_counterexample(&text, reached.trace().unwrap()));
 }

@@ -75,8 +75,11 @@ impl Selected {
     pub(super) fn new(system: &System, which: &Selection, budget: &Budget) -> Result<Selected, Failure> {
         let tree = match which {
             Selection::Sizes(sizes) => {
-                largest_size(system, sizes, budget)?;
-                return Ok(Selected::Sizes(sizes.clone()));
+                // If a limit is reached, the search reports it for each property.
+                return match largest_size(system, sizes, budget) {
+                    Ok(_) | Err(Failure::Stopped(_)) => Ok(Selected::Sizes(sizes.clone())),
+                    Err(failure) => Err(failure),
+                };
             }
             Selection::Typical => balanced(system, typical_size(system, budget)?, budget)?,
             Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,

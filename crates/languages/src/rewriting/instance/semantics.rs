@@ -220,18 +220,8 @@ impl Semantics for Reference<'_> {
             colors: colors[component.component_type.index()].clone(),
             ..Variable::default()
         });
-        Trace {
-            language: INFO.name.to_owned(),
-            settings: settings.clone(),
-            instance: Some(print_term(system, tree)),
-            max_steps: None,
-            property: None,
-            variables: variables.collect(),
-            initial: Vec::new(),
-            steps: Vec::new(),
-            end: End::Open,
-            witnesses: Vec::new(),
-        }
+        let instance = Some(print_term(system, tree));
+        Trace { instance, ..Trace::new(INFO.name, settings.clone(), variables.collect()) }
     }
 
     fn values(&self, state: &Marking) -> Vec<Value> {
