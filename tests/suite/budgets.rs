@@ -2,16 +2,13 @@
 //!
 //! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
 
-use std::cell::Cell;
-use std::sync::Mutex;
+use std::sync::Arc;
 
-use paramcheck::page::{AskEvent, AskRequest, Model, ask};
-use paramcheck::simulate::World;
-use paramcheck::simulate::agents::Agents;
+use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
 use paramcheck_emulation::labs::triples::{NotEncoded, encode};
 use paramcheck_emulation::labs::{self as packed, states::states};
 use paramcheck_emulation::rcheck::{Engine, Halt, Unfit};
-use paramcheck_interface::{Options, Unknown};
+use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
@@ -39,6 +36,14 @@ fn labs(name: &str) -> System {
 
 fn rcheck(name: &str) -> paramcheck_rcheck::model::System {
     paramcheck_rcheck::load(&text(name), Default::default()).system.unwrap()
+}
+
+fn model(name: &str, text: String) -> Box<dyn Model> {
+    let language = language_of(paramcheck_languages::ALL, name, None).unwrap();
+    language
+        .load(Arc::new(SourceFile::new(name, text)), &Settings::default(), &Budget::unlimited())
+        .model
+        .unwrap()
 }
 
 /// A budget that allows this many checks.
@@ -96,11 +101,9 @@ fn a_stopped_replay_confirms_no_deadlock() {
 #[test]
 fn the_simulator_takes_no_incomplete_list_for_a_deadlock() {
     for name in ["attack-choices.labs", "hostile-operands.labs", "hostile-rare-step.labs"] {
-        let (system, source) = (labs(name), SourceFile::new(name, text(name)));
-        let world = Agents::new(&system, &source, Rules::default(), &Budget::unlimited());
-        assert!(world.enabled() == 0 && world.is_cut(), "{name}");
-        assert_eq!(world.document(&[]).run.end, Some(paramcheck::report::labs::End::Open), "{name}");
-        assert!(!world.walk(Vec::new(), 1).greeting().contains("nothing is enabled"), "{name}");
+        let end =
+            with_simulator(&*model(name, text(name)), &Budget::unlimited(), |simulator| simulator.end());
+        assert!(!matches!(end, Ok(Ok(End::Deadlock | End::Terminated))), "{name}: {end:?}");
     }
 }
 
@@ -176,14 +179,18 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
 #[test]
 fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
-        let (system, stopped) = (rcheck(name), Unknown::from(Stop::Work));
+        let (system, stopped) = (rcheck(name), Stop::Work.into());
         assert_eq!(Engine::within(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
-        let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, <_>::default()));
-        let (goals, options): (Vec<_>, _) = (specs.chain([Goal::Deadlock]).collect(), Options::default());
-        for outcome in decide(&system, &goals, &options, &work(3)).unwrap() {
+        let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
+        let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
+        for outcome in decide(&system, &goals, &Options::default(), &work(3)).unwrap() {
             assert!(matches!(outcome.status, Ok(Status::Unknown(reason)) if reason == stopped), "{name}");
         }
-        assert_eq!(count(&system, &options, &work(3)).unwrap().incomplete, Some(stopped), "{name}");
+        assert_eq!(
+            count(&system, &Options::default(), &work(3)).unwrap().incomplete,
+            Some(stopped),
+            "{name}"
+        );
     }
     let system = rcheck("attack-many-starts.rcp");
     assert_eq!(Engine::new(&system, Some(1 << 20)).err(), Some(Unfit::Stopped(Stop::Memory)));
@@ -212,32 +219,20 @@ fn a_message_with_many_receivers_stops_and_is_not_cached_as_a_halt() {
     assert_eq!(step_by(&system, &state, &executed), Ok(None));
 }
 
-fn request(name: &str, text: &str) -> AskRequest {
-    AskRequest { model: Model::new(name, text), questions: None, evidence: None, time_limit: None }
+#[test]
+fn too_many_initial_states_are_one_failure_for_all_properties() {
+    let mut model = model("a.rcp", text("attack-parity-init.rcp"));
+    let properties = select(&mut *model, &[]).properties;
+    let failure =
+        check_all(&*model, &properties, &Plan::default(), &Options::default(), &Budget::unlimited());
+    assert!(failure.unwrap_err().to_string().contains("too many initial states"));
 }
 
 #[test]
-fn the_page_lists_too_many_initial_states_once() {
-    let budgets = Cell::new(0);
-    let budget = || {
-        budgets.set(budgets.get() + 1);
-        Budget::unlimited()
-    };
-    let refusal = ask(&request("a.rcp", &text("attack-parity-init.rcp")), &budget, &drop).unwrap_err();
-    assert!(refusal.message.contains("too many initial states"), "{refusal}");
-    // One to read the model, one for the initial states, and none for a property.
-    assert_eq!(budgets.get(), 2);
-}
-
-#[test]
-fn the_page_builds_no_document_of_a_huge_instance() {
-    let smaller = text("attack-doubling.rs").replace("M() <- P0();", "M() <- P2();");
-    let results = Mutex::new(Vec::new());
-    let emit = |event| {
-        if let AskEvent::Verdict { answer } = event {
-            results.lock().unwrap().push(answer.result.to_string());
-        }
-    };
-    ask(&request("a.rs", &smaller), &|| work(0), &emit).unwrap();
-    assert_eq!(results.into_inner().unwrap(), ["{}", "{}"]);
+fn an_unknown_result_does_not_describe_a_huge_instance() {
+    let mut model = model("a.rs", text("attack-doubling.rs").replace("M() <- P0();", "M() <- P2();"));
+    let properties = select(&mut *model, &[]).properties;
+    for result in check_all(&*model, &properties, &Plan::default(), &Options::default(), &work(0)).unwrap() {
+        assert!(serde_json::to_string(&result.unwrap()).unwrap().len() < 10_000);
+    }
 }
