@@ -14,6 +14,7 @@ mod suite {
     mod choices;
     mod cli;
     mod components;
+    mod conformance;
     mod crosscheck;
     mod emulation;
     #[cfg(feature = "mona")]

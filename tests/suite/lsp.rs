@@ -1,6 +1,6 @@
 //! The language server, tested by a client that speaks its protocol with the built program over pipes.
 
-mod client;
+pub(super) mod client;
 mod edits;
 mod features;
 mod hostile;

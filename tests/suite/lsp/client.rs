@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 const PATIENCE: Duration = Duration::from_secs(300);
 
 /// An editor and its server.
-pub(super) struct Editor {
+pub(crate) struct Editor {
     child: Child,
     input: Option<ChildStdin>,
     messages: Receiver<Value>,
@@ -22,18 +23,31 @@ pub(super) struct Editor {
     /// The last diagnostics of each document, with the version that they are about.
     published: BTreeMap<String, (Value, Vec<Value>)>,
     /// How often the server wanted lenses to be read again.
-    pub(super) refreshes: usize,
+    pub(crate) refreshes: usize,
 }
 
 /// The address of a document.
-pub(super) fn uri(name: &str) -> String {
+pub(crate) fn uri(name: &str) -> String {
     format!("file:///models/{name}")
+}
+
+fn usual_capabilities() -> Value {
+    json!({ "workspace": { "codeLens": { "refreshSupport": true } } })
 }
 
 impl Editor {
     /// Starts the server without saying anything.
-    pub(super) fn silent(arguments: &[&str]) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
+    pub(crate) fn silent(arguments: &[&str]) -> Self {
+        Editor::spawn(Path::new(env!("CARGO_BIN_EXE_paramcheck")), arguments)
+    }
+
+    /// Starts and initializes the server of another program, without a tight time limit.
+    pub(crate) fn of_program(program: &Path) -> Self {
+        Editor::spawn(program, &["--time-limit", "3600"]).initialized(&usual_capabilities())
+    }
+
+    fn spawn(program: &Path, arguments: &[&str]) -> Self {
+        let mut child = Command::new(program)
             .arg("lsp")
             .args(arguments)
             .stdin(Stdio::piped())
@@ -55,13 +69,17 @@ impl Editor {
     }
 
     /// Starts the server as an editor does that has nothing special.
-    pub(super) fn start(arguments: &[&str]) -> Self {
-        Editor::with(arguments, &json!({ "workspace": { "codeLens": { "refreshSupport": true } } }))
+    pub(crate) fn start(arguments: &[&str]) -> Self {
+        Editor::with(arguments, &usual_capabilities())
     }
 
     /// Starts the server as an editor with these capabilities does.
-    pub(super) fn with(arguments: &[&str], capabilities: &Value) -> Self {
-        let mut editor = Editor::silent(arguments);
+    pub(crate) fn with(arguments: &[&str], capabilities: &Value) -> Self {
+        Editor::silent(arguments).initialized(capabilities)
+    }
+
+    fn initialized(self, capabilities: &Value) -> Self {
+        let mut editor = self;
         let parameters = json!({ "processId": null, "rootUri": null, "capabilities": capabilities });
         editor.request("initialize", parameters).unwrap();
         editor.notify("initialized", json!({}));
@@ -69,24 +87,24 @@ impl Editor {
     }
 
     /// Sends bytes.
-    pub(super) fn raw(&mut self, bytes: &[u8]) {
+    pub(crate) fn raw(&mut self, bytes: &[u8]) {
         let input = self.input.as_mut().unwrap();
         // A server that has ended reads no more.
         let _ = input.write_all(bytes).and_then(|()| input.flush());
     }
 
-    pub(super) fn send(&mut self, message: &Value) {
+    pub(crate) fn send(&mut self, message: &Value) {
         let text = message.to_string();
         self.raw(format!("Content-Length: {}\r\n\r\n{text}", text.len()).as_bytes());
     }
 
-    pub(super) fn notify(&mut self, method: &str, params: Value) {
+    pub(crate) fn notify(&mut self, method: &str, params: Value) {
         self.send(&json!({ "jsonrpc": "2.0", "method": method, "params": params }));
     }
 
     /// The answer to a request, or its error.
     #[track_caller]
-    pub(super) fn request(&mut self, method: &str, params: Value) -> Result<Value, Value> {
+    pub(crate) fn request(&mut self, method: &str, params: Value) -> Result<Value, Value> {
         self.requests += 1;
         let id = json!(self.requests);
         self.send(&json!({ "jsonrpc": "2.0", "id": id, "method": method, "params": params }));
@@ -103,7 +121,7 @@ impl Editor {
 
     /// The next message, which has been noted.
     #[track_caller]
-    pub(super) fn next(&mut self) -> Value {
+    pub(crate) fn next(&mut self) -> Value {
         let message = self.messages.recv_timeout(PATIENCE).expect("the server says nothing");
         match message["method"].as_str() {
             Some("textDocument/publishDiagnostics") => {
@@ -123,13 +141,13 @@ impl Editor {
 
     /// Opens a document; its diagnostics.
     #[track_caller]
-    pub(super) fn open(&mut self, name: &str, text: &str) -> Vec<Value> {
+    pub(crate) fn open(&mut self, name: &str, text: &str) -> Vec<Value> {
         self.open_as(name, "", text)
     }
 
     /// Opens a document as one in a language; its diagnostics.
     #[track_caller]
-    pub(super) fn open_as(&mut self, name: &str, language: &str, text: &str) -> Vec<Value> {
+    pub(crate) fn open_as(&mut self, name: &str, language: &str, text: &str) -> Vec<Value> {
         let document = json!({ "uri": uri(name), "languageId": language, "version": 1, "text": text });
         self.versions.insert(name.to_owned(), 1);
         self.notify("textDocument/didOpen", json!({ "textDocument": document }));
@@ -137,7 +155,7 @@ impl Editor {
     }
 
     /// Changes a document, without waiting for anything.
-    pub(super) fn change(&mut self, name: &str, changes: Value) {
+    pub(crate) fn change(&mut self, name: &str, changes: Value) {
         let version = self.versions.get_mut(name).unwrap();
         *version += 1;
         let document = json!({ "uri": uri(name), "version": *version });
@@ -146,7 +164,7 @@ impl Editor {
 
     /// The diagnostics of the last version of a document.
     #[track_caller]
-    pub(super) fn diagnostics(&mut self, name: &str) -> Vec<Value> {
+    pub(crate) fn diagnostics(&mut self, name: &str) -> Vec<Value> {
         let version = json!(self.versions[name]);
         let uri = uri(name);
         loop {
@@ -159,14 +177,14 @@ impl Editor {
         }
     }
 
-    pub(super) fn close(&mut self, name: &str) {
+    pub(crate) fn close(&mut self, name: &str) {
         self.notify("textDocument/didClose", json!({ "textDocument": { "uri": uri(name) } }));
         self.published.remove(&uri(name));
     }
 
     /// The answer to a request about a place in a document.
     #[track_caller]
-    pub(super) fn at(&mut self, method: &str, name: &str, place: (usize, usize)) -> Result<Value, Value> {
+    pub(crate) fn at(&mut self, method: &str, name: &str, place: (usize, usize)) -> Result<Value, Value> {
         let position = json!({ "line": place.0, "character": place.1 });
         let mut params = json!({ "textDocument": { "uri": uri(name) }, "position": position });
         if method == "textDocument/references" {
@@ -177,14 +195,14 @@ impl Editor {
 
     /// The answer to a request about a document.
     #[track_caller]
-    pub(super) fn about(&mut self, method: &str, name: &str) -> Value {
+    pub(crate) fn about(&mut self, method: &str, name: &str) -> Value {
         let options = json!({ "tabSize": 4, "insertSpaces": true });
         self.request(method, json!({ "textDocument": { "uri": uri(name) }, "options": options })).unwrap()
     }
 
     /// The lenses of a document, once nothing is open any more.
     #[track_caller]
-    pub(super) fn lenses(&mut self, name: &str) -> Vec<Value> {
+    pub(crate) fn lenses(&mut self, name: &str) -> Vec<Value> {
         loop {
             let before = self.refreshes;
             let lenses = self.about("textDocument/codeLens", name).as_array().unwrap().clone();
@@ -200,25 +218,25 @@ impl Editor {
 
     /// Ends the server as it should be ended.
     #[track_caller]
-    pub(super) fn end(mut self) {
+    pub(crate) fn end(mut self) {
         assert_eq!(self.request("shutdown", Value::Null), Ok(Value::Null));
         self.notify("exit", Value::Null);
         assert_eq!(self.code(), Some(0));
     }
 
     /// The exit code, once the server has ended.
-    pub(super) fn code(&mut self) -> Option<i32> {
+    pub(crate) fn code(&mut self) -> Option<i32> {
         self.child.wait().unwrap().code()
     }
 
     /// The process id of the server.
     #[cfg(target_os = "linux")]
-    pub(super) fn id(&self) -> u32 {
+    pub(crate) fn id(&self) -> u32 {
         self.child.id()
     }
 
     /// Closes the server's input.
-    pub(super) fn hang_up(&mut self) {
+    pub(crate) fn hang_up(&mut self) {
         self.input = None;
     }
 }
@@ -253,7 +271,7 @@ fn read(output: &mut impl BufRead) -> Option<Value> {
 /// Line and UTF-16 column of the `nth` place (from 0) where `needle` stands in `text`, `inside` bytes
 /// further.
 #[track_caller]
-pub(super) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usize, usize) {
+pub(crate) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usize, usize) {
     let offset = text.match_indices(needle).nth(nth).expect("it is there").0 + inside;
     let before = &text[..offset];
     let line = before.matches('\n').count();
@@ -262,7 +280,7 @@ pub(super) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usi
 }
 
 /// The text with the edits of an answer.
-pub(super) fn edited(text: &str, edits: &[Value]) -> String {
+pub(crate) fn edited(text: &str, edits: &[Value]) -> String {
     let offset = |at: &Value| {
         let (line, column) =
             (at["line"].as_u64().unwrap() as usize, at["character"].as_u64().unwrap() as usize);
