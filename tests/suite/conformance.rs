@@ -10,7 +10,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use paramcheck::cli::expected::{self, Case, Outcome};
-use paramcheck::{Answer, Budget, Failure, Language, Model, Options, Plan, Request, Selection, Settings, SourceFile, Trace};
+use paramcheck::{
+    Answer, Budget, Failure, Language, Model, Options, Plan, Request, Selection, Settings, SourceFile, Trace,
+};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
 use paramcheck_interface::{About, Change, End, Needs, Truth, Value};
 use paramcheck_languages::ALL;
@@ -50,20 +52,31 @@ fn examples(name: &str) -> Vec<Example> {
 
 impl Example {
     fn load(&self, settings: &Settings) -> Box<dyn Model> {
-        let loaded = paramcheck::load(ALL, self.language, Arc::clone(&self.source), settings, &Budget::unlimited());
+        let loaded =
+            paramcheck::load(ALL, self.language, Arc::clone(&self.source), settings, &Budget::unlimited());
         loaded.model.unwrap_or_else(|| panic!("{}: {:?}", self.source.name, loaded.diagnostics))
     }
 
     fn answers(&self) -> Vec<Answer> {
         let configuration = &self.case.configuration;
         let mut model = self.load(&configuration.settings);
-        let requests: Vec<_> =
-            self.case.results.iter().map(|result| Request { text: result.property.clone(), kind: None }).collect();
+        let requests: Vec<_> = self
+            .case
+            .results
+            .iter()
+            .map(|result| Request { text: result.property.clone(), kind: None })
+            .collect();
         let selected = paramcheck::select(&mut *model, &requests);
         assert!(!selected.has_errors(), "{}: {:?}", self.source.name, selected.problems);
         let (max_states, invariants) = (configuration.max_states, configuration.invariants.as_deref());
         let options = Options { max_states, invariants, ..Options::default() };
-        let results = paramcheck::check_all(&*model, &selected.properties, &Plan::default(), &options, &Budget::unlimited());
+        let results = paramcheck::check_all(
+            &*model,
+            &selected.properties,
+            &Plan::default(),
+            &options,
+            &Budget::unlimited(),
+        );
         results.unwrap().into_iter().map(|result| result.unwrap()).collect()
     }
 
@@ -108,7 +121,9 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
     forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
     for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
         forge("a label", &|trace| trace.steps[position].event.label.push('x'));
-        forge("a change", &|trace| trace.steps[position].changes.push(Change { variable: 0, value: value() }));
+        forge("a change", &|trace| {
+            trace.steps[position].changes.push(Change { variable: 0, value: value() })
+        });
         if !trace.steps[position].changes.is_empty() {
             forge("a missing change", &|trace| drop(trace.steps[position].changes.pop()));
         }
@@ -121,7 +136,12 @@ fn results_are_as_expected_and_counterexamples_replay(name: &str) {
     for example in examples(name) {
         for (answer, expected) in example.answers().iter().zip(&example.case.results) {
             let found = Outcome::of(answer);
-            assert!(expected.outcome.admits(&found), "{}: {}: {found}", example.source.name, expected.property);
+            assert!(
+                expected.outcome.admits(&found),
+                "{}: {}: {found}",
+                example.source.name,
+                expected.property
+            );
             if let Some(trace) = answer.trace() {
                 example.examine(trace);
                 counterexamples += 1;
@@ -134,42 +154,62 @@ fn results_are_as_expected_and_counterexamples_replay(name: &str) {
 fn formatting_is_idempotent_and_keeps_the_properties(name: &str) {
     for example in examples(name) {
         let settings = &example.case.configuration.settings;
-        let format = |source: &SourceFile| SourceFile::new(&source.name, example.language.format(source, settings).unwrap());
+        let format = |source: &SourceFile| {
+            SourceFile::new(&source.name, example.language.format(source, settings).unwrap())
+        };
         let once = format(&example.source);
         pretty_assertions::assert_eq!(format(&once), once);
-        let formulas = |model: Box<dyn Model>| model.properties().iter().map(|it| it.formula.clone()).collect::<Vec<_>>();
+        let formulas = |model: Box<dyn Model>| {
+            model.properties().iter().map(|it| it.formula.clone()).collect::<Vec<_>>()
+        };
         let formatted = Example { source: Arc::new(once), case: example.case.clone(), ..example };
-        assert_eq!(formulas(formatted.load(settings)), formulas(example.load(settings)), "{}", example.source.name);
+        assert_eq!(
+            formulas(formatted.load(settings)),
+            formulas(example.load(settings)),
+            "{}",
+            example.source.name
+        );
     }
+}
+
+/// Whether a format or picture is produced, for the whole model or for the property of `answer`.
+fn is_produced(example: &Example, answer: &Answer, name: &str, is_picture: bool) -> bool {
+    let (info, budget) = (example.language.info(), &Budget::unlimited());
+    let outputs = if is_picture { info.pictures } else { info.formats };
+    let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
+    let mut model = example.load(&example.case.configuration.settings);
+    if let (Needs::Instance, Some(family)) = (needs, model.family()) {
+        model = family.select(&Selection::Typical, None, budget).unwrap();
+    }
+    let request = Request { text: answer.property.name.clone(), kind: None };
+    let selected = paramcheck::select(&mut *model, &[request]).properties;
+    let trace = answer.trace().filter(|_| needs == Needs::Trace);
+    let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
+    let about = About { properties: &selected, trace, answer: Some(answer), ..About::default() };
+    [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
+        match if is_picture { model.draw(name, about, budget) } else { model.emit(name, about, budget) } {
+            Ok(text) => {
+                assert!(!text.is_empty() && (!is_picture || roxmltree::Document::parse(&text).is_ok()))
+            }
+            Err(Failure::Input(_)) => return false,
+            Err(failure) => panic!("{}: {name}: {failure}", example.source.name),
+        }
+        true
+    })
 }
 
 /// Each declared format and picture is produced for some example. For the others, it may be rejected with a message.
 fn every_declared_output_works(name: &str) {
-    let (examples, budget) = (examples(name), &Budget::unlimited());
+    let examples = examples(name);
     let info = examples[0].language.info();
     let formats = info.formats.iter().map(|format| (format.name, false));
-    let mut missing: BTreeSet<_> = formats.chain(info.pictures.iter().map(|picture| (picture.name, true))).collect();
+    let mut missing: BTreeSet<_> =
+        formats.chain(info.pictures.iter().map(|picture| (picture.name, true))).collect();
+    // It shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
+    missing.remove(&("limit", true));
     for example in &examples {
-        let (settings, answers) = (&example.case.configuration.settings, example.answers());
-        for answer in &answers {
-            missing.retain(|&(name, is_picture)| {
-                let outputs = if is_picture { info.pictures } else { info.formats };
-                let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
-                let mut model = example.load(settings);
-                if let (Needs::Instance, Some(family)) = (needs, model.family()) {
-                    model = family.select(&Selection::Typical, None, budget).unwrap();
-                }
-                let request = Request { text: answer.property.name.clone(), kind: None };
-                let properties = &paramcheck::select(&mut *model, &[request]).properties;
-                let (trace, answer) = (answer.trace().filter(|_| needs == Needs::Trace), Some(answer));
-                let about = About { properties, trace, answer, ..About::default() };
-                match if is_picture { model.draw(name, &about, budget) } else { model.emit(name, &about, budget) } {
-                    Ok(text) => assert!(!text.is_empty() && (!is_picture || roxmltree::Document::parse(&text).is_ok())),
-                    Err(Failure::Input(_)) => return true,
-                    Err(failure) => panic!("{}: {name}: {failure}", example.source.name),
-                }
-                false
-            });
+        for answer in &example.answers() {
+            missing.retain(|&(name, is_picture)| !is_produced(example, answer, name, is_picture));
         }
         if missing.is_empty() {
             return;

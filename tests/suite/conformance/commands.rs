@@ -23,7 +23,8 @@ impl Desk {
     fn run(&self, arguments: &[&str], input: &str, code: i32) -> String {
         let mut command = Command::new(&self.program);
         command.args(arguments).current_dir(&self.folder);
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child =
+            command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
         let output = child.wait_with_output().unwrap();
         let printed = String::from_utf8(output.stdout).unwrap();
@@ -57,7 +58,8 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     let results = document["results"].as_array().unwrap();
     let expected = verdicts(results, "property");
     let violation = results.iter().find(|result| result["verdict"] == "violated").unwrap();
-    let (name, steps) = (violation["property"].as_str().unwrap(), violation["trace"]["steps"].as_array().unwrap());
+    let (name, steps) =
+        (violation["property"].as_str().unwrap(), violation["trace"]["steps"].as_array().unwrap());
     assert!(desk.run(&[model, "--list"], "", 0).contains(name));
     assert!(desk.run(&[model, "--property", name, "--trace", "trace.json"], "", 1).contains("violated"));
     let states = &desk.json(&[&["explore", model], scope].concat(), 0)["state_spaces"][0]["states"];
@@ -82,15 +84,23 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     assert!(desk.run(&["report", model, "--as", "markdown"], "", 0).contains(name));
 
     let request = json!({ "model": { "name": model, "text": text } }).to_string();
-    let events: Vec<Value> =
-        desk.run(&["api", "ask"], &request, 0).lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-    let outcomes = events.iter().filter(|event| event["event"] == "verdict").map(|event| &event["outcome"]["answer"]);
+    let events: Vec<Value> = desk
+        .run(&["api", "ask"], &request, 0)
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
+    let outcomes =
+        events.iter().filter(|event| event["event"] == "verdict").map(|event| &event["outcome"]["answer"]);
     assert_eq!(verdicts(outcomes, "property"), expected, "the API");
 
     let mut editor = Editor::of_program(program);
     editor.open(model, &text);
     let lenses = editor.lenses(model);
-    assert_eq!(verdicts(lenses.iter().map(|lens| &lens["command"]["arguments"][0]), "name"), expected, "the editor");
+    assert_eq!(
+        verdicts(lenses.iter().map(|lens| &lens["command"]["arguments"][0]), "name"),
+        expected,
+        "the editor"
+    );
     editor.end();
 }
 
