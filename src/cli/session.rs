@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_driver::text::{self, Style, plural};
 use paramcheck_interface::{Answer, Failure};
+use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
@@ -315,8 +316,9 @@ impl Session {
         let source = self.source.clone();
         match result {
             Err(Error::Failure(Failure::Input(diagnostic))) => {
-                self.diagnostic(&diagnostic, source.as_deref());
-                self.raise(Exit::InputError);
+                self.show(&diagnostic, source.as_deref());
+                // A model whose state space exceeds a limit is not wrong.
+                self.raise(if diagnostic.code == &TOO_LARGE { Exit::Unknown } else { Exit::InputError });
             }
             Err(Error::Failure(Failure::Stopped(stop))) => {
                 self.raise(stop.into());

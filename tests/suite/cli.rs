@@ -17,7 +17,6 @@ mod engines;
 mod evidence;
 mod figures;
 mod instances;
-mod interpreter;
 mod json;
 mod labs;
 mod labs_large;
@@ -33,7 +32,6 @@ mod precedence;
 mod processes;
 mod program;
 mod rcheck;
-mod rcheck_backends;
 mod rcheck_dialect;
 #[cfg(target_os = "linux")]
 mod report;

@@ -7,6 +7,7 @@ mod laws;
 mod ltl;
 mod messages;
 pub(super) mod random;
+mod traces;
 mod triples;
 
 use std::collections::BTreeMap;

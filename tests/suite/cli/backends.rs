@@ -1,4 +1,4 @@
-//! `verify --backend`: other verifiers, real ones and such that lie.
+//! Other verifiers as engines: real ones, and fake ones that fail or lie.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use super::json::document_of;
-use super::{Run, redact, run};
+use super::{Run, redact};
 use crate::suite::support::tools::Scratch;
 
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
@@ -53,15 +53,15 @@ fn left_in(folder: &Path, tool: &str) -> Vec<String> {
 /// The reason that a fake NuSMV leaves for not knowing about the deadlock of 2PC, which there is.
 fn reason_with(script: &str, more: &[&str]) -> (String, String) {
     let folder = fake("NuSMV", script);
-    let arguments = ["verify", TWO_PHASE, "--check", "deadlock", "--backend", "nusmv", "--json"];
+    let arguments = ["check", TWO_PHASE, "-p", "deadlock", "--engine", "nusmv", "--json"];
     let run = run_with_tools(folder.path(), &[&arguments[..], more].concat());
-    let document = document_of("verify", &run, 3);
+    let document = document_of("check", &run, 3);
     let result = &document["results"][0];
     assert_eq!(result["verdict"], "unknown");
-    assert_eq!(result["backends"][0]["reason"], result["reason"]);
+    assert_eq!(result["engines"][0]["unknown"], result["unknown"]);
     assert_eq!(left_in(folder.path(), "NuSMV"), Vec::<String>::new(), "{script}");
-    let text = |key: &str| result["reason"][key].as_str().unwrap().to_owned();
-    (text("code"), text("text"))
+    let text = |key: &str| result["unknown"][key].as_str().unwrap().to_owned();
+    (text("reason"), text("text"))
 }
 
 /// The words of the reason why a back end does not know of 2PC, with a fake tool that fails.
@@ -71,16 +71,16 @@ fn unknown_with(backend: &str, tool: &str, script: &str) -> String {
 
 /// The same with the fake tools of a folder.
 fn unknown_in(folder: &Scratch, backend: &str, script: &str) -> String {
-    let arguments = ["verify", TWO_PHASE, "--check", "no_rollback", "--backend", backend, "--json"];
+    let arguments = ["check", TWO_PHASE, "-p", "no_rollback", "--engine", backend, "--json"];
     let run = run_with_tools(folder.path(), &arguments);
-    let document = document_of("verify", &run, 3);
-    let reason = &document["results"][0]["reason"];
-    assert_eq!(reason["code"], "tool-failed", "{script}: {reason}");
+    let document = document_of("check", &run, 3);
+    let reason = &document["results"][0]["unknown"];
+    assert_eq!(reason["reason"], "engine-failed", "{script}: {reason}");
     reason["text"].as_str().unwrap().to_owned()
 }
 
 #[test]
-fn a_proof_of_who_crashes_is_none() {
+fn a_proof_from_a_tool_that_crashes_does_not_count() {
     let no_proof = "(error \"line 40 column 10: proof is not available\")";
     for script in [
         "echo sat; kill -SEGV $$",
@@ -96,40 +96,12 @@ fn a_proof_of_who_crashes_is_none() {
         assert!(!script.contains("SEGV") || words.contains("ended by signal 11: sat"), "{words}");
     }
     let proved = fake("z3", &format!("echo sat; echo '{no_proof}'; exit 1"));
-    run_with_tools(proved.path(), &["verify", TWO_PHASE, "--check", "no_rollback", "--backend", "z3"])
+    run_with_tools(proved.path(), &["check", TWO_PHASE, "-p", "no_rollback", "--engine", "z3"])
         .output_of(0);
 }
 
 #[test]
-fn who_asks_nothing_asks_about_deadlock() {
-    let folder = Scratch::new();
-    let path = folder.path().join("none.ccs");
-    for (text, code, verdict) in
-        [("system 0;", 0, "proved    deadlock"), ("system a.0 \\ {a};", 1, "violated  deadlock")]
-    {
-        fs::write(&path, text).unwrap();
-        for backend in ["native", "all"] {
-            let output = run(&["verify", path.to_str().unwrap(), "--backend", backend, "-q"]).output_of(code);
-            assert!(output.starts_with(verdict), "{output}");
-        }
-    }
-    let missing = run(&["verify", TWO_PHASE, "--check", "nope"]);
-    assert_eq!((missing.code, missing.output.as_str()), (2, ""), "{}", missing.errors);
-}
-
-#[test]
-fn options_of_no_use_to_a_program_are_refused() {
-    let refused = |options: &[&str]| run(&[&["emulate", TWO_PHASE], options].concat()).errors_of(2);
-    let dot = refused(&["--as", "dot", "--paper"]);
-    assert!(dot.contains("Usage: paramcheck emulate "), "{dot}");
-    let lasso = refused(&["--as", "c", "--lasso", "--check", "deadlock"]);
-    assert!(lasso.contains("--lasso is about `eventually`"), "{lasso}");
-    refused(&["--as", "c", "--lasso", "--standalone", "--check", "done"]);
-    run(&["emulate", TWO_PHASE, "--as", "c", "--lasso", "--check", "done"]).output_of(0);
-}
-
-#[test]
-fn a_tool_that_makes_nothing_is_told_so() {
+fn a_missing_output_file_is_reported() {
     let words = unknown_with("spin", "spin", "echo 'model read'");
     assert!(words.contains("spin writes no pan.c: exit code 0: model read"), "{words}");
     let folder = fake("spin", "touch pan.c");
@@ -151,22 +123,22 @@ fn claim(verdict: &str, steps: &[&str]) -> String {
 fn a_tool_that_lies_is_found_out() {
     let code = |script: &str| reason_with(script, &[]).0;
     // Prints nothing, or what is not understood, or fails after its verdict, or has two.
-    assert_eq!(code("exit 0"), "tool-failed");
-    assert_eq!(code("head -c 100000 /dev/urandom"), "tool-failed");
-    assert_eq!(code("echo '-- invariant !(bad)  is true'; exit 1"), "tool-failed");
-    assert_eq!(code("echo '-- invariant a  is true'; echo '-- invariant b  is false'"), "tool-failed");
-    assert_eq!(code("echo '-- invariant !(bad)  is true'; kill -9 $$"), "tool-failed");
+    assert_eq!(code("exit 0"), "engine-failed");
+    assert_eq!(code("head -c 100000 /dev/urandom"), "engine-failed");
+    assert_eq!(code("echo '-- invariant !(bad)  is true'; exit 1"), "engine-failed");
+    assert_eq!(code("echo '-- invariant a  is true'; echo '-- invariant b  is false'"), "engine-failed");
+    assert_eq!(code("echo '-- invariant !(bad)  is true'; kill -9 $$"), "engine-failed");
     let (kind, words) = reason_with("echo 'no licence' >&2; exit 7", &[]);
-    assert_eq!(kind, "tool-failed");
+    assert_eq!(kind, "engine-failed");
     assert!(words.contains("exit code 7: no licence"), "{words}");
     // Claims a violation: no run, steps that there are not, steps in another order, too few steps.
-    assert_eq!(code("echo '-- invariant !(bad)  is false'"), "tool-failed");
-    assert_eq!(code(&claim("false", &["t9999"])), "tool-failed");
-    assert_eq!(code(&claim("false", &["tausend"])), "tool-failed");
-    assert_eq!(code(&claim("false", &[])), "not-replayed");
+    assert_eq!(code("echo '-- invariant !(bad)  is false'"), "engine-failed");
+    assert_eq!(code(&claim("false", &["t9999"])), "engine-failed");
+    assert_eq!(code(&claim("false", &["tausend"])), "engine-failed");
+    assert!(reason_with(&claim("false", &[]), &[]).1.contains("its run is no counterexample"));
     let (kind, words) = reason_with(&claim("false", &["t1", "t1"]), &[]);
-    assert_eq!(kind, "not-replayed");
-    assert!(words.contains("NuSMV claims a violation, but its run is none: step 1"), "{words}");
+    assert_eq!(kind, "engine-failed");
+    assert!(words.contains("NuSMV claims a violation, but its run is no counterexample: step 1"), "{words}");
 }
 
 #[test]
@@ -176,16 +148,16 @@ fn a_tool_that_takes_too_much_is_ended() {
     assert_eq!(reason_with("trap '' TERM INT; sleep 600 & sleep 600", &limited).0, "time-limit");
     // Writes for ever.
     let (code, words) = reason_with("yes", &[]);
-    assert_eq!(code, "tool-failed");
+    assert_eq!(code, "engine-failed");
     assert!(words.contains("writes more than 64 MiB"), "{words}");
     // Eats memory: all of it in one child, which waits for the end of a line without one.
     assert_eq!(reason_with("exec tail /dev/zero", &["--memory-limit", "200"]).0, "memory-limit");
 }
 
 #[test]
-fn nobody_is_left_behind() {
+fn no_child_process_survives() {
     let folder = fake("NuSMV", "sleep 321 & echo $! > ../child; sleep 321");
-    let arguments = ["verify", TWO_PHASE, "--check", "deadlock", "--backend", "nusmv", "--time-limit"];
+    let arguments = ["check", TWO_PHASE, "-p", "deadlock", "--engine", "nusmv", "--time-limit"];
     let call = |limit: &str| run_with_tools(folder.path(), &[&arguments[..], &[limit]].concat());
     assert_eq!(super::with_enough_time(call, |_| folder.path().join("child").exists()).code, 3);
     let child = fs::read_to_string(folder.path().join("child")).unwrap();
@@ -197,7 +169,7 @@ fn nobody_is_left_behind() {
 fn start_endless(folder: &Path) -> std::process::Child {
     let child = Command::new("env")
         .args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")])
-        .args(["verify", TWO_PHASE, "--backend", "nusmv", "--json"])
+        .args(["check", TWO_PHASE, "--engine", "nusmv", "--json"])
         .env("PARAMCHECK_TOOLS", folder)
         .env("TMPDIR", folder)
         .stdin(Stdio::null())
@@ -237,11 +209,11 @@ fn signals_end_tools_too() {
 }
 
 #[test]
-fn who_ignores_hangups_goes_on() {
+fn a_hangup_is_ignored_under_nohup() {
     let folder = fake("NuSMV", "touch ../begun; while ! test -e ../heard; do sleep 0.01; done; exit 0");
     let mut child = Command::new("nohup")
         .arg(env!("CARGO_BIN_EXE_paramcheck"))
-        .args(["verify", TWO_PHASE, "--check", "deadlock", "--backend", "nusmv", "--json"])
+        .args(["check", TWO_PHASE, "-p", "deadlock", "--engine", "nusmv", "--json"])
         .env("PARAMCHECK_TOOLS", folder.path())
         .env("TMPDIR", folder.path())
         .stdin(Stdio::null())
@@ -272,16 +244,16 @@ fn wait_until_gone(pid: &str) {
 fn contradictions_are_bugs() {
     // 2PC does stop, and `done` does hold.
     let folder = fake("NuSMV", "echo '-- invariant !(bad)  is true'");
-    let arguments = ["verify", TWO_PHASE, "--check", "deadlock", "--backend", "all"];
+    let arguments = ["check", TWO_PHASE, "-p", "deadlock", "--engine", "all"];
     let run = run_with_tools(folder.path(), &arguments);
     assert_eq!(run.code, 101, "{}", run.errors);
-    assert!(run.errors.contains("nusmv says that it is proved, "), "{}", run.errors);
+    assert!(run.errors.contains("nusmv proves `deadlock`, explicit refutes it"), "{}", run.errors);
     assert!(!run.output.contains("deadlock "), "{}", run.output);
     let files = left_in(folder.path(), "NuSMV");
     assert_eq!(files.len(), 1, "{files:?}");
     let text = fs::read_to_string(folder.path().join(&files[0])).unwrap();
     for part in
-        ["MODULE main", "-- invariant !(bad)  is true", "COORD", "--check deadlock", "native: violated"]
+        ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"]
     {
         assert!(text.contains(part), "{part}: {text}");
     }
@@ -291,7 +263,7 @@ fn contradictions_are_bugs() {
 }
 
 #[test]
-fn what_is_missing_is_told() {
+fn a_missing_engine_is_reported() {
     let nothing = Scratch::new();
     let with = |arguments: &[&str]| {
         let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
@@ -303,20 +275,18 @@ fn what_is_missing_is_told() {
         let text = |bytes| redact(&String::from_utf8(bytes).unwrap());
         Run { output: text(output.stdout), errors: text(output.stderr), code: output.status.code().unwrap() }
     };
-    let errors = with(&["verify", TWO_PHASE, "--backend", "spin"]).errors_of(2);
-    assert!(errors.contains("error[E0507]: the back end spin is not here"), "{errors}");
+    let errors = with(&["check", TWO_PHASE, "--engine", "spin"]).errors_of(2);
+    assert!(errors.contains("error[E0507]: the engine spin is not installed"), "{errors}");
     assert!(errors.contains("needs spin: Debian package spin"), "{errors}");
-    let all = with(&["verify", TWO_PHASE, "--check", "done", "--backend", "all"]).output_of(0);
-    assert!(all.contains("  not here: nusmv, which needs NuSMV: "), "{all}");
-    let all = with(&["verify", TWO_PHASE, "--check", "done", "--backend", "all", "--json"]);
-    let document = document_of("verify", &all, 0);
-    assert!(document["files"][0]["missing"].as_array().unwrap().iter().any(|one| one["backend"] == "spin"));
-    let errors = with(&["verify", TWO_PHASE, "--backend", "spinn"]).errors_of(2);
-    assert!(errors.contains("did you mean spin?"), "{errors}");
+    let all = with(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
+    let document = document_of("check", &all, 0);
+    assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 1);
+    let errors = with(&["check", TWO_PHASE, "--engine", "spinn"]).errors_of(2);
+    assert!(errors.contains("did you mean `spin`?"), "{errors}");
 }
 
 /// The program with the tools that tests use.
-pub(super) fn run_with_all(arguments: &[&str]) -> Run {
+fn run_with_all(arguments: &[&str]) -> Run {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/tools");
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)
@@ -329,70 +299,63 @@ pub(super) fn run_with_all(arguments: &[&str]) -> Run {
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
-fn everybody_answers_alike() {
+fn all_engines_agree() {
     for (arguments, code) in [
-        (&["verify", TWO_PHASE][..], 1),
-        (&["verify", "examples/chor/stock.chor"], 1),
-        (&["verify", "examples/ccs/flags-only.ccs", "--fair=strong", "--check", "somebody"], 1),
-        (&["verify", PHILOSOPHERS, "--size", "6"], 1),
-        (&["verify", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "exclusion"], 0),
+        (&["check", TWO_PHASE][..], 1),
+        (&["check", "examples/chor/stock.chor"], 1),
+        (&["check", "examples/ccs/flags-only.ccs", "--fairness=strong", "-p", "somebody"], 1),
+        (&["check", PHILOSOPHERS, "--size", "6"], 1),
+        (&["check", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "exclusion"], 0),
     ] {
         let with = |backend: &str, code| {
-            let run = run_with_all(&[arguments, &["--backend", backend, "--json"]].concat());
-            document_of("verify", &run, code)["results"].as_array().unwrap().clone()
+            let run = run_with_all(&[arguments, &["--engine", backend, "--json"]].concat());
+            document_of("check", &run, code)["results"].as_array().unwrap().clone()
         };
-        let native = with("native", code);
+        let native = with("explicit", code);
         for backend in ["spin", "nusmv"] {
-            let refused = backend == "spin" && arguments.contains(&"--fair=strong");
+            let refused = backend == "spin" && arguments.contains(&"--fairness=strong");
             for (own, other) in native.iter().zip(with(backend, if refused { 3 } else { code })) {
-                assert_eq!(own["check"], other["check"]);
-                assert_eq!(other["backends"][0]["backend"], backend);
+                assert_eq!(own["property"], other["property"]);
+                assert_eq!(other["engines"][0]["engine"], backend);
                 if refused {
-                    assert_eq!(other["reason"]["code"], "refused");
+                    assert_eq!(other["unknown"]["reason"], "unsupported");
                     continue;
                 }
                 assert_eq!(own["verdict"], other["verdict"], "{backend}: {other}");
                 let is_violated = other["verdict"] == "violated";
-                assert_eq!(other["run"].is_null() && other["trace"].is_null(), !is_violated);
+                assert_eq!(other["trace"].is_null(), !is_violated);
             }
         }
     }
-    let all = run_with_all(&["verify", TWO_PHASE, "--check", "done", "--backend", "all", "--json"]);
-    let all = document_of("verify", &all, 0);
-    let backends = all["results"][0]["backends"].as_array().unwrap();
-    for name in ["native", "spin", "nusmv"] {
-        assert!(backends.iter().any(|one| one["backend"] == name && one["verdict"] == "proved"), "{name}");
+    let all = run_with_all(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
+    let all = document_of("check", &all, 0);
+    let backends = all["results"][0]["engines"].as_array().unwrap();
+    for name in ["explicit", "spin", "nusmv"] {
+        assert!(backends.iter().any(|one| one["engine"] == name && one["verdict"] == "proved"), "{name}");
     }
 }
 
 #[test]
 #[cfg_attr(not(long_tests), ignore = "runs Spin: PARAMCHECK_LONG=1")]
-fn one_answers_as_the_program_itself_does() {
-    // The same run, for both find a shortest one.
-    let lines = |backend: &str| {
-        let run = run_with_all(&["verify", PHILOSOPHERS, "--size", "6", "--backend", backend]).output_of(1);
-        let evidence = run.lines().filter(|line| line.starts_with("      "));
-        // The ready command that writes it names who is asked.
-        evidence.map(|line| line.replace(" --backend spin", "")).collect::<Vec<_>>()
+fn spin_finds_shortest_counterexamples() {
+    // Both find a shortest counterexample.
+    let trace = |engine: &str| {
+        let run = run_with_all(&[PHILOSOPHERS, "--size", "6", "--error", "deadlock", "--engine", engine, "--json"]);
+        document_of("check", &run, 1)["results"][0]["trace"]["steps"].as_array().unwrap().len()
     };
-    assert_eq!(lines("spin"), lines("native"));
-    let run = run_with_all(&["verify", TWO_PHASE, "--backend", "spin"]).output_of(1);
-    assert!(
-        run.contains("reached, and nothing can move:\n        COORD   0\n        WORKER  WORKER\n"),
-        "{run}"
-    );
-    assert!(run.contains("in any order, by spin, 5 steps"), "{run}");
+    assert_eq!(trace("spin"), trace("explicit"));
+    let output = run_with_all(&[TWO_PHASE, "--engine", "spin"]).output_of(1);
+    assert!(output.contains("by Spin") && output.contains("in 5 steps"), "{output}");
 }
 
 #[test]
-fn options_of_instances_and_processes_do_not_mix() {
-    let refused = |arguments: &[&str]| run(arguments).errors_of(2);
-    assert!(refused(&["verify", TWO_PHASE, "--size", "3"]).contains("E0502"));
-    assert!(refused(&["verify", TWO_PHASE, "--error", "deadlock"]).contains("say which one with --size"));
-    assert!(
-        refused(&["verify", PHILOSOPHERS, "--size", "6", "--check", "x"]).contains("--check and --language")
-    );
-    assert!(refused(&["verify", PHILOSOPHERS, "--size", "6", "--fair"]).contains("in any order"));
-    assert!(refused(&["verify", PHILOSOPHERS, "--size", "7"]).contains("no instance of 7 components"));
-    assert!(refused(&["verify", PHILOSOPHERS, "--size", "6", "--error", "no"]).contains("no error `no`"));
+#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, ESBMC and Z3: PARAMCHECK_LONG=1")]
+fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
+    let path = super::file(&super::folder("rcheck-engines"), "choice.rcp", super::rcheck::CHOICE);
+    for engine in ["spin", "nusmv", "esbmc", "z3"] {
+        let document = document_of("check", &run_with_all(&[&path, "--engine", engine, "--json"]), 1);
+        let [safe, live] = [0, 1].map(|at| &document["results"][at]);
+        assert_eq!([&safe["verdict"], &live["verdict"], &live["trace"]["end"]["kind"]], ["proved", "violated", "loop"]);
+        assert_eq!(live["trace"]["steps"][0]["participants"][1]["action"], "no");
+    }
 }

@@ -133,14 +133,14 @@ impl Lasso {
         tokens.join(" ")
     }
 
-    /// Runs `verify` on the formulas, which are named `P0`, `P1`, and so on.
-    fn verify(&self, folder: &Path, language: &str, formulas: &[impl AsRef<str>], options: &[&str]) -> Run {
-        let (mut text, mut call) = (self.model(language), vec!["verify".to_owned()]);
+    /// Checks the formulas, which are named `P0`, `P1`, and so on.
+    fn check(&self, folder: &Path, language: &str, formulas: &[impl AsRef<str>], options: &[&str]) -> Run {
+        let (mut text, mut call) = (self.model(language), vec!["check".to_owned()]);
         let mut checks = String::new();
         for (at, formula) in formulas.iter().enumerate() {
             let formula = self.spelled(formula.as_ref(), language);
             match language {
-                "rws" => call.extend(["--ltl".to_owned(), format!("P{at} = {formula}")]),
+                "rws" => call.extend(["-p".to_owned(), format!("ltl P{at} = {formula}")]),
                 "labs" => writeln!(checks, "P{at} = ltl {formula}").unwrap(),
                 "rcp" => writeln!(text, "SPEC {formula};").unwrap(),
                 _ => writeln!(text, "check p{at} = ltl {formula};").unwrap(),
@@ -243,16 +243,16 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
         for language in STANDARD {
             let (lasso, expected) =
                 if language == "chor" { (&finite, &if_finite) } else { (&lasso, &expected) };
-            let found = verdicts(&lasso.verify(&folder, language, &formulas, &[]), formulas.len());
+            let found = verdicts(&lasso.check(&folder, language, &formulas, &[]), formulas.len());
             for (formula, found, expected) in itertools::izip!(&formulas, found, expected) {
                 assert_eq!(found, *expected, "seed {seed}, {language}: {formula}");
             }
         }
         // R-CHECK may disagree, but never without a warning.
         for options in [&[][..], &["--as-rcheck"]] {
-            let found = verdicts(&lasso.verify(&folder, "rcp", &formulas, options), formulas.len());
+            let found = verdicts(&lasso.check(&folder, "rcp", &formulas, options), formulas.len());
             for at in (0..formulas.len()).filter(|at| found[*at] != expected[*at]) {
-                let errors = lasso.verify(&folder, "rcp", &formulas[at..=at], options).errors;
+                let errors = lasso.check(&folder, "rcp", &formulas[at..=at], options).errors;
                 assert!(errors.contains("W1008"), "seed {seed}, {options:?}: {}", formulas[at]);
                 misread += 1;
             }
@@ -284,7 +284,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_spin() {
         });
         let parsed = parsed.collect_vec();
         let [ours, spin] =
-            [&formulas, &parsed].map(|all| verdicts(&lasso.verify(&folder, "ccs", all, &[]), all.len()));
+            [&formulas, &parsed].map(|all| verdicts(&lasso.check(&folder, "ccs", all, &[]), all.len()));
         for at in 0..formulas.len() {
             assert_eq!(ours[at], spin[at], "seed {seed}: {} is {}", formulas[at], parsed[at]);
             count += 1;
@@ -295,9 +295,9 @@ fn formulas_with_the_fewest_parentheses_agree_with_spin() {
 
 #[test]
 fn a_prefix_operator_does_not_reach_over_an_implication() {
-    let call = ["verify", "tests/cases/found-3/outside-ltl-prefix.ccs", "--deny", "warnings"];
+    let call = ["check", "tests/cases/found-3/outside-ltl-prefix.ccs", "--deny", "warnings", "--json"];
     let printed = run(&call).output_of(1);
-    assert!(printed.contains("violated  answered  ltl (G F did ask) -> G F did reply"), "{printed}");
+    assert!(printed.contains("ltl (G F did ask) -> G F did reply"), "{printed}");
 }
 
 #[test]
@@ -316,10 +316,10 @@ fn every_language_reads_and_shows_the_standard_precedence() {
     let formulas = cases.map(|(formula, ..)| formula);
     let dense = |text: &str| text.replace(' ', "").replace("@x", "");
     for language in STANDARD {
-        let found = verdicts(&lasso.verify(&folder, language, &formulas, &[]), cases.len());
+        let found = verdicts(&lasso.check(&folder, language, &formulas, &[]), cases.len());
         assert_eq!(found, cases.map(|(.., holds)| holds), "{language}");
-        let mut outputs = [&[][..], &["--json"]]
-            .map(|options| lasso.verify(&folder, language, &formulas, options).output)
+        let mut outputs = [&["--list"][..], &["--json"]]
+            .map(|options| lasso.check(&folder, language, &formulas, options).output)
             .to_vec();
         if language != "rws" {
             outputs
@@ -342,7 +342,7 @@ fn arrows_on_which_spin_and_nusmv_disagree_need_parentheses() {
     let (folder, lasso) = (folder("precedence-arrows"), Lasso::fixed());
     for (language, arrow) in STANDARD.into_iter().cartesian_product(["->", "<->"]) {
         let errors =
-            lasso.verify(&folder, language, &[format!("G ( a -> F b {arrow} c )")], &[]).errors_of(2);
+            lasso.check(&folder, language, &[format!("G ( a -> F b {arrow} c )")], &[]).errors_of(2);
         let [a, b, c] = ATOMS.map(|atom| lasso.spelled(atom, language));
         for reading in [format!("`({a} -> F {b}) {arrow} {c}`"), format!("`{a} -> (F {b} {arrow} {c})`")] {
             assert!(errors.contains(&reading), "{reading}: {errors}");
@@ -388,7 +388,7 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
         let call =
             |command: &str, text: &str| run(&[&[command, &file(&folder, "m.rcp", text)], options].concat());
         let text = format!("{model}SPEC {formula}\n");
-        let checked = call("verify", &text);
+        let checked = call("check", &text);
         assert!(checked.code < 2, "{formula}: {}", checked.errors);
         assert_eq!(
             checked.errors.matches("W1008]").count(),
@@ -402,13 +402,13 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
             assert!(is_shown(ours) && is_shown(standard), "{}", checked.errors);
             if !formula.contains("//") {
                 assert!(
-                    checked.output.contains(ours) && formatted.contains(ours),
+                    run(&[&[&file(&folder, "m.rcp", &text), "--list"], options].concat()).output.contains(ours) && formatted.contains(ours),
                     "{}{formatted}",
                     checked.output
                 );
             }
         }
-        let again = call("verify", &formatted);
+        let again = call("check", &formatted);
         assert!(again.code == checked.code && !again.errors.contains("W1008"), "{formatted}{}", again.errors);
     }
 }

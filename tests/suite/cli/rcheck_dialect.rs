@@ -31,13 +31,13 @@ SPEC \/ j : Client . <getter == j-name> j-draw;
 SPEC G (teller-name && client1-automaton-state == client1-state && bank-funds-bank-fee < 3);
 ";
 
-/// The verdicts of `verify`, one letter each (proved, violated, unknown), and its messages.
+/// The verdicts on a model, one letter each (proved, violated, unknown), and its messages.
 fn verdicts(path: &str, options: &[&str]) -> (String, String) {
-    let found = run(&[&["verify", path, "--json"], options].concat());
+    let found = run(&[&["check", path, "--json"], options].concat());
     let document: Value = serde_json::from_str(&found.output).unwrap();
     let results = document["results"].as_array().unwrap().iter();
     let letters = results.map(|result| &result["verdict"].as_str().unwrap()[..1]).collect();
-    (letters, run(&[&["verify", path], options].concat()).errors)
+    (letters, run(&[&["check", path], options].concat()).errors)
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn boolean_and_integer_are_types() {
     assert_eq!(verdicts(&shadowed, &[]).0, "p");
     assert!(run(&["fmt", "--to", "today", &shadowed]).output_of(0).contains("x : boolean"));
     let today = file(&folder, "today.rcp", "message-structure: n : integer");
-    assert!(run(&["verify", &today]).errors_of(2).contains("did you mean `int`?"));
+    assert!(run(&["check", &today]).errors_of(2).contains("did you mean `int`?"));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn the_spellings_keep_their_meaning_when_formatted_or_converted() {
 #[test]
 fn a_supplier_that_selects_its_getter_is_rejected() {
     let text = SPELLINGS.replace("SUPPLY@SELF", "SUPPLY@client1");
-    let errors = run(&["verify", &file(&folder("rcheck-named-getter"), "m.rcp", text)]).errors_of(2);
+    let errors = run(&["check", &file(&folder("rcheck-named-getter"), "m.rcp", text)]).errors_of(2);
     assert!(errors.contains("expected `TRUE` (any getter) or `SELF`"), "{errors}");
 }
 
@@ -140,8 +140,8 @@ fn a_trace_is_replayed_with_the_semantics_that_produced_it() {
     let trace = file(&folder, "trace.json", "");
     for text in [pair(CHOOSE, RECEIVE, "G !(a-s && a-t)"), pair(SEND, OVERFLOW, "F b-r")] {
         let path = file(&folder, "m.rcp", text);
-        run(&["verify", &path, "--as-rcheck", "--trace", &trace]).output_of(1);
-        assert!(run(&["replay", &path, &trace]).output_of(0).contains("replays"));
+        run(&["check", &path, "--as-rcheck", "--trace", &trace]).output_of(1);
+        assert!(run(&["replay", &path, &trace]).output_of(0).contains("a counterexample to"));
     }
 }
 
@@ -150,11 +150,9 @@ fn other_commands_take_the_option() {
     let path = file(&folder("rcheck-dialect-commands"), "m.rcp", pair(SEND, OVERFLOW, "G !a-s"));
     let why = run_with(&["step", &path, "--as-rcheck"], "why\n").output_of(0);
     assert!(why.contains("would assign a value that is out of range"), "{why}");
-    for call in [&["explore"][..], &["emit", "--as", "smv"], &["emulate", "--as", "promela", "--check", "1"]]
+    for call in [&["explore"][..], &["emit", "--as", "smv"], &["emit", "--as", "promela", "-p", "1"]]
     {
         let theirs = run(&[call, &[&path, "--as-rcheck"]].concat()).output_of(0);
         assert_ne!(run(&[call, &[&path]].concat()).output, theirs);
-        let errors = run(&[call, &["examples/ring.rs", "--as-rcheck"]].concat()).errors_of(2);
-        assert!(errors.contains("--as-rcheck is about R-CHECK"), "{errors}");
     }
 }

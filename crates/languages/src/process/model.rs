@@ -124,11 +124,11 @@ impl Model for ProcessModel {
         }
         let first_word = declaration.formula.split(|letter: char| !letter.is_alphanumeric()).next();
         let (before, after) = match (first_word, kind) {
-            (Some("always" | "eventually" | "ltl" | "deadlock"), _) => ("", ""),
+            (Some("always" | "eventually" | "ltl" | "deadlock"), _) | (_, None) => ("", ""),
             (_, Some(Kind::Error)) => ("always !(", ")"),
             (_, Some(Kind::Liveness)) => ("eventually ", ""),
             (_, Some(Kind::Ltl)) => ("ltl ", ""),
-            (_, Some(Kind::Invariant) | None) => ("always ", ""),
+            (_, Some(Kind::Invariant)) => ("always ", ""),
         };
         let mut unused = format!("property{}", self.properties.len() + 1);
         while self.system.check_named(&unused).is_some() {

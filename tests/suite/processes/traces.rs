@@ -1,0 +1,59 @@
+//! The semantics behind `replay` and `step` against the engine, on random systems: every counterexample replays and is
+//! judged a violation, and no random run is judged to violate a property that is proved.
+
+use std::sync::Arc;
+
+use paramcheck_driver::{Plan, check_all, language_of, load, replay_on, select, with_simulator};
+use paramcheck_interface::{Fairness, Options, Schedule, Settings, Trace, Truth, Verdict};
+use paramcheck_languages::ALL;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::random::Random;
+use paramcheck_text::source::SourceFile;
+
+use super::triples::random;
+use crate::suite::support::seeds;
+
+const CHECKS: &str = "check deadlock;
+    check safe = always !(did tau & can ACTION);
+    check ends = eventually (did ACTION | terminated);
+    check often = ltl G F did ACTION;
+    check next = ltl G [[ACTION]] (can tau | X did ACTION);";
+
+#[test]
+fn runs_are_judged_as_the_engine_does() {
+    let (budget, options) = (&Budget::unlimited(), Options { max_states: Some(300), ..Options::default() });
+    let (mut replayed, mut walked) = (0, 0);
+    for seed in seeds(200, 2_000) {
+        let (name, action) = if seed % 4 == 3 { ("random.chor", "a") } else { ("random.ccs", "'b") };
+        let text = random(seed).1 + &CHECKS.replace("ACTION", action);
+        let settings = match Fairness::ALL.get((seed / 4 % 4) as usize) {
+            Some(&fairness) => Settings { fairness: Some(fairness), ..Settings::default() },
+            None => Settings { schedule: Schedule::RoundRobin, ..Settings::default() },
+        };
+        let (language, source) = (language_of(ALL, name, None).unwrap(), Arc::new(SourceFile::new(name, &text)));
+        let Some(mut model) = load(ALL, language, source, &settings, budget).model else { continue };
+        let ids = select(&mut *model, &[]).properties;
+        let answers = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
+        for (id, answer) in ids.into_iter().zip(answers.into_iter().map(Result::unwrap)) {
+            let context = format!("{}, {settings:?}:\n{text}", answer.property.name);
+            if let Some(trace) = answer.trace() {
+                let trace: Trace = serde_json::from_str(&serde_json::to_string(trace).unwrap()).unwrap();
+                assert_eq!(replay_on(&*model, &trace, budget).map(|it| it.truth), Ok(Some(Truth::Violated)), "{context}");
+                replayed += 1;
+            } else if answer.verdict() == Verdict::Proved {
+                let mut random = Random::new(seed);
+                with_simulator(&*model, budget, |simulator| {
+                    for _ in 0..12 {
+                        assert_ne!(simulator.judge(id, budget).unwrap(), Truth::Violated, "{context}");
+                        assert!(!simulator.violates(id).unwrap(), "{context}");
+                        let count @ 1.. = simulator.enabled(0..0).unwrap().count else { break };
+                        simulator.take(random.below(count)).unwrap();
+                    }
+                })
+                .unwrap();
+                walked += 1;
+            }
+        }
+    }
+    assert!(replayed > 100 && walked > 100, "{replayed} {walked}");
+}
