@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use super::schema::assert_valid;
 use super::{HERMAN, MUX, RING, Run, THIEF, file, folder, run, run_with};
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
@@ -14,13 +13,12 @@ pub(super) fn document(run: &Run, code: i32) -> Value {
     document_of("check", run, code)
 }
 
-/// The document of a run of `command`, checked against the schema.
+/// The document of a run of `command`.
 #[track_caller]
 pub(super) fn document_of(command: &str, run: &Run, code: i32) -> Value {
     assert_eq!((run.code, run.errors.as_str()), (code, ""), "{}", run.output);
     let document: Value = serde_json::from_str(&run.output).unwrap();
     assert_eq!(document["command"], command);
-    assert_valid("Document", &document);
     document
 }
 

@@ -107,28 +107,14 @@ pub(crate) fn output(output: std::process::Output) -> Run {
     }
 }
 
-/// Replaces times in parentheses, `(1.2 ms)`, by `(TIME)`.
+/// Replaces each time before a closing parenthesis, as in `(trap, 1.2 ms)`, by `TIME`.
 pub(crate) fn redact(text: &str) -> String {
-    let mut result = String::new();
-    let mut rest = text;
-    while let Some((before, after)) = rest.split_once('(') {
-        result += before;
-        let time = after.split_once(')').filter(|(inside, _)| {
-            inside.ends_with(" ms")
-                || inside.ends_with(" s") && inside.starts_with(|c: char| c.is_ascii_digit())
-        });
-        match time {
-            Some((_, after)) => {
-                result += "(TIME)";
-                rest = after;
-            }
-            None => {
-                result.push('(');
-                rest = after;
-            }
-        }
-    }
-    result + rest
+    let redact = |part: &str| {
+        let number = part.strip_suffix(" ms)").or(part.strip_suffix(" s)"))?;
+        let before = number.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
+        (before != number).then(|| format!("{before}TIME)"))
+    };
+    text.split_inclusive(')').map(|part| redact(part).unwrap_or_else(|| part.to_owned())).collect()
 }
 
 /// A fresh folder for the files of one test.

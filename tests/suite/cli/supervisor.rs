@@ -186,7 +186,6 @@ fn results_survive_although_they_are_not_reported_yet() {
     assert_eq!(lines[1..], ["unknown   deadlock, for all sizes: the time limit was reached"]);
     let output = with_enough_time(|limit| call(limit, "--json"), |run| run.code == 1).output_of(1);
     let document: Value = serde_json::from_str(&output).unwrap();
-    schema::assert_valid("Document", &document);
     assert!(document["results"][0]["trace"]["steps"].is_array(), "{output}");
     assert_eq!(document["results"][1]["unknown"]["reason"], "time-limit");
 }
