@@ -78,6 +78,10 @@ impl Arguments {
                 }
             }
         }
+        let total = found.counts.iter().map(|count| count.instances.parse().unwrap_or(usize::MAX));
+        if !found.listed.is_empty() && total.fold(0, usize::saturating_add) > found.listed.len() {
+            lines += "  and more (--limit)\n";
+        }
         lines.extend(found.incomplete.iter().map(|unknown| format!("  incomplete: {}\n", unknown.text)));
         lines
     }
