@@ -17,8 +17,8 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_driver::{Plan, Request, check_all, language_of, load, select, text};
-use paramcheck_interface::{Answer, Bug, Failure, Language, Options, Settings, Verdict};
+use paramcheck_driver::{Plan, Request, check_all, language_of, load, prepare, replay_on, select, text};
+use paramcheck_interface::{Answer, Bug, End, Failure, Language, Model, Options, Settings, Trace, Verdict};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
@@ -82,22 +82,22 @@ impl Report {
         let title = format!("unknown {property}: {reason}");
         Report { verdict: Verdict::Unknown, text: format!("{title}\n"), title, steps: Vec::new() }
     }
+}
 
-    /// The report about `answer`. `all` also contains the runtime errors that were found with it.
-    fn new(answer: &Answer, all: &[Answer]) -> Self {
-        let trace = answer.trace().or_else(|| all.iter().find_map(Answer::trace));
-        let steps = trace.iter().flat_map(|trace| &trace.steps).take(MAX_STEPS).map(|step| ReportedStep {
-            label: step.event.label.clone(),
-            span: step.event.span.map(|span| span.start..span.end),
-        });
-        let style = text::Style::default();
-        Report {
-            verdict: answer.verdict(),
-            title: text::verdict_line(answer, false).split_whitespace().join(" "),
-            text: all.iter().map(|answer| text::answer(answer, &style, &|_| String::new())).collect(),
-            steps: steps.collect(),
-        }
+/// The first steps of a counterexample. They have no positions if the budget is exhausted.
+fn steps(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Vec<ReportedStep> {
+    let mut prefix = Trace { property: None, end: End::Open, ..trace.clone() };
+    prefix.steps.truncate(MAX_STEPS);
+    // Engines need not record positions, but replay adds them.
+    if prefix.steps.iter().all(|step| step.event.span.is_none()) {
+        let replayed =
+            prepare(model, &prefix, budget).ok().and_then(|model| replay_on(&*model, &prefix, budget).ok());
+        prefix = replayed.map_or(prefix, |replayed| replayed.trace);
     }
+    let events = prefix.steps.into_iter().map(|step| step.event);
+    events
+        .map(|event| ReportedStep { label: event.label, span: event.span.map(|span| span.start..span.end) })
+        .collect()
 }
 
 impl Job {
@@ -129,7 +129,15 @@ impl Job {
         let answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
         let answer = answers.iter().find(|answer| answer.property.name == property);
         let answer = answer.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
-        Ok(Reply::Checked(Report::new(answer, &answers)))
+        // The other results are runtime errors that the search has found.
+        let trace = answer.trace().or_else(|| answers.iter().find_map(Answer::trace));
+        let print = |answer| text::answer(answer, &text::Style::default(), &|_| String::new());
+        Ok(Reply::Checked(Report {
+            verdict: answer.verdict(),
+            title: text::verdict_line(answer, false).split_whitespace().join(" "),
+            text: answers.iter().map(print).collect(),
+            steps: trace.map(|trace| steps(model, trace, budget)).unwrap_or_default(),
+        }))
     }
 
     /// Runs a job without a property in a child process.

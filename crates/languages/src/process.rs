@@ -6,6 +6,7 @@ mod emit;
 mod judge;
 mod model;
 mod pictures;
+mod positions;
 mod semantics;
 
 use std::sync::Arc;

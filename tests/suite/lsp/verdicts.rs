@@ -63,6 +63,9 @@ fn timeless(title: &str) -> String {
     }
 }
 
+const INTERNAL: &str =
+    "component C { states a, b, c; init a; a -> b; * -> c; }\nS() <- new x . C(x);\nerror e = #b > 0;";
+
 #[test]
 fn titles_and_traces() {
     let mut editor = Editor::start(&["--time-limit", "3600"]);
@@ -73,8 +76,9 @@ fn titles_and_traces() {
         "tests/cases/classic/herman-ring.rs",
         "examples/ccs/2pc-unrestricted.ccs",
         "examples/chor/stock.chor",
+        "internal.rws",
     ] {
-        editor.open(path, &text(path));
+        editor.open(path, &if path == "internal.rws" { INTERNAL.to_owned() } else { text(path) });
         lines.push(path.to_owned());
         for lens in editor.lenses(path) {
             let title = lens["command"]["title"].as_str().unwrap();

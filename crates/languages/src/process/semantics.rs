@@ -22,6 +22,7 @@ use paramcheck_text::limits::Budget;
 use super::judge;
 use super::model::ProcessModel;
 use super::pictures::Atlas;
+use super::positions::Positions;
 
 /// The approximate length in bytes at which the text of a process is cut. [`Execution`] uses the same.
 const MAX_SHOWN: usize = 100;
@@ -31,6 +32,7 @@ pub(super) struct Rules<'a, 'b> {
     pub(super) model: &'a ProcessModel,
     interpreter: RefCell<&'a mut Interpreter<'b>>,
     atlas: OnceCell<Atlas>,
+    positions: OnceCell<Positions<'a>>,
 }
 
 /// A state.
@@ -72,7 +74,12 @@ impl Move {
 
 impl<'a, 'b> Rules<'a, 'b> {
     pub(super) fn new(model: &'a ProcessModel, interpreter: &'a mut Interpreter<'b>) -> Self {
-        Rules { model, interpreter: RefCell::new(interpreter), atlas: OnceCell::new() }
+        Rules {
+            model,
+            interpreter: RefCell::new(interpreter),
+            atlas: OnceCell::new(),
+            positions: OnceCell::new(),
+        }
     }
 
     fn atlas(&self) -> &Atlas {
@@ -112,11 +119,12 @@ impl Semantics for Rules<'_, '_> {
             &from.behaviours,
             &step.step,
         );
-        Event {
-            handles: keys.clone(),
-            keys,
-            ..event(self.model, step.step.label, step.step.via, step.agents())
-        }
+        let model = self.model;
+        let event = event(model, step.step.label, step.step.via, step.agents());
+        let positions =
+            self.positions.get_or_init(|| Positions::new(&model.source.text, model.system.language));
+        let span = event.participants.first().and_then(|participant| positions.of(participant));
+        Event { handles: keys.clone(), keys, span, ..event }
     }
 
     fn locations(&self, state: &State) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_model::rule::{InteractionId, Rule};
-use paramcheck_model::syntax::ast::{Body, Item};
+use paramcheck_model::syntax::ast::{Body, ComponentItem, Item, Transition};
 use paramcheck_model::syntax::parse;
 use paramcheck_text::index::Idx;
 use paramcheck_text::line;
@@ -13,6 +13,8 @@ use rustc_hash::FxHashMap;
 pub(super) struct WrittenRules<'a> {
     text: &'a str,
     rules: FxHashMap<String, WrittenRule>,
+    /// The internal transitions, by component type and target state.
+    internal: FxHashMap<(String, String), Vec<Transition>>,
 }
 
 struct WrittenRule {
@@ -24,7 +26,16 @@ impl<'a> WrittenRules<'a> {
     pub(super) fn new(text: &'a str) -> Self {
         let mut counts: FxHashMap<String, usize> = FxHashMap::default();
         let mut rules = FxHashMap::default();
+        let mut internal: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for item in parse(text).model.items {
+            if let Item::Component(component) = &item {
+                for item in &component.items {
+                    if let ComponentItem::Transition(transition @ Transition { port: None, to, .. }) = item {
+                        let key = (component.name.text.clone(), to.text.clone());
+                        internal.entry(key).or_default().push(transition.clone());
+                    }
+                }
+            }
             let Item::Rule(rule) = item else { continue };
             let name = rule.head.text;
             let head =
@@ -35,7 +46,7 @@ impl<'a> WrittenRules<'a> {
                 rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body });
             }
         }
-        WrittenRules { text, rules }
+        WrittenRules { text, rules, internal }
     }
 
     /// A rule with its head, and with the line breaks of the source.
@@ -43,6 +54,12 @@ impl<'a> WrittenRules<'a> {
         let WrittenRule { head, body } = self.rules.get(&rule.label)?;
         let body = self.text.get(body.span.start..body.span.end)?;
         Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
+    }
+
+    /// The position of an internal transition.
+    pub(super) fn internal_span(&self, component_type: &str, from: &str, to: &str) -> Option<Span> {
+        let transitions = self.internal.get(&(component_type.to_owned(), to.to_owned()))?;
+        Some(transitions.iter().find(|transition| transition.from.contains(from))?.span)
     }
 
     /// The position of an interaction; that of its rule if links expand to several interactions.

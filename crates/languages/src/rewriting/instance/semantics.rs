@@ -244,7 +244,13 @@ impl Semantics for Reference<'_> {
             ([_], [_, ..]) => Form::Broadcast,
             _ => Form::Rendezvous,
         };
-        let span = step.interaction.and_then(|id| self.rules.span(&system.rules[step.rule], id));
+        let span = match step.interaction {
+            Some(id) => self.rules.span(&system.rules[step.rule], id),
+            None => step.moves.first().and_then(|taken| {
+                let ComponentType { name, states, .. } = self.type_of(taken.component);
+                self.rules.internal_span(name, &states[taken.from].name, &states[taken.to].name)
+            }),
+        };
         let (label, participants) = (self.label(step), participants.collect());
         let mut event = Event { label, participants, form, span, ..Event::default() };
         pictures::highlight(system, net, step, &mut event);
