@@ -126,7 +126,9 @@ impl Job {
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
         let results =
             check_all(model.as_ref(), &selected.properties, &Plan::default(), &Options::default(), budget)?;
-        let answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
+        let mut answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
+        // Advice suggests commands, which are for the command line.
+        answers.iter_mut().for_each(|answer| answer.advice.clear());
         let answer = answers.iter().find(|answer| answer.property.name == property);
         let answer = answer.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
         // The other results are runtime errors that the search has found.
