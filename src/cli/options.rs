@@ -14,7 +14,7 @@ use std::time::Duration;
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, FromArgMatches, ValueEnum, ValueHint};
 use itertools::Itertools;
-use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection};
+use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
 use super::host::Machine;
 use super::{Languages, supervisor};
@@ -159,6 +159,14 @@ pub(super) fn add_languages(mut command: clap::Command, languages: Languages) ->
         "language" => argument.value_parser(PossibleValuesParser::new(infos().map(|info| info.name))),
         "engine" => with_values(argument, |info| info.engines),
         "invariants" => with_values(argument, |info| info.invariants),
+        "shape" => {
+            let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
+            let line = |info: &Info, shape: &Template| {
+                format!("\n  {:<14} {} ({})", shape.name, shape.help, info.title)
+            };
+            let lines = infos().flat_map(|info| info.templates.iter().map(move |shape| line(info, shape)));
+            argument.long_help(help + &lines.collect::<String>())
+        }
         "reduction" => with_values(argument, |info| info.reductions),
         "what" => described(
             argument,

@@ -11,15 +11,12 @@ use paramcheck_text::line;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-/// The maximum depth of nested links that are followed.
-const MAX_LINK_DEPTH: usize = 4;
-
 /// The rules of a text, by label.
 pub(super) struct WrittenRules<'a> {
     text: &'a str,
     rules: FxHashMap<String, WrittenRule>,
-    /// The interactions of each link.
-    links: FxHashMap<String, Vec<Interaction>>,
+    /// The number of interactions of each link.
+    link_sizes: FxHashMap<String, usize>,
     /// The internal transitions, by component type and target state.
     internal: FxHashMap<(String, String), Vec<Transition>>,
 }
@@ -33,11 +30,11 @@ impl<'a> WrittenRules<'a> {
     pub(super) fn new(text: &'a str) -> Self {
         let mut counts: FxHashMap<String, usize> = FxHashMap::default();
         let mut rules = FxHashMap::default();
-        let mut links = FxHashMap::default();
+        let mut link_sizes = FxHashMap::default();
         let mut internal: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for item in parse(text).model.items {
             if let Item::Link(link) = &item {
-                links.insert(link.name.text.clone(), link.interactions.clone());
+                link_sizes.insert(link.name.text.clone(), link.interactions.len());
             }
             if let Item::Component(component) = &item {
                 for item in &component.items {
@@ -57,7 +54,7 @@ impl<'a> WrittenRules<'a> {
                 rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body });
             }
         }
-        WrittenRules { text, rules, links, internal }
+        WrittenRules { text, rules, link_sizes, internal }
     }
 
     /// A rule with its head, and with the line breaks of the source.
@@ -73,24 +70,19 @@ impl<'a> WrittenRules<'a> {
         Some(transitions.iter().find(|transition| transition.from.contains(from))?.span)
     }
 
-    /// The position of an interaction, or of the use of the link that inserts it. If the rule has lost a duplicate
-    /// interaction, it is that of the rule.
+    /// The position of an interaction, or of the use of the link that inserts it. It is that of the rule if nested
+    /// links or duplicates change the number of interactions.
     pub(super) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
         let body = &self.rules.get(&rule.label)?.body;
-        let expand = |written: &Interaction| repeat_n(written.span, self.count(written, MAX_LINK_DEPTH));
-        let spans = body.interactions.iter().flat_map(expand).collect_vec();
-        if spans.len() == rule.interactions.len() {
-            spans.get(interaction.index()).copied()
-        } else {
-            Some(body.span)
+        let count = |written: &Interaction| {
+            written.single().and_then(|atom| self.link_sizes.get(&atom.name.text)).copied().unwrap_or(1)
+        };
+        if body.interactions.iter().map(count).sum::<usize>() != rule.interactions.len() {
+            return Some(body.span);
         }
-    }
-
-    /// The number of interactions that `written` expands to, following at most `depth` nested links.
-    fn count(&self, written: &Interaction, depth: usize) -> usize {
-        match written.single().and_then(|atom| self.links.get(&atom.name.text)).filter(|_| depth > 0) {
-            Some(link) => link.iter().map(|inner| self.count(inner, depth - 1)).sum(),
-            None => 1,
-        }
+        body.interactions
+            .iter()
+            .flat_map(|written| repeat_n(written.span, count(written)))
+            .nth(interaction.index())
     }
 }
