@@ -81,7 +81,7 @@ pub(crate) fn run_with(arguments: &[impl AsRef<OsStr>], input: impl AsRef<[u8]>)
 }
 
 /// The run, whose output must be one JSON document that conforms to the schema if `--json` was given.
-fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
+pub(crate) fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
     if arguments.iter().any(|argument| argument.as_ref() == "--json") && !run.output.is_empty() {
         let document = serde_json::from_str(&run.output).expect("one JSON document");
         schema::assert_valid("Document", &document);
