@@ -12,7 +12,9 @@ use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::simulate::{Simulation, simulate};
-use paramcheck_verdict::labs::{self as verdict, ClosedSet, Finding, Findings, Goal, NoStart, Proof, Violation};
+use paramcheck_verdict::labs::{
+    self as verdict, ClosedSet, Finding, Findings, Goal, NoStart, Proof, Violation,
+};
 
 mod deadlock;
 mod forged;
@@ -24,7 +26,12 @@ use known::{each_run, rules};
 use serde_json::Value;
 
 /// Decides all properties of a system.
-fn decide_within(system: &System, rules: Rules, options: &Options<'_>, budget: &Budget) -> Result<Findings, NoStart> {
+fn decide_within(
+    system: &System,
+    rules: Rules,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Findings, NoStart> {
     let goals: Vec<Goal<'_>> = system.properties.iter().map(Goal::from).collect();
     verdict::decide(system, &goals, rules, options, budget)
 }
@@ -162,8 +169,7 @@ fn initial_values_are_numbers_of_the_run() {
         check { Positive = always e > 0  Large = always forall A a, x of a > 0
                 Smallest = always forall A a, x of a >= -32768 }";
     let system = small(text);
-    let answers =
-        |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
+    let answers = |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
     let width = |bits| Width::new(bits).unwrap();
     assert_eq!(answers(width(16)).unwrap_err(), NoStart::OutOfRange(0, 40_000));
     let proved = |width| -> Vec<bool> {
@@ -318,7 +324,10 @@ fn values_prove_no_system_that_may_leave_the_language() {
     let safe = "(x = 0 -> (x, y <- 1, 1; Behavior)) ++ (x = 1 -> (x <- x / y; y <- 1; Behavior))";
     assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked(_))));
     let faulty = "x <- 1; x <- x / y";
-    assert!(matches!(status(faulty, "always x of 0 < 2"), Status::Unknown(Unknown { reason: Reason::RuntimeError, .. })));
+    assert!(matches!(
+        status(faulty, "always x of 0 < 2"),
+        Status::Unknown(Unknown { reason: Reason::RuntimeError, .. })
+    ));
     // No initial state is no proof.
     let text = counting("Nil", "always x of 0 = 0") + " assume { Q = x of 0 = 1 }";
     let system = small(&text);

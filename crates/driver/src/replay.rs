@@ -131,6 +131,8 @@ fn advance<S: Semantics>(
             }
         }
     }
+    // A semantics that was stopped may have described a step incompletely.
+    budget.check()?;
     match origins.is_empty() {
         true => Err(Halt::Rejected(format!("`{}` {problem}", wanted.event.label))),
         false => Ok(origins),

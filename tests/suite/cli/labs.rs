@@ -31,7 +31,10 @@ fn variables_that_a_property_does_not_depend_on_are_sliced_away() {
     let bounded = [&call[..], &["-p", "Consensus", "--max-steps", "12"]].concat();
     let result = &results(&bounded, 1)[0];
     let variables = result["trace"]["variables"].as_array().unwrap();
-    assert_eq!((length(result), variables.iter().filter(|it| it["internal"] == false).count()), (Some(12), 12));
+    assert_eq!(
+        (length(result), variables.iter().filter(|it| it["internal"] == false).count()),
+        (Some(12), 12)
+    );
     // Under SLiVER's semantics there is no counterexample, as its authors found.
     let sliver = results(&[&bounded[..], &["--semantics", "sliver"]].concat(), 3);
     assert_eq!(sliver[0]["unknown"]["reason"], "bounded");
@@ -61,11 +64,15 @@ check {
     let path = file(&folder("labs-alike"), "guests.labs", text);
     let with = |reduction| results(&[&path, "--reduction", reduction], 1);
     let method = |result: &Value| result["proof"]["method"].as_str().unwrap().to_owned();
-    let states = |result: &Value| method(result).split(' ').next().unwrap().replace(',', "").parse::<u64>().unwrap();
+    let states =
+        |result: &Value| method(result).split(' ').next().unwrap().replace(',', "").parse::<u64>().unwrap();
     let all = with("none");
     for reduction in ["messages", "symmetry", "all"] {
         let reduced = with(reduction);
-        assert!(reduced.iter().zip(&all).all(|(one, other)| one["verdict"] == other["verdict"]), "{reduction}");
+        assert!(
+            reduced.iter().zip(&all).all(|(one, other)| one["verdict"] == other["verdict"]),
+            "{reduction}"
+        );
         assert!(states(&reduced[1]) < states(&all[1]), "{reduction}");
         assert_eq!(method(&reduced[1]).contains("symmetry"), reduction != "messages");
         assert_eq!([&reduced[2], &reduced[3]].map(length), [&all[2], &all[3]].map(length), "{reduction}");
@@ -79,15 +86,24 @@ fn simulation_reports_only_rechecked_violations() {
     let text = "system { environment = e: 0  spawn = A: 1 }
         agent A { Behavior = e <-- [0..30000] + [0..30000] - [0..30000]; Nil } check { P = finally e = 70000 }";
     let simulate = |text, bits, code| {
-        results(&[&file(&folder, "a.labs", text), "--simulate", "3", "--max-steps", "2", "--int-bits", bits], code)
+        results(
+            &[&file(&folder, "a.labs", text), "--simulate", "3", "--max-steps", "2", "--int-bits", bits],
+            code,
+        )
     };
     let result = &simulate(text, "32", 3)[0];
-    assert_eq!((&result["unknown"]["reason"], &detail(result, "simulation")["held"]), (&"work-limit".into(), &0.into()));
+    assert_eq!(
+        (&result["unknown"]["reason"], &detail(result, "simulation")["held"]),
+        (&"work-limit".into(), &0.into())
+    );
     // No property holds in a run with a runtime error.
     let text = "system { environment = e: 100  spawn = A: 1 }
         agent A { Behavior = e <-- e + 100; Nil } check { P = eventually e = 100 }";
     let [property, fault] = &simulate(text, "8", 1)[..] else { panic!() };
-    assert_eq!((&fault["property"], &property["unknown"]["reason"]), (&"fault".into(), &"runtime-error".into()));
+    assert_eq!(
+        (&fault["property"], &property["unknown"]["reason"]),
+        (&"fault".into(), &"runtime-error".into())
+    );
     assert_eq!(detail(property, "simulation")["held"], 0);
 }
 
@@ -176,7 +192,8 @@ fn every_case_is_emitted_and_walked_or_rejected() {
             };
             let emitted = run(&call("emit", &["--as", ["triples", "triples-dot"][number % 2]]));
             assert_eq!(emitted.code, if emitted.output.is_empty() { 2 } else { 0 }, "{model:?}: {emitted:?}");
-            let options = [&["--seed", "3"][..], &["--seed", "4", "--schedule", "round-robin", "--sync"]][number % 2];
+            let options =
+                [&["--seed", "3"][..], &["--seed", "4", "--schedule", "round-robin", "--sync"]][number % 2];
             let session = run_with(&call("step", options), format!("random 60\nsave {}\n", path.display()));
             assert!(matches!(session.code, 0 | 2), "{model:?}: {session:?}");
             if path.exists() {

@@ -33,9 +33,12 @@ fn messages_among_more_copies_than_bits_are_those_of_the_rules() {
           Behavior = (v, w <~ (v + u) % 5, id ++ u <~ v); Behavior }
         check { Never = eventually v of 0 = 7 }";
     let path = file(&folder("labs-wide"), "wide.labs", text);
-    for (rules, steps) in
-        [("--semantics=paper", "400"), ("--semantics=sliver", "400"), ("--schedule=round-robin", "400"), ("--sync", "20")]
-    {
+    for (rules, steps) in [
+        ("--semantics=paper", "400"),
+        ("--semantics=sliver", "400"),
+        ("--schedule=round-robin", "400"),
+        ("--sync", "20"),
+    ] {
         // A violation is reported only after each of its steps has been replayed.
         let found = run(&["check", &path, "-q", rules, "--simulate", "1", "--max-steps", steps]).output_of(1);
         assert!(found.contains(&format!("in {steps} steps")), "{found}");

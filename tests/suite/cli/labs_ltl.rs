@@ -36,7 +36,11 @@ fn formulas_are_answered_under_each_schedule() {
     ] {
         let check = format!("P = ltl {formula}");
         let code = |schedule| run(&["check", &path, "-p", &check, schedule]).code;
-        assert_eq!(["--schedule=any", "--fairness=weak", "--schedule=round-robin"].map(code), codes, "{formula}");
+        assert_eq!(
+            ["--schedule=any", "--fairness=weak", "--schedule=round-robin"].map(code),
+            codes,
+            "{formula}"
+        );
     }
     let faulty = run(&["check", &path, "-p", "P = ltl G F 2 / (2 - x of 0) > 0"]).output_of(1);
     assert!(faulty.contains("violated  fault") && faulty.contains("unknown   P"), "{faulty}");

@@ -29,7 +29,8 @@ fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str
     let (language, budget) = (language_of(ALL, "", Some("labs")).unwrap(), Budget::unlimited());
     each_run(name, |what, system, run| {
         let file = what.split(' ').next().unwrap();
-        let source = Arc::new(SourceFile::new(file, std::fs::read_to_string(folder(name).join(file)).unwrap()));
+        let source =
+            Arc::new(SourceFile::new(file, std::fs::read_to_string(folder(name).join(file)).unwrap()));
         let request = |name: &String| match run["properties"][name]["text"].as_str() {
             Some(formula) => Request { text: format!("{name} = {formula}"), kind: None },
             None => Request { text: name.clone(), kind: None },
@@ -38,12 +39,14 @@ fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str
         // Other systems are infinite.
         requests.extend((!run["until"].is_string()).then(|| request(&"deadlock".to_owned())));
         for rules in rules(run).into_iter().filter(|_| !run["error"].is_string()) {
-            let mut model = load(ALL, language, Arc::clone(&source), &settings(run, rules), &budget).model.unwrap();
+            let mut model =
+                load(ALL, language, Arc::clone(&source), &settings(run, rules), &budget).model.unwrap();
             let properties = select(&mut *model, &requests).properties;
             assert_eq!(properties.len(), requests.len(), "{what}");
             let options = Options { max_steps, ..Options::default() };
             for answer in check_all(&*model, &properties, &Plan::default(), &options, &budget).unwrap() {
-                let Some(json) = answer.unwrap().trace().map(|trace| serde_json::to_string(trace).unwrap()) else {
+                let Some(json) = answer.unwrap().trace().map(|trace| serde_json::to_string(trace).unwrap())
+                else {
                     continue;
                 };
                 examine(what, &*model, serde_json::from_str(&json).unwrap());
@@ -67,7 +70,11 @@ fn counterexamples_replay_and_violate() {
         each_trace(name, max_steps, |what, model, trace| {
             let what = format!("{what}: {:?}", trace.property);
             let replayed = replay_on(model, &trace, &Budget::unlimited()).expect(&what);
-            assert_eq!((replayed.truth, replayed.trace.steps), (Some(Truth::Violated), trace.steps), "{what}");
+            assert_eq!(
+                (replayed.truth, replayed.trace.steps),
+                (Some(Truth::Violated), trace.steps),
+                "{what}"
+            );
             count += 1;
         });
         assert!(count > 15, "{name}: {count}");

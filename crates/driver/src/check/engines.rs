@@ -130,7 +130,8 @@ fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
     let is_fault = |it: &&Answer| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
     let fault = results.iter().flatten().flatten().find(is_fault)?;
     let admits_fault = |it: &Answer| {
-        let is_open = matches!(&it.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
+        let is_open =
+            matches!(&it.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
         is_fault(&it) || is_open && it.property.inclusion == Inclusion::IfViolated
     };
     let others = results.iter().filter(|answers| !answers.iter().flatten().any(admits_fault));

@@ -22,6 +22,8 @@ use super::pictures::Atlas;
 use super::trace::{Recorder, Slot, formula_fault};
 use super::{LabsModel, Meaning};
 
+/// The maximum number of outcomes of one agent that the simulator offers in a state. Replay tries [`MAX_OUTCOMES`].
+const MAX_LISTED: usize = 2_000;
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: u64 = 1 << 16;
 /// The maximum number of initial values of one variable from which those are removed that no assumption allows.
@@ -39,6 +41,7 @@ pub(super) struct Transition {
 /// The steps of one state.
 struct Successors {
     from: State,
+    max_outcomes: usize,
     steps: Vec<Transition>,
     /// Whether there are more steps than could be listed.
     is_cut: bool,
@@ -96,16 +99,21 @@ impl<'a> Reference<'a> {
         values.into_iter().map(|value| Slot::Cell(cell).value(value)).collect()
     }
 
-    fn successors(&mut self, state: &State) -> Result<Rc<Successors>, Halt> {
-        if let Some(cached) = self.cached.as_ref().filter(|cached| cached.from == *state) {
+    fn successors(&mut self, state: &State, max_outcomes: usize) -> Result<Rc<Successors>, Halt> {
+        let fits = |cached: &&Rc<Successors>| cached.max_outcomes == max_outcomes && cached.from == *state;
+        if let Some(cached) = self.cached.as_ref().filter(fits) {
             return Ok(Rc::clone(cached));
         }
         self.cached = None;
-        let stepper = self.stepper.get_mut();
+        // Terms are numbered by a `Control`, so all steppers must use the same one.
+        let mut stepper = Stepper::limited(&self.model.system, self.model.rules, max_outcomes);
+        std::mem::swap(stepper.control(), self.stepper.get_mut().control());
         let steps = stepper.successors(state).into_iter();
+        std::mem::swap(stepper.control(), self.stepper.get_mut().control());
         stepper.stop().map_or(Ok(()), Err)?;
         let steps = steps.map(|(label, outcome)| Transition { label, outcome: Rc::new(outcome) }).collect();
-        let successors = Successors { from: state.clone(), steps, is_cut: stepper.is_last_cut() };
+        let successors =
+            Successors { from: state.clone(), max_outcomes, steps, is_cut: stepper.is_last_cut() };
         Ok(Rc::clone(self.cached.insert(Rc::new(successors))))
     }
 
@@ -113,9 +121,10 @@ impl<'a> Reference<'a> {
     fn steps(
         &mut self,
         state: &State,
+        max_outcomes: usize,
         wanted: impl Fn(&Self, &Transition) -> bool,
     ) -> Result<Vec<Transition>, Halt> {
-        let successors = self.successors(state)?;
+        let successors = self.successors(state, max_outcomes)?;
         let steps: Vec<_> = successors.steps.iter().filter(|step| wanted(self, step)).cloned().collect();
         if steps.is_empty() && successors.is_cut { Err(Stop::Work.into()) } else { Ok(steps) }
     }
@@ -238,7 +247,7 @@ impl Semantics for Reference<'_> {
     }
 
     fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Transition>, Halt> {
-        Ok(Enabled::slice(self.steps(state, |_, _| true)?, range))
+        Ok(Enabled::slice(self.steps(state, MAX_LISTED, |_, _| true)?, range))
     }
 
     fn apply(&mut self, state: &State, step: &Transition) -> Result<State, Halt> {
@@ -248,7 +257,7 @@ impl Semantics for Reference<'_> {
 
     /// Selects by effect, because the event of a step is expensive if its action has many outcomes.
     fn matching(&mut self, state: &State, wanted: &Step) -> Result<Vec<Transition>, Halt> {
-        self.steps(state, |this, step| {
+        self.steps(state, MAX_OUTCOMES, |this, step| {
             let has_effect = |to: &State| {
                 this.recorder.changes(&state.store, &to.store).eq(wanted.changes.iter().cloned())
             };
@@ -270,7 +279,7 @@ impl Semantics for Reference<'_> {
         if self.model.meanings.iter().any(is_in_formula) {
             return Ok(true);
         }
-        let mut failing = self.steps(state, |_, step| step.outcome.is_err())?;
+        let mut failing = self.steps(state, MAX_OUTCOMES, |_, step| step.outcome.is_err())?;
         failing.dedup_by(|step, other| (&step.label, &step.outcome) == (&other.label, &other.outcome));
         Ok(failing.iter().any(|step| self.apply(state, step) == Err(Halt::Fault(message.to_owned()))))
     }

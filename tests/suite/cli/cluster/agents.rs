@@ -38,7 +38,8 @@ fn essence(run: &Run) -> Value {
         json!([one["property"], one["verdict"], one["unknown"]["reason"], one["remarks"], steps])
     };
     // The counts of a search that ends early depend on the number of workers.
-    let counts = ["states", "transitions", "deadlocks", "details"].map(|key| &document["state_spaces"][0][key]);
+    let counts =
+        ["states", "transitions", "deadlocks", "details"].map(|key| &document["state_spaces"][0][key]);
     json!([run.code, (run.code == 0).then_some(counts), results.iter().map(result).collect::<Vec<_>>()])
 }
 
@@ -115,7 +116,10 @@ fn what_each_process_decides_alone_is_named() {
         ("examples/rcheck/lock.rcp", "SPEC 2", "SPEC 3"),
     ] {
         let names = decided_alone(&["check", path]);
-        assert!(names.iter().any(|name| name == alone) && names.iter().all(|name| name != shared), "{names:?}");
+        assert!(
+            names.iter().any(|name| name == alone) && names.iter().all(|name| name != shared),
+            "{names:?}"
+        );
     }
 }
 

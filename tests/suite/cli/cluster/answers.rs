@@ -21,7 +21,9 @@ fn answer(run: &Run) -> (i32, Value) {
                 entries.values_mut().for_each(strip);
             }
             Value::Array(items) => {
-                items.retain(|item| !["not-distributed", "memory"].iter().any(|key| item["key"] == *key));
+                items.retain(|item| {
+                    !["not-distributed", "bytes-per-state"].iter().any(|key| item["key"] == *key)
+                });
                 items.iter_mut().for_each(strip);
             }
             _ => {}
@@ -122,7 +124,9 @@ fn one_instance_with_reductions_and_markings() {
         assert!(is_shared(&["check", model, "--size", size, "--max-states", "50_000_000_000"]));
         for reduction in ["stubborn", "symmetry", "all"] {
             assert!(is_shared(&[
-                "check", model, "--size",
+                "check",
+                model,
+                "--size",
                 size,
                 "--error",
                 "deadlock",
@@ -144,8 +148,7 @@ fn random_systems() {
     for (seed, text, _) in random::mixed(scale::seeds(10, 16)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
-        shared[0] +=
-            usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
+        shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
     for seed in scale::seeds(10, 16) {
         let (ending, text) = match seed % 3 {
@@ -176,7 +179,8 @@ fn the_checkpoints_of_several_inputs_are_kept_apart() {
             Behavior = x < BOUND -> x <- x + 1; Behavior }";
         file(&folder, &format!("{bound}.labs"), text.replace("BOUND", bound))
     };
-    let (call, levels) = (["explore", &counter("3"), &counter("5"), "n=1..2", "--json"], folder.join("levels"));
+    let (call, levels) =
+        (["explore", &counter("3"), &counter("5"), "n=1..2", "--json"], folder.join("levels"));
     for _ in 0..2 {
         let resumed = run(&[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"]].concat());
         assert_eq!(answer(&resumed), answer(&run(&call)));

@@ -43,7 +43,8 @@ fn load_labs(text: &str) -> paramcheck_labs::model::System {
 }
 
 fn labs_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
-    let (system, options) = (load_labs(LABS), Options { memory, cluster: Some(cluster), ..Options::default() });
+    let (system, options) =
+        (load_labs(LABS), Options { memory, cluster: Some(cluster), ..Options::default() });
     let goals: Vec<labs::Goal<'_>> = system.properties.iter().map(labs::Goal::from).collect();
     let found = labs::decide(&system, &goals, Default::default(), &options, &budget).unwrap();
     found.results.into_iter().map(|finding| word(finding.status)).collect()
@@ -153,15 +154,13 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 #[test]
 fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
     for answers in LANGUAGES {
-        let with =
-            |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
+        let with = |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // So few states do not spread evenly.
         assert!(with(16, enough).contains(&"memory-limit"));
         assert_eq!(with(16, 16 * enough), RIGHT);
-        let all = in_three(|process, cluster| {
-            answers(&cluster, (process == 1).then_some(1), Budget::unlimited())
-        });
+        let all =
+            in_three(|process, cluster| answers(&cluster, (process == 1).then_some(1), Budget::unlimited()));
         assert_eq!(all, [["memory-limit"; 2]; 3]);
     }
 }
@@ -176,7 +175,9 @@ fn a_fault_in_the_level_that_does_not_fit_is_found() {
     );
     let (cluster, budget) = (Dataflow::local(2), Budget::unlimited());
     let options = Options { max_states: Some(2100), cluster: Some(&cluster), ..Options::default() };
-    assert!(labs::count(&system, Default::default(), &options, &budget).unwrap().counts.unwrap().fault.is_some());
+    assert!(
+        labs::count(&system, Default::default(), &options, &budget).unwrap().counts.unwrap().fault.is_some()
+    );
     for property in [&system.properties[0], &labs::always_true()] {
         let found = labs::decide(&system, &[property.into()], Default::default(), &options, &budget).unwrap();
         assert!(found.fault.is_some(), "{property:?}");

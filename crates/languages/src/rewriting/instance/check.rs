@@ -100,11 +100,7 @@ impl<'a> Explicit<'a> {
             }
             _ => Vec::new(),
         };
-        let mut remarks = Vec::new();
-        if self.options.cluster.is_some() && matches!(goal, Goal::Live(_) | Goal::Ltl(_)) {
-            remarks
-                .push("each process of the cluster checks this property alone, in its own memory".to_owned());
-        }
+        let remarks = Vec::new();
         Ok(Task { property, goal, weaker, instances: 0, states: 0, doubt: None, remarks, result: None })
     }
 
@@ -326,7 +322,12 @@ impl<'a> Explicit<'a> {
             Goal::Ltl(_) => core.settings.fairness,
             Goal::Error(_) | Goal::Marking(_) | Goal::Live(_) => None,
         };
-        Answer { remarks: task.remarks.clone(), ..Answer::new(task.property.clone(), scope, status) }
+        let mut answer =
+            Answer { remarks: task.remarks.clone(), ..Answer::new(task.property.clone(), scope, status) };
+        if self.options.cluster.is_some() && matches!(task.goal, Goal::Live(_) | Goal::Ltl(_)) {
+            answer.details.push(Detail::new("not-distributed", "each process decided this property alone"));
+        }
+        answer
     }
 }
 

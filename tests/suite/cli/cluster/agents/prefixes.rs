@@ -65,7 +65,9 @@ fn answer(
             format!("fault in {}", fault.run.labels.len() + usize::from(fault.property.is_none()))
         }
         (Status::Proved(Proof::Values), _) => "proved".to_owned(),
-        (Status::Proved(Proof::Explored(states) | Proof::Rechecked(states)), _) => format!("proved, {states} states"),
+        (Status::Proved(Proof::Explored(states) | Proof::Rechecked(states)), _) => {
+            format!("proved, {states} states")
+        }
         (Status::Violated(found), _) => {
             let stops = if found.run.ending == Ending::Stuck { ", stops" } else { "" };
             format!("violated in {}{stops}", found.run.labels.len())
@@ -86,7 +88,8 @@ fn answers_take_rounds_and_a_loss_in_any_makes_no_other() {
         assert!(plain.starts_with(expected), "{property}: {plain}");
         assert_eq!(simulate(3, 1, |cluster| answer(Some(cluster))), [&*plain; 3], "{property}");
         let all = (0..).map(|rounds: usize| (rounds, answer(Some(&Failing(rounds.into())))));
-        let (rounds, found) = all.take(1_000).find(|(_, one)| *one != format!("{:?}", Reason::LostProcess)).unwrap();
+        let (rounds, found) =
+            all.take(1_000).find(|(_, one)| *one != format!("{:?}", Reason::LostProcess)).unwrap();
         assert!(found == plain && rounds > 12, "{property} after {rounds} rounds: {found}");
     }
 }
@@ -129,8 +132,9 @@ fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
     let mut found = [(0, 1), (1, 0)].map(|(one, other)| {
         let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
         let system = load(&with_checks(COUNTERS, &check));
-        let answer =
-            |cluster: Option<&dyn Cluster>| answer(cluster, &system, &system.properties[0], &Options::default()).unwrap();
+        let answer = |cluster: Option<&dyn Cluster>| {
+            answer(cluster, &system, &system.properties[0], &Options::default()).unwrap()
+        };
         let plain = answer(None);
         assert_eq!(simulate(2, 1, |cluster| answer(Some(cluster))), [&*plain; 2]);
         plain
@@ -163,7 +167,9 @@ fn random_systems_have_the_same_answers() {
         let counted = count(&system, Rules::default(), &options, &Budget::unlimited());
         let is_small = counted.is_ok_and(|counted| counted.incomplete.is_none());
         let options = Options { max_states: Some(20_000), ..options };
-        for property in system.properties.iter().filter(|one| is_small && Goal::Property(one).is_shared(max_steps)) {
+        for property in
+            system.properties.iter().filter(|one| is_small && Goal::Property(one).is_shared(max_steps))
+        {
             let plain = answer(None, &system, property, &options).unwrap();
             let all = simulate(1 + seed as usize % 3, 2, |cluster| {
                 answer(Some(cluster), &system, property, &options).unwrap()

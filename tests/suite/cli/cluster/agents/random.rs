@@ -30,7 +30,8 @@ fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
     let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
     let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
-    let (options, budget) = (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let (options, budget) =
+        (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
     let count = || labs::count(&system, Rules::default(), &options, &budget).ok();
     if cluster.is_none() && count()?.incomplete.is_some() {
         return None;
@@ -44,21 +45,25 @@ fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     });
     let labs::Explored { counts, incomplete } = count()?;
     // Of two different runtime errors, either may be named.
-    let counts = counts.filter(|_| incomplete.is_none()).map(|it| (Counts { fault: None, ..it }, it.fault.is_some()));
+    let counts =
+        counts.filter(|_| incomplete.is_none()).map(|it| (Counts { fault: None, ..it }, it.fault.is_some()));
     let fault = found.fault.map(|faulty| faulty.run.labels.len());
     Some((counts.map(|counts| format!("{counts:?} {fault:?}")).unwrap_or_default(), answers.collect()))
 }
 
 fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let system = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default()).system?;
-    let (options, budget) = (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let (options, budget) =
+        (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
     let specs = (0..system.specs.len()).map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
     let goals: Vec<_> = specs.chain([rcheck::Goal::Deadlock, rcheck::Goal::Fault]).collect();
     let outcomes = rcheck::decide(&system, &goals, &options, &budget).ok()?;
     let answers = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
         Status::Proved(_) => "proved".to_owned(),
         // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
-        Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => STOPS.to_owned(),
+        Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => {
+            STOPS.to_owned()
+        }
         Status::Violated(found) => found.run.steps.len().to_string(),
         Status::Unknown(unknown) => format!("{:?}", unknown.reason),
     });
