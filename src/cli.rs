@@ -121,6 +121,7 @@ fn execute(call: &Call, matches: &clap::ArgMatches) -> Result<Exit, Error> {
     let GlobalOptions { deny, color } = GlobalOptions::from_arg_matches(matches)?;
     supervisor::start()?;
     let mut session = Session::new(call.languages, call.command.name, Console::new(color), deny);
+    session.arguments = matches.clone();
     let result = (call.command.run)(matches, &mut session);
     session.recover(result)?;
     session.finish()

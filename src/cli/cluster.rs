@@ -55,9 +55,6 @@ pub(super) struct ClusterOptions {
     /// Continue from the levels in --checkpoint, if there are any
     #[arg(long, requires = "checkpoint", help_heading = HEADING)]
     resume: bool,
-    #[cfg(feature = "distributed")]
-    #[command(flatten)]
-    call: joined::CallOptions,
 }
 
 impl ClusterOptions {

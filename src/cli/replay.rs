@@ -84,6 +84,8 @@ fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
         true => format!("`{}`", property.name),
         false => format!("`{}` ({})", property.name, property.formula),
     };
+    let bound = trace.max_steps.map(|steps| format!(" on runs of at most {}", text::plural(steps, "step")));
+    let name = name + &bound.unwrap_or_default();
     match truth {
         Truth::Violated => (Acceptance::Accepted, format!("{run}, and a counterexample to {name}")),
         Truth::NotViolated(reason) => {

@@ -31,6 +31,9 @@ pub(super) struct Session {
     pub console: Console,
     /// The text of the current model, to which the labels of a [`Failure`] refer.
     pub source: Option<Arc<SourceFile>>,
+    /// The parsed arguments, which the processes of a cluster compare.
+    #[cfg_attr(not(feature = "distributed"), allow(dead_code))]
+    pub arguments: clap::ArgMatches,
     presentation: Presentation,
     /// The results so far, shared with the supervisor.
     record: Arc<Mutex<Record>>,
@@ -55,6 +58,7 @@ impl Session {
             languages,
             console,
             source: None,
+            arguments: clap::ArgMatches::default(),
             presentation,
             record,
             denied,

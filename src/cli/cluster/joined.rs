@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use clap::{ArgMatches, Args, FromArgMatches};
+use clap::ArgMatches;
 use itertools::Itertools;
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Problem, Summary};
 use paramcheck_interface::Failure;
@@ -52,37 +52,19 @@ const UNCOMPARED: [&str; 21] = [
 /// The processes must agree on this option, but a run may be resumed with another value.
 const MAX_STATES: &str = "--max-states";
 
-/// The options of a call that determine its results, with their values as typed. It adds no argument of its own.
-pub(super) struct CallOptions(BTreeMap<String, String>);
-
-impl Args for CallOptions {
-    fn augment_args(command: clap::Command) -> clap::Command {
-        command
-    }
-
-    fn augment_args_for_update(command: clap::Command) -> clap::Command {
-        command
-    }
-}
-
-impl FromArgMatches for CallOptions {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        // The groups that clap derives have the names of their types.
-        let is_compared = |id: &&str| id.starts_with(char::is_lowercase) && !UNCOMPARED.contains(id);
-        let option = |id: &str| {
-            let name = match id {
-                "properties" => "--property".to_owned(),
-                "errors" => "--error".to_owned(),
-                _ => format!("--{}", id.replace('_', "-")),
-            };
-            Some((name, format!("{:?}", matches.get_raw(id)?.collect_vec())))
+/// The options of a call that determine its results, with their values as typed.
+fn compared_options(arguments: &ArgMatches) -> BTreeMap<String, String> {
+    // The groups that clap derives have the names of their types.
+    let is_compared = |id: &&str| id.starts_with(char::is_lowercase) && !UNCOMPARED.contains(id);
+    let option = |id: &str| {
+        let name = match id {
+            "properties" => "--property".to_owned(),
+            "errors" => "--error".to_owned(),
+            _ => format!("--{}", id.replace('_', "-")),
         };
-        Ok(CallOptions(matches.ids().map(clap::Id::as_str).filter(is_compared).filter_map(option).collect()))
-    }
-
-    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        Self::from_arg_matches(matches).map(|options| *self = options)
-    }
+        Some((name, format!("{:?}", arguments.get_raw(id)?.collect_vec())))
+    };
+    arguments.ids().map(clap::Id::as_str).filter(is_compared).filter_map(option).collect()
 }
 
 pub(super) fn run(
@@ -176,16 +158,14 @@ fn join(
     }
     let mut identity = Identity::of_program()?;
     session.edit_document(|document| identity.add("the command", document.command));
-    let given = options.call.0.iter().map(|(name, value)| (name.as_str(), value));
-    for (name, value) in inputs.iter().map(|(name, value)| (*name, value)).chain(given) {
-        if name != MAX_STATES {
-            identity.add(name, value);
-        }
-    }
+    let mut given = compared_options(&session.arguments);
+    let max_states = given.remove(MAX_STATES).unwrap_or_default();
+    inputs.iter().for_each(|(name, value)| identity.add(name, value));
+    given.iter().for_each(|(name, value)| identity.add(name, value));
     let open = |path| Folder::open(path, identity.clone(), shape, options.resume);
     let folder = options.checkpoint.as_deref().map(open).transpose();
     let Some(hosts) = hosts else { return Ok(Dataflow::alone(workers, folder?)?) };
-    identity.add(MAX_STATES, options.call.0.get(MAX_STATES).map_or("", String::as_str));
+    identity.add(MAX_STATES, &max_states);
     identity.add("whether there is a --checkpoint", &options.checkpoint.is_some().to_string());
     let meeting =
         Meeting { hosts, process, workers, identity, patience: options.patience.unwrap_or(PATIENCE) };

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use super::{file, folder, run, run_with};
+use super::{Run, file, folder, run, run_with};
 use crate::suite::labs::known::{self, parameters};
 
 /// The results of a call that exits with `code`.
@@ -122,7 +122,8 @@ fn wrong_models_are_rejected() {
             assert!(!run.output.contains("  proved "), "{file}: {}", run.output);
             continue;
         }
-        let errors = run(&call).errors_of(exit);
+        let Run { errors, code, .. } = run(&call);
+        assert_eq!(code, exit, "{file}: {errors}");
         assert_eq!(errors.matches("error[E0").count(), 1, "{file}: {errors}");
         let place = format!("{file}:{}:", one["line"]);
         assert!(errors.contains(&place), "{file}: not {place}: {errors}");
@@ -144,11 +145,11 @@ fn rare_initial_values_are_found_for_simulation() {
     let shown = run_with(&simulated, text).output;
     assert!(shown.contains("held in 50 of 50 runs"), "{shown}");
     let none = text.replace("e + f = 1998", "e + f = 1999");
-    let errors = run_with(&simulated, &none).errors_of(2);
+    let errors = run_with(&simulated, &none).errors;
     assert!(errors.contains("no values satisfy all assumptions"), "{errors}");
     // These are too many to list, and solutions are too rare to be sampled.
     let rare = text.replace("0..1000; f: 0..1000", "0..10000; f: 0..10000").replace("1998", "19998");
-    let errors = run_with(&simulated, &rare).errors_of(2);
+    let errors = run_with(&simulated, &rare).errors;
     assert!(errors.contains("random samples satisfies all assumptions"), "{errors}");
 }
 

@@ -106,7 +106,7 @@ impl LabsModel {
         // Without other properties, the absence of runtime errors is all there is to check.
         let inclusion =
             if model.system.properties.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
-        let formula = "a runtime error (overflow, division by zero, index out of range)";
+        let formula = "a runtime error, such as an overflow";
         model.add(built_in(FAULT, formula, inclusion), Meaning::Fault);
         for written in model.system.properties.clone() {
             let property = Property { span: Some(written.span), ..describe(&written, &model.source.text) };

@@ -145,12 +145,8 @@ fn an_interrupt_in_one_process_ends_all() {
     let runs = wait([one].into_iter().chain(others));
     assert_undecided(&runs[..1], 130, "level");
     for run in runs.chunks(1) {
-        // It waits for the others a while only; after that they have lost it.
-        assert_undecided(
-            run,
-            if run[0].errors.contains("broke off") { run[0].code.max(3) } else { 130 },
-            "level",
-        );
+        // The others have received no signal themselves.
+        assert_undecided(run, if run[0].code == 130 { 130 } else { 3 }, "level");
     }
 }
 

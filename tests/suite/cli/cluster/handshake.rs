@@ -47,6 +47,7 @@ fn all_refuse_one_that_differs() {
     let model = file(&folder("cluster-differs"), "ring.rs", RING);
     for (odd, what) in [
         (vec!["explore", &model, "--size", "4"], "the model"),
+        (call(&["--schedule", "round-robin", "--sync", "-q", "--time-limit", "900"]), "--schedule, --sync"),
         (
             call(&["--reduction", "none", "--max-states", "9", "--workers", "2"]),
             "--max-states, --reduction, --workers",
