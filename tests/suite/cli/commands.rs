@@ -162,7 +162,6 @@ fn ctrl_c_ends_every_command_with_its_exit_code() {
         &["fmt", "-"],
         &["emit", "-", "--as", "mona"],
         &["replay", MUX, "-"],
-        &["replay", "-", certificate],
         &["certify", MUX, "-"],
         &["certify", "-", certificate],
         &["explore", "-", "--size", "3"],

@@ -105,9 +105,7 @@ fn no_command_overwrites_an_input_under_any_name() {
             symlink(&hard, folder.join(&chain)).unwrap();
             let paths = [(*input).to_owned(), format!("d/../{input}"), format!("here/{input}")];
             for alias in paths.iter().chain([&soft, &hard, &chain]) {
-                // The extension is checked before a folder is searched for models.
-                let reason = if alias.ends_with("served.rs") { "has the extension" } else { "is an input" };
-                assert_rejected(&folder, &line.replace("OUT", alias), Stdio::null(), reason);
+                assert_rejected(&folder, &line.replace("OUT", alias), Stdio::null(), "is an input");
                 count += 1;
             }
             [soft, hard, chain].iter().for_each(|link| fs::remove_file(folder.join(link)).unwrap());
@@ -181,7 +179,7 @@ fn a_report_follows_no_link_out_of_its_folders() {
     for (target, link) in [("../private.md", "README.md"), ("../ring.rs", "ring.rs"), ("..", "up")] {
         symlink(target, folder.join("d").join(link)).unwrap();
     }
-    let gallery = || call(&folder, "api gallery --root d <<< {}", Stdio::null()).output_of(0);
+    let gallery = || call(&folder, "api gallery d <<< {}", Stdio::null()).output_of(0);
     assert!(!gallery().contains("private words") && !gallery().contains(r#""path":"ring.rs""#));
     assert_rejected(&folder, "report d -o d/README.md", Stdio::null(), "is an input");
     symlink("../private.md", folder.join("d/index.html")).unwrap();

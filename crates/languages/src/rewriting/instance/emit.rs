@@ -27,7 +27,12 @@ const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// The formats of an instance.
 pub(in crate::rewriting) const FORMATS: [Output; 13] = [
-    Output { name: "pnml", help: "The Petri net, in PNML", extensions: &["pnml"], needs: Needs::Instance },
+    Output {
+        name: "pnml",
+        help: "The Petri net, in PNML",
+        extensions: &["pnml", "xml"],
+        needs: Needs::Instance,
+    },
     Output { name: "dot", help: "The Petri net, for Graphviz", extensions: &["dot"], needs: Needs::Instance },
     Output { help: "A model for Spin, with the error conditions", ..export::PROMELA },
     Output { help: "A model for NuSMV, with the error conditions", ..export::SMV },
