@@ -64,7 +64,10 @@ pub(super) fn emit(
         return Err(too_large(MAX_WRITTEN));
     }
     if !about.properties.is_empty() && !export::is_program(format) {
-        return Err(Failure::invalid(format!("`--as {format}` contains no properties"), "select none"));
+        return Err(Failure::invalid(
+            format!("`--as {format}` contains no properties"),
+            "leave out --property and --error",
+        ));
     }
     let errors = &errors(core, about)?;
     let subject = emit::Instance { model, system, tree, net, errors };

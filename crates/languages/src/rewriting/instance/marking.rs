@@ -6,7 +6,6 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::diagnostic::codes::input::BAD_MARKING;
-use paramcheck_text::nearest::nearest;
 use rustc_hash::FxHashSet;
 
 use super::components;
@@ -34,10 +33,8 @@ impl Target {
             let (name, state) = (name.trim(), state.trim());
             let Some((id, component)) = net.components().enumerate().find(|(_, known)| known.name == name)
             else {
-                let help = match nearest(name, net.components().iter().map(|known| known.name.as_str())) {
-                    Some(near) => format!("did you mean `{near}`?"),
-                    None => format!("it has {}, numbered from 1 by type", components(system, net)),
-                };
+                let help =
+                    format!("it has {}; those of each type are numbered from 1", components(system, net));
                 return Err(invalid(format!("--marking: the instance has no component `{name}`"), help));
             };
             let component_type = &system.types[component.component_type];

@@ -246,10 +246,11 @@ fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Res
 /// The first error in a term. A failure cannot have labels in that text, so the message quotes the position.
 fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
     let Some(error) = errors.into_iter().next() else {
-        return Failure::input(&NO_SUCH_TREE, "invalid --tree", "`paramcheck instances` lists trees");
+        return Failure::input(&NO_SUCH_TREE, "invalid rewriting tree", "`paramcheck instances` lists trees");
     };
     let before = error.labels.first().and_then(|label| term.get(..label.span.start)).unwrap_or_default();
-    let message = format!("--tree, column {}: {}", before.chars().count() + 1, error.message);
+    let message =
+        format!("invalid rewriting tree, at column {}: {}", before.chars().count() + 1, error.message);
     Diagnostic { message, labels: Vec::new(), ..error }.into()
 }
 
