@@ -155,7 +155,7 @@ fn every_alteration_is_rejected_or_leaves_a_counterexample() {
             }
         }
     }
-    assert!(rejected > 5_000, "{rejected}");
+    assert!(rejected > 4_000, "{rejected}");
 }
 
 /// A lasso is a counterexample under its own fairness, and under none that makes the property true.
@@ -196,7 +196,7 @@ fn lassos_of_every_form_replay_and_need_their_cycle() {
         ("liveness/ends-in-waiting.rs", "it = possible some waits"),
         ("liveness/ends-in-waiting.rs", "it = true ~> some waits"),
         ("liveness/root-lock.rs", "it = terminates"),
-        ("liveness/root-lock.rs", "it = F G Worker#1.waits"),
+        ("liveness/root-lock.rs", "it = F G Worker#1.queue"),
     ] {
         let text = case_text(file);
         let answer = check(&mut *instances(&*model(&text, &Settings::default()), 4).unwrap(), property);

@@ -22,7 +22,7 @@ fn threads_do_not_change_counts_or_traces() {
     for command in ["check", "explore"] {
         let call = |threads| run(&[command, PHILOSOPHERS, "--size", "16", "--threads", threads]).output;
         let expected = call("1");
-        assert!(expected.contains("states"), "{expected}");
+        assert!(expected.contains("8 Phil and 8 Fork"), "{expected}");
         assert_eq!([call("2"), call("5")], [expected.as_str(); 2]);
     }
 }

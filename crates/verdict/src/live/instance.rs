@@ -1,6 +1,6 @@
-//! Liveness properties of one instance: the search for fair cycles, with every lasso rechecked.
+//! Live properties of one given instance: the search for fair cycles, with every lasso rechecked.
 //!
-//! A proof is not rechecked.
+//! That a property holds is the search's word, as it is the explorer's of an error; it is not rechecked.
 
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
@@ -10,7 +10,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::InternalBug;
 
-/// An instance with the part of its state graph that earlier searches have built.
+/// An instance that is asked about live properties. Its markings are kept from one question to the next.
 pub struct LiveInstance<'a> {
     system: &'a System,
     net: &'a Net,
@@ -18,7 +18,7 @@ pub struct LiveInstance<'a> {
 }
 
 impl<'a> LiveInstance<'a> {
-    /// Prepares searches of at most `max_states` states of `net`, an instance of `system`.
+    /// `net`, an instance of `system`, of which `max_states` markings may be visited.
     pub fn new(system: &'a System, net: &'a Net, max_states: usize) -> Self {
         LiveInstance { system, net, graph: Graph::new(net, max_states) }
     }
@@ -26,7 +26,7 @@ impl<'a> LiveInstance<'a> {
     /// Whether the instance has `live` under `fairness`.
     ///
     /// # Errors
-    /// A lasso fails its recheck.
+    /// A lasso does not stand up to its recheck.
     pub fn search(
         &mut self,
         live: &NamedLive,
