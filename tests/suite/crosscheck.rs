@@ -189,10 +189,27 @@ fn classic() {
     cases("classic", &EngineChoice::Direct);
 }
 
+/// Checks every third model with quantified interactions. Their expected results go beyond [`STATES`].
+fn collectives(first: usize) {
+    let folder = "tests/cases/collectives";
+    for file in models(folder).iter().skip(first).step_by(3) {
+        Checked::new(folder, file, EngineChoice::Direct).check();
+    }
+}
+
 #[test]
-fn collectives() {
-    // Their answers were explored further than the states here go.
-    examples("tests/cases/collectives");
+fn collectives_1() {
+    collectives(0);
+}
+
+#[test]
+fn collectives_2() {
+    collectives(1);
+}
+
+#[test]
+fn collectives_3() {
+    collectives(2);
 }
 
 #[cfg(feature = "mona")]
