@@ -18,8 +18,6 @@ use super::{Languages, ModelText, at_most};
 
 /// The default of [`CrosscheckRequest::max_size`].
 const DEFAULT_MAX_SIZE: usize = 8;
-/// The maximum number of states of one instance, which keeps the page responsive.
-const MAX_STATES: usize = 1_000_000;
 
 /// The request of the call `crosscheck`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
@@ -65,8 +63,7 @@ impl Subject {
         };
         let smallest = self.sizes(budget)?.first().copied().unwrap_or(usize::MAX);
         at_most(MAX_COMPONENTS, smallest, "components")?;
-        let options = Options { max_states: Some(MAX_STATES), ..Options::default() };
-        Ok(family.crosscheck(answers, max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest), &options, budget))
+        Ok(family.crosscheck(answers, max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest), &Options::default(), budget))
     }
 
     fn compare_with_reference(&self, answer: &Answer, budget: &Budget) -> Comparison {

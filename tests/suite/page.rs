@@ -6,3 +6,4 @@ mod grow;
 mod hostile;
 mod proofs;
 mod runs;
+mod schema;

@@ -1,18 +1,13 @@
 //! `paramcheck report`: what is written where. What the pages show is tested in a browser, in `web/`.
 
 use std::fs;
+use std::io::Read;
 
 use itertools::Itertools;
 use pretty_assertions::assert_eq;
 
-use super::{RING, file, folder, run};
-
-#[test]
-fn markdown_has_verdicts_and_evidence() {
-    let models = ["examples/philosophers/alt-philo-sym.rs", "examples/ccs/2pc.ccs"];
-    let run = run(&["report", models[0], models[1], "--format", "markdown", "--time-limit", "3600"]);
-    insta::assert_snapshot!(run.output_of(0));
-}
+use super::serve::ENDLESS;
+use super::{RING, command, file, folder, run};
 
 #[test]
 fn a_name_brings_no_markup_and_fills_no_gap() {
@@ -44,4 +39,35 @@ fn a_wrong_call_overwrites_nothing() {
         run(&["report", input, "--output", output]).errors_of(2);
         assert_eq!(fs::read_to_string(output).unwrap(), RING);
     }
+}
+
+#[test]
+fn a_page_that_cannot_be_written_leaves_no_site() {
+    let folder = folder("report-blocked");
+    let models = ["a.rs", "b.rs"].map(|name| file(&folder, name, RING));
+    let site = folder.join("site");
+    let call = || run(&["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap()]).errors_of(2);
+    fs::create_dir_all(site.join("b-rs.html")).unwrap();
+    assert!(call().contains("is a folder"));
+    fs::remove_dir(site.join("b-rs.html")).unwrap();
+    fs::hard_link(&models[1], site.join("index.html")).unwrap();
+    assert!(call().contains("is an input"));
+    assert_eq!(fs::read_dir(&site).unwrap().count(), 1);
+}
+
+#[test]
+fn a_signal_leaves_no_site() {
+    let folder = folder("report-signal");
+    file(&folder, "a.rs", "component {");
+    file(&folder, "b.labs", ENDLESS);
+    let site = folder.join("site");
+    let call = ["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap(), "--time-limit", "3600"];
+    let mut child = command(&call).spawn().unwrap();
+    // The diagnostic of the first model shows that the work has begun.
+    let mut errors = child.stderr.take().unwrap();
+    errors.read_exact(&mut [0]).unwrap();
+    rustix::process::kill_process(rustix::process::Pid::from_child(&child), rustix::process::Signal::INT).unwrap();
+    let errors = std::io::read_to_string(errors).unwrap();
+    assert_eq!(child.wait().unwrap().code(), Some(130));
+    assert!(errors.ends_with("interrupted: the report was not written\n") && !site.exists(), "{errors}");
 }

@@ -5,7 +5,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::process::Child;
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
 use pretty_assertions::assert_eq;
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::{RING, command, file, folder, run};
 
 /// More states than can be visited, and 12^4 sums to work out in each.
-const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
+pub(super) const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
 agent A { interface = x: 0 Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior }
 check { Meet = always forall A a, forall A b, forall A c, forall A d, x of a + x of b + x of c + x of d != 1000 }";
 
@@ -114,7 +114,7 @@ fn verdicts_are_streamed() {
     let served = Served::start(&["--time-limit", "3600"]);
     let (status, events) = response(served.call("ask", &about("ring.rs", RING)));
     let mut verdicts: Vec<_> =
-        events.iter().filter_map(|event| event["answer"]["verdict"].as_str()).collect();
+        events.iter().filter(|event| event["event"] == "verdict").filter_map(|event| event["outcome"]["answer"]["verdict"].as_str()).collect();
     verdicts.sort_unstable();
     assert_eq!((status, verdicts), (200, vec!["proved", "proved", "violated"]));
     assert_eq!(events.last().unwrap()["event"], "done");
@@ -139,12 +139,12 @@ fn strangers_and_bad_requests_are_refused() {
 }
 
 #[test]
-fn a_limit_leaves_the_question_open() {
+fn a_limit_leaves_the_property_open() {
     for (limits, word) in [(["0", "100000"], "time"), (["3600", "10"], "memory")] {
         let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
         let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
-        let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["answer"];
-        assert_eq!(answer["verdict"], "unknown");
+        let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["outcome"];
+        assert_eq!(answer["answer"]["verdict"], "unknown");
         assert!(answer["summary"].as_str().unwrap().contains(word), "{answer}");
     }
 }
@@ -158,7 +158,7 @@ fn work_ends_when_its_connection_closes() {
         let worker = served.worker();
         // Once it runs by itself it is stopped, so that it can't end by itself.
         eventually(|| {
-            fs::read_to_string(worker.join("cmdline")).unwrap().contains("--attached").then_some(())
+            fs::read_to_string(worker.join("cmdline")).unwrap().contains("\0api\0").then_some(())
         });
         signal("STOP", &worker);
         drop(stream);
@@ -168,8 +168,10 @@ fn work_ends_when_its_connection_closes() {
 
 #[test]
 fn work_ends_when_the_server_is_gone() {
-    let run = super::run_with(&["api", "report", "--attached"], about("m.labs", ENDLESS).replace('\n', ""));
-    assert_eq!(run.output_of(130), "");
+    let mut command = command(&["api", "report"]);
+    let mut child = command.env("PARAMCHECK_ATTACHED", "1").stdin(Stdio::piped()).spawn().unwrap();
+    child.stdin.take().unwrap().write_all(about("m.labs", ENDLESS).replace('\n', "").as_bytes()).unwrap();
+    assert_eq!(super::output(child.wait_with_output().unwrap()).output_of(130), "");
 }
 
 #[test]
@@ -187,6 +189,7 @@ fn the_examples_in_the_program_are_those_of_the_folder() {
     let models =
         |arguments: &[&str]| response(Served::start(arguments).call("gallery", "{}")).1[0]["models"].take();
     let built_in = models(&[]);
+    super::schema::assert_valid("Example", &built_in[0]);
     assert_eq!([&built_in[0]["topic"], &built_in[0]["path"]], ["Begin here", "ring.rs"]);
     assert!(built_in == models(&["examples"]));
 }

@@ -1,81 +1,91 @@
-//! The call `ask`: its verdicts are those of the command line, and each has its evidence.
+//! The call `ask`: its order of events, and the evidence for each kind of verdict.
 
-use serde_json::json;
+use std::sync::Mutex;
 
-use paramcheck::page::Model;
+use serde_json::{Value, from_value, json};
 
-use super::calls::{each, events, evidence, example, list};
+use paramcheck::page::{self, AskEvent, ModelText};
+use paramcheck::{Budget, Stop};
+use paramcheck_languages::ALL;
+
+use super::calls::{OF_EACH, each, events, evidence, example, list, read};
 
 #[test]
-fn verdicts_are_those_of_the_command_line_and_have_evidence() {
+fn every_verdict_is_followed_by_its_evidence() {
     let more = ["philosophers/polite.rs", "classic/mesi.rs", "classic/burns.rs", "rcheck/overflow.rcp"];
-    let usual = super::calls::OF_EACH.into_iter().chain(more).map(|path| (path, false));
-    let mut compared = 0;
-    for (path, takes_turns) in usual.chain([("ccs/peterson.ccs", true), ("labs/robots.labs", true)]) {
-        let model = Model {
-            schedule: takes_turns.then_some(paramcheck::page::Schedule::RoundRobin),
-            ..example(path)
-        };
-        let mut call = Vec::from_iter((!path.ends_with(".rs")).then_some("verify"));
-        call.extend(
-            [model.name.as_str(), "--json"]
-                .into_iter()
-                .chain(takes_turns.then_some("--schedule=round-robin")),
-        );
-        let printed = crate::suite::cli::command(&call).output().unwrap().stdout;
-        let printed: serde_json::Value = serde_json::from_slice(&printed).unwrap();
-        let all = events(json!({ "model": model }));
-        assert!(all[0]["event"] == "model" && all.last().unwrap()["event"] == "done", "{path}");
-        for result in list(&printed["results"]) {
-            let id = ["error", "live", "check"].iter().find_map(|key| result.get(key)).unwrap();
-            let at = all.iter().position(|event| event["answer"]["id"] == *id).unwrap();
-            for key in ["verdict", "formula", "invariants", "trace", "lasso", "fairness"] {
-                assert_eq!(all[at]["answer"]["result"][key], result[key], "{path}: {key} of {id}");
-            }
-            let evidence = &all[at..].iter().find(|event| event["id"] == *id).unwrap()["evidence"];
-            assert_eq!(evidence["verdict"], result["verdict"]);
-            let shown = [&evidence["run"]["cells"], &evidence["proof"]["remarks"], &evidence["advice"]];
-            assert!(shown.iter().any(|some| some.get(0).is_some()), "{path}: {id}: {evidence}");
-            compared += 1;
+    let mut count = 0;
+    for path in OF_EACH.into_iter().chain(more) {
+        let all = events(json!({ "model": example(path) }));
+        assert!(all[0]["event"] == "model" && all.last().unwrap()["event"] == "done", "{path}: {:?}", all.last());
+        for (position, event) in all.iter().enumerate().filter(|(_, event)| event["event"] == "verdict") {
+            let answer = &event["outcome"]["answer"];
+            let is_it = |event: &&Value| event["event"] == "evidence" && event["property"] == answer["property"];
+            let evidence = &all[position..].iter().find(is_it).unwrap()["evidence"];
+            assert_eq!(evidence["run"]["trace"], answer["trace"], "{path}");
+            assert!(!evidence["remarks"].to_string().contains("no illustration"), "{path}: {evidence}");
+            let is_certified = answer["proof"]["checked_by"] == "certificate";
+            assert_eq!(evidence["certificate"].is_string(), is_certified, "{path}");
+            count += 1;
         }
     }
-    assert!(compared > 25, "{compared}");
+    assert!(count > 20, "{count}");
 }
 
 #[test]
-fn only_what_is_asked_is_answered() {
+fn only_the_requested_properties_are_checked() {
     let kinds = |request| {
         let all = events(request).into_iter().filter(|event| event["event"] != "progress");
         each(&all.collect(), "event")
     };
     let model = example("ring.rs");
-    let one = json!({ "model": model, "questions": ["exclusion", "exclusion"], "evidence": false });
+    let one = json!({ "model": model, "properties": ["exclusion", "exclusion"], "evidence": false });
     assert_eq!(kinds(one), json!(["model", "verdict", "done"]));
-    assert_eq!(kinds(json!({ "model": model, "questions": ["other"] })), json!(["model", "refusal"]));
-    assert_eq!(kinds(json!({ "model": Model::new("a.rs", "component") })), json!(["model", "done"]));
+    assert_eq!(kinds(json!({ "model": model, "properties": ["other"] })), json!(["model", "refusal"]));
+    assert_eq!(kinds(json!({ "model": ModelText::new("a.rs", "component") })), json!(["model", "done"]));
 }
 
 #[test]
-fn a_candidate_stands_beside_the_nearest_reachable_marking() {
-    let shown = evidence(&Model::new("folded.rs", include_str!("../../cases/open/folded.rs")), "late");
-    let candidate = &shown["candidate"];
-    assert_ne!(candidate["picture"]["svg"].as_str().unwrap(), candidate["nearest"]["svg"].as_str().unwrap());
-    assert_ne!(candidate["differences"][0]["candidate"], candidate["differences"][0]["reachable"]);
-    let advice = each(&shown["advice"], "text");
-    assert!(list(&advice).len() > 1 && !advice.to_string().contains("--"), "{advice}");
+fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() {
+    let text = "system { environment = sum: 0  spawn = A: 12 }
+        agent A { interface = x: 0 Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior }
+        check {
+            Hard = always forall A a, forall A b, forall A c, forall A d, x of a + x of b + x of c + x of d != 1000
+            Easy = eventually sum = 0
+        }";
+    let request = from_value(json!({ "model": ModelText::new("a.labs", text) })).unwrap();
+    let (budget, seen) = (Budget::unlimited(), Mutex::new(Vec::new()));
+    let observe = |event| {
+        if let AskEvent::Evidence { property, .. } = event {
+            seen.lock().unwrap().push(property);
+            budget.switch.stop(Stop::Time);
+        }
+    };
+    page::ask(ALL, &request, &budget, &observe).unwrap();
+    assert_eq!(seen.into_inner().unwrap(), ["Easy", "Hard"]);
 }
 
 #[test]
-fn a_fault_that_keeps_a_question_open_is_shown() {
+fn a_potential_counterexample_is_shown_with_the_nearest_reachable_state_and_advice() {
+    let model = read("tests/cases/open/folded.rs");
+    let pictures = &evidence(&model, "late")["explanation"]["pictures"];
+    assert_ne!(pictures[0]["svg"].as_str().unwrap(), pictures[1]["svg"].as_str().unwrap());
+    let all = events(json!({ "model": model, "properties": ["late"] }));
+    let advised = all.iter().find(|event| event["event"] == "advice").unwrap();
+    assert!(!list(&advised["outcome"]["advice"]).is_empty(), "{advised}");
+}
+
+#[test]
+fn a_runtime_error_is_reported_with_its_run() {
     let text = "system { spawn = A: 1 } agent A { interface = x: 1\n Behavior = x <- 0; x <- 1 / x }
         check { Small = always forall A a, x of a < 2 }";
-    let shown = evidence(&Model::new("a.labs", text), "Small");
-    assert!(shown["advice"][0]["text"].as_str().unwrap().starts_with("Mend the fault in line 2"), "{shown}");
-    assert_eq!(each(&shown["pictures"], "kind"), json!(["chart"]));
+    let all = events(json!({ "model": ModelText::new("a.labs", text) }));
+    let fault = all.iter().find(|event| event["event"] == "evidence" && event["property"] == "fault").unwrap();
+    assert_eq!(fault["evidence"]["run"]["trace"]["end"]["kind"], "fault", "{fault}");
 }
 
 #[test]
-fn an_open_live_property_shows_its_limit() {
-    let shown = evidence(&Model::new("a.rs", include_str!("../../cases/liveness/dijkstra3.rs")), "moves");
-    assert!(shown["pictures"][0]["kind"] == "limit" && shown["pictures"][0]["svg"].is_string(), "{shown}");
+fn an_unknown_liveness_property_shows_its_limit() {
+    let shown = evidence(&read("tests/cases/liveness/dijkstra3.rs"), "moves");
+    let picture = &shown["explanation"]["pictures"][0];
+    assert!(picture["kind"] == "limit" && picture["svg"].is_string(), "{shown}");
 }

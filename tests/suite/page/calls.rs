@@ -1,4 +1,4 @@
-//! Calls of the page as JSON in and out, for the other tests; and the tests of `model`, `draw` and `crosscheck`.
+//! Calls of the API as JSON, checked against the schema; and the tests of `model`, `draw` and `crosscheck`.
 
 use std::sync::Mutex;
 
@@ -7,104 +7,134 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, from_value, json};
 
-use paramcheck::Budget;
-use paramcheck::page::{self, Model, Refusal};
+use paramcheck::page::{self, Example, Languages, ModelText, Refusal, Report, Reported};
+use paramcheck::{Budget, Failure};
+use paramcheck_languages::ALL;
+
+use crate::suite::cli::schema::assert_valid;
 
 /// A model of each language.
 pub(super) const OF_EACH: [&str; 5] =
     ["ring.rs", "ccs/vending-bad.ccs", "chor/stock.chor", "labs/faults.labs", "rcheck/lock.rcp"];
 
-pub(super) fn example(path: &str) -> Model {
-    let name = format!("{}/examples/{path}", env!("CARGO_MANIFEST_DIR"));
-    Model::new(&name, std::fs::read_to_string(&name).unwrap())
+pub(super) fn read(path: &str) -> ModelText {
+    ModelText::new(path, std::fs::read_to_string(path).unwrap())
+}
+
+pub(super) fn example(path: &str) -> ModelText {
+    read(&format!("examples/{path}"))
 }
 
 /// The answer, or the message of the refusal.
-pub(super) fn call<R: DeserializeOwned, A: Serialize>(
-    call: fn(&R, &Budget) -> Result<A, Refusal>,
-    request: Value,
-) -> Result<Value, String> {
-    call(&from_value(request).unwrap(), &Budget::unlimited())
-        .map(|answer| json!(answer))
-        .map_err(|why| why.message)
+pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
+    fn with<R: DeserializeOwned, A: Serialize>(
+        call: fn(Languages<'_>, &R, &Budget) -> Result<A, Failure>,
+        request: Value,
+    ) -> Result<Value, Failure> {
+        call(ALL, &from_value(request).unwrap(), &Budget::unlimited()).map(|answer| json!(answer))
+    }
+    assert_valid(&format!("Calls/properties/{name}/properties/request"), &request);
+    let result = match name {
+        "model" => with(page::model, request),
+        "draw" => with(page::draw, request),
+        "explain" => with(page::explain, request),
+        "certify" => with(page::certify, request),
+        "step" => with(page::step, request),
+        "grow" => with(page::grow, request),
+        "crosscheck" => with(page::crosscheck, request),
+        _ => panic!("no call `{name}`"),
+    };
+    match &result {
+        Ok(answer) => assert_valid(&format!("Calls/properties/{name}/properties/answer"), answer),
+        Err(failure) => assert!(!matches!(failure, Failure::Bug(_)), "{failure}"),
+    }
+    result.map_err(|failure| failure.to_string())
 }
 
 /// The lines of the answer to `ask`.
 pub(super) fn events(request: Value) -> Vec<Value> {
     let all = Mutex::new(Vec::new());
-    let end = page::ask(&from_value(request).unwrap(), &Budget::unlimited, &|event| {
-        all.lock().unwrap().push(json!(event))
-    });
-    all.into_inner().unwrap().into_iter().chain(end.err().map(|refusal| json!(refusal))).collect()
+    let keep = |event| all.lock().unwrap().push(json!(event));
+    let refusal = page::ask(ALL, &from_value(request).unwrap(), &Budget::unlimited(), &keep).err();
+    let mut all = all.into_inner().unwrap();
+    all.iter().for_each(|event| assert_valid("AskEvent", event));
+    all.extend(refusal.map(|it| json!(Refusal::from(it))).inspect(|it| assert_valid("Refusal", it)));
+    all
 }
 
-pub(super) fn evidence(model: &Model, id: &str) -> Value {
-    let all = events(json!({ "model": model, "questions": [id] }));
-    all.iter().find_map(|event| event.get("evidence")).unwrap_or_else(|| panic!("{all:?}")).clone()
+pub(super) fn evidence(model: &ModelText, property: &str) -> Value {
+    let all = events(json!({ "model": model, "properties": [property] }));
+    let found = all.iter().find(|event| event["event"] == "evidence" && event["property"] == property);
+    found.unwrap_or_else(|| panic!("{all:?}"))["evidence"].clone()
 }
 
 pub(super) fn list(value: &Value) -> &[Value] {
-    value.as_array().unwrap_or_else(|| panic!("no list: {value}"))
+    value.as_array().unwrap_or_else(|| panic!("not a list: {value}"))
 }
 
-/// The list of this member of each.
+/// The list of this member of each element.
 pub(super) fn each(values: &Value, member: &str) -> Value {
     list(values).iter().map(|value| value[member].clone()).collect()
 }
 
 #[test]
-fn a_model_of_each_language_has_questions_and_pictures() {
-    for (path, language) in OF_EACH.into_iter().zip(["rewriting", "ccs", "choreography", "labs", "rcheck"]) {
-        let model = example(path);
-        let about = call(page::model, json!({ "model": model })).unwrap();
+fn a_model_of_each_language_has_properties_and_pictures() {
+    for (path, language) in OF_EACH.into_iter().zip(["rewriting", "ccs", "chor", "labs", "rcheck"]) {
+        let about = call("model", json!({ "model": example(path) })).unwrap();
         assert_eq!(about["language"], language);
-        assert!(about["pictures"][0]["svg"].is_string(), "{path}");
+        assert!(about["pictures"][0]["svg"].is_string() && about["properties"][0].is_object(), "{path}");
         assert_eq!(list(&about["sizes"]).is_empty(), language != "rewriting");
-        let question = list(&about["questions"]).iter().rfind(|one| one["line"].is_u64()).unwrap();
-        let line = model.text.lines().nth(question["line"].as_u64().unwrap() as usize - 1).unwrap();
-        assert!(
-            line.contains(question["name"].as_str().unwrap().split(' ').next().unwrap()),
-            "{path}: {line}"
-        );
     }
 }
 
 #[test]
 fn parameters_are_named_before_they_have_values() {
     let text = "system { extern = _n spawn = A: _n } agent A { interface = x: 0 Behavior = x <- 1 }";
-    let about = |given: &[&str]| {
-        call(page::model, json!({ "model": { "name": "a.labs", "text": text, "parameters": given } }))
+    let about = |parameters: Value| {
+        let model = json!({ "name": "a.labs", "text": text, "settings": { "parameters": parameters } });
+        call("model", json!({ "model": model })).unwrap()
     };
-    let bare = about(&[]).unwrap();
-    assert_eq!((&bare["parameters"], &bare["system"]), (&json!(["n"]), &Value::Null));
-    assert_eq!(about(&["n=3"]).unwrap()["system"], "3 A");
-    assert!(about(&["n=999999999999"]).unwrap()["system"].is_null());
-    assert!(about(&["n"]).is_err() && about(&["n=1", "n=2"]).is_err());
+    let bare = about(json!({}));
+    assert_eq!((&bare["parameters"], &bare["title"]), (&json!(["n"]), &Value::Null));
+    assert_eq!(about(json!({ "n": 3 }))["title"], "3 A");
+    assert!(about(json!({ "n": 999_999_999_999_i64 }))["title"].is_null());
 }
 
 #[test]
-fn a_size_without_an_instance_gives_the_next() {
+fn only_sizes_with_an_instance_are_offered_and_drawn() {
     let model = example("philosophers/alt-philo-asym.rs");
     let size = |size: usize| {
-        call(page::draw, json!({ "model": model, "instance": { "size": size } })).unwrap()["size"].clone()
+        call("draw", json!({ "model": model, "instance": { "size": size } })).ok()?["size"].as_u64()
     };
-    assert_eq!([0, 7, 12].map(size), [6, 8, 12]);
-    let sizes = &call(page::model, json!({ "model": model })).unwrap()["sizes"];
+    assert_eq!([0, 7, 12].map(size), [None, None, Some(12)]);
+    let sizes = &call("model", json!({ "model": model })).unwrap()["sizes"];
     assert_eq!(*sizes, json!((6..=100).step_by(2).collect_vec()));
 }
 
 #[test]
-fn both_ways_to_decide_agree_in_every_language() {
+fn the_crosscheck_agrees_in_every_language() {
     let mut seen = Vec::new();
     for path in OF_EACH.into_iter().chain(["philosophers/alt-philo-sym.rs", "stars/printer.rs"]) {
-        let table = call(page::crosscheck, json!({ "model": example(path), "max_size": 6 })).unwrap();
-        for row in list(&table["rows"]) {
-            assert_eq!(list(&row["cells"]).len(), list(&table["columns"]).len());
-            let mut cells = list(&row["cells"]).iter();
-            let last = cells.rfind(|cell| cell["verdict"].is_string() || !path.ends_with(".rs")).unwrap();
-            assert!(row["agrees"] == true && last["verdict"] == row["verdict"], "{path}: {row}");
+        let table = call("crosscheck", json!({ "model": example(path), "max_size": 6 })).unwrap();
+        for row in list(&table["comparisons"]) {
+            assert_eq!(list(&row["by_size"]).len(), list(&table["sizes"]).len());
+            assert_eq!(row["agrees"], true, "{path}: {row}");
+            match list(&row["by_size"]).iter().rfind(|verdict| verdict.is_string()) {
+                Some(largest) => assert_eq!(*largest, row["verdict"], "{path}: {row}"),
+                None => assert!(row["text"].to_string().contains("confirms"), "{path}: {row}"),
+            }
             seen.push(row["verdict"].clone());
         }
     }
     assert!(seen.len() > 15 && seen.contains(&json!("violated")));
+}
+
+#[test]
+fn a_report_has_larger_proofs_and_a_crosscheck() {
+    let (ring, time) = (Example::of(example("ring.rs")), std::time::Duration::MAX);
+    let reported = Reported::new(ALL, ring, true, time, &Budget::unlimited(), &|_| ()).unwrap();
+    assert!(reported.crosscheck.is_some());
+    assert!(reported.results.iter().all(|result| result.larger.last().unwrap().size == Some(12)));
+    let cards = vec![reported.card("ring.html".to_owned())];
+    assert_valid("Report", &json!(Report { cards, ..Report::new("Ring".to_owned(), vec![reported]) }));
 }

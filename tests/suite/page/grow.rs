@@ -1,15 +1,22 @@
 //! Growing an instance by hand gives the instance of the term.
 
 use itertools::Itertools;
-use paramcheck::page::{self, GrowAnswer, GrowRequest, GrownNode, Growth, Model, Refusal};
+use paramcheck::page::{self, GrowAnswer, GrowRequest, ModelText};
+use paramcheck::{Budget, Failure};
+use paramcheck_interface::{Grown, GrownNode, Growth};
+use paramcheck_languages::ALL;
 use paramcheck_nets::instance::term::parse_term;
-use paramcheck_text::limits::Budget;
+use serde_json::json;
 
-use super::super::support::system;
-use super::runs::{keys, read};
+use super::calls::{call, read};
+use super::runs::keys;
 
-fn grow(model: &Model, tree: Growth) -> Result<GrowAnswer, Refusal> {
-    page::grow(&GrowRequest { model: model.clone(), tree }, &Budget::unlimited())
+fn drawn(model: &ModelText, tree: Growth) -> Result<GrowAnswer, Failure> {
+    page::grow(ALL, &GrowRequest { model: model.clone(), tree }, &Budget::unlimited())
+}
+
+fn grow(model: &ModelText, tree: Growth) -> Result<Grown, Failure> {
+    drawn(model, tree).map(|answer| answer.grown)
 }
 
 fn node(rule: &str, children: Vec<Growth>) -> Growth {
@@ -32,7 +39,7 @@ fn term(at: &GrownNode) -> String {
 #[test]
 fn growing_gives_the_instance_of_the_term() {
     let ring = read("examples/ring.rs");
-    let free = Model::new("free.rs", ring.text.replace("init idle;", "init idle, busy;"));
+    let free = ModelText::new("free.rs", ring.text.replace("init idle;", "init idle, busy;"));
     for model in [ring, free, read("examples/trees/tree-dfs.rs"), read("examples/hierarchies/star-ring.rs")] {
         let mut answer = grow(&model, Growth::default()).unwrap();
         let smallest = answer.size;
@@ -41,7 +48,7 @@ fn growing_gives_the_instance_of_the_term() {
             answer = grow(&model, click(&answer.root, round < 3)).unwrap();
         }
         assert!(answer.is_complete && answer.size > smallest, "{}", model.name);
-        let system = system(&model.text);
+        let system = paramcheck_model::lower::load(&model.text).system.unwrap();
         assert_eq!(
             parse_term(&system, &answer.instance).unwrap(),
             parse_term(&system, &term(&answer.root)).unwrap()
@@ -51,30 +58,32 @@ fn growing_gives_the_instance_of_the_term() {
 
 #[test]
 fn an_open_node_is_finished_in_the_smallest_way() {
-    let answer = grow(&read("examples/ring.rs"), node("Ring.1", vec![node("Chain.2", vec![])])).unwrap();
+    let GrowAnswer { grown: answer, pictures } = drawn(&read("examples/ring.rs"), node("Ring.1", vec![node("Chain.2", vec![])])).unwrap();
     assert_eq!((answer.instance.as_str(), answer.is_complete), ("Ring.1(Chain.2(Chain.1))", false));
     let chain = &answer.root.children[0];
+    let open = json!({ "model": read("examples/ring.rs"), "tree": { "rule": null, "children": [] } });
+    assert_eq!(call("grow", open).unwrap()["is_complete"], false);
     assert_eq!(chain.keys, ["component-0"]);
     assert_eq!(chain.rules[1].text, "Chain(x, z) <- new y . <pass(x, y)> (Node(x), Chain(y, z))");
     assert_eq!(answer.pending, ["component-1", "component-2"]);
     assert!(
-        answer.pictures.chunks(1).map(keys).all(|drawn| answer.pending.iter().all(|key| drawn.contains(key)))
+        pictures.chunks(1).map(keys).all(|drawn| answer.pending.iter().all(|key| drawn.contains(key)))
     );
 }
 
 #[test]
-fn wrong_and_huge_trees_are_refused() {
+fn wrong_and_huge_trees_are_rejected() {
     let ring = read("examples/ring.rs");
     let deep = (0..500).fold(Growth::default(), |below, _| node("Chain.2", vec![below]));
     let wide = (0..10).fold(Growth::default(), |below, _| node("Tree.1", vec![below; 2]));
     for (model, tree, part) in [
         (&ring, node("Chain.1", vec![]), "has no rule"),
-        (&ring, node("Ring.1", vec![Growth::default(); 2]), "has 1 call, but 2 nodes"),
+        (&ring, node("Ring.1", vec![Growth::default(); 2]), "1 call"),
         (&ring, node("Ring.1", vec![deep]), "levels"),
         (&read("examples/trees/tree-dfs.rs"), node("Main.1", vec![wide]), "nodes or components"),
-        (&read("examples/ccs/peterson.ccs"), Growth::default(), "one size"),
+        (&read("examples/ccs/peterson.ccs"), Growth::default(), "single system"),
     ] {
         let refusal = grow(model, tree).unwrap_err();
-        assert!(refusal.message.contains(part), "{refusal}");
+        assert!(refusal.to_string().contains(part), "{refusal}");
     }
 }

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use paramcheck::page::{self, Model};
+use paramcheck::page::ModelText;
 
 use super::calls::{OF_EACH, call, evidence, example, list};
 
@@ -10,26 +10,26 @@ use super::calls::{OF_EACH, call, evidence, example, list};
 fn a_megabyte_of_mistakes_gives_some_diagnostics() {
     for name in OF_EACH {
         let about =
-            call(page::model, json!({ "model": Model::new(name, "( é ; \0 {\n".repeat(100_000)) })).unwrap();
+            call("model", json!({ "model": ModelText::new(name, "( é ; \0 {\n".repeat(100_000)) })).unwrap();
         assert!(
-            about["system"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()),
+            about["title"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()),
             "{name}"
         );
     }
 }
 
 #[test]
-fn huge_instances_are_refused() {
+fn huge_instances_are_rejected() {
     let model = example("ring.rs");
     let deep = format!("Ring.1({}Chain.1{})", "Chain.2(".repeat(50_000), ")".repeat(50_000));
     for instance in [json!({ "size": usize::MAX }), json!({ "tree": deep }), json!({ "tree": "<é" })] {
-        assert!(call(page::draw, json!({ "model": model, "instance": instance })).is_err());
+        assert!(call("draw", json!({ "model": model, "instance": instance })).is_err());
         assert!(
-            call(page::proof, json!({ "model": model, "question": "deadlock", "instance": instance }))
+            call("explain", json!({ "model": model, "property": "deadlock", "instance": instance }))
                 .is_err()
         );
     }
-    assert!(call(page::crosscheck, json!({ "model": model, "max_size": usize::MAX })).is_err());
+    assert!(call("crosscheck", json!({ "model": model, "max_size": usize::MAX })).is_err());
 }
 
 #[test]
@@ -37,9 +37,9 @@ fn a_system_whose_smallest_instance_is_huge_says_why_it_is_not_drawn() {
     let rules: String = (0..12).map(|at| format!("P{at}() <- <> (P{0}(), P{0}());", at + 1)).collect();
     let text =
         format!("component A {{ states a; init a; a -go-> a; }} {rules} P12() <- new x . <go(x)> (A(x));");
-    let about = call(page::model, json!({ "model": Model::new("a.rs", text) })).unwrap();
+    let about = call("model", json!({ "model": ModelText::new("a.rs", text) })).unwrap();
     assert!(
-        about["pictures"][0]["svg"].is_string() && about["pictures"][1]["missing"].is_string(),
+        ["svg", "missing"].iter().all(|key| list(&about["pictures"]).iter().any(|it| it[key].is_string())),
         "{about}"
     );
 }
@@ -47,7 +47,7 @@ fn a_system_whose_smallest_instance_is_huge_says_why_it_is_not_drawn() {
 #[test]
 fn the_name_of_a_model_is_only_a_name() {
     for name in ["", "..", "/etc/passwd", "\0é\n<script>"] {
-        let shown = evidence(&Model::new(name, example("ring.rs").text), "exclusion");
-        assert!(shown["verdict"] == "proved" && !shown.to_string().contains("<script"));
+        let shown = evidence(&ModelText::new(name, example("ring.rs").text), "exclusion");
+        assert!(shown["certificate"].is_string() && !shown.to_string().contains("<script"));
     }
 }

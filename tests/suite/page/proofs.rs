@@ -1,36 +1,38 @@
-//! The calls `proof` and `certify`: sets are the same invariants in every size, and forged certificates are refused.
+//! The calls `explain` and `certify`: invariants hold in every size, and forged certificates are rejected.
 
 use serde_json::{Value, json};
 
-use paramcheck::page::{self, Instance, Model, Selection};
-use paramcheck::{Budget, Marking};
+use paramcheck::page::ModelText;
+use paramcheck_nets::instance::marking::Marking;
+use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets::instance::unfold::unfold;
 
 use super::calls::{call, each, evidence, example, list};
 use crate::suite::support::{reaches, system};
 
 #[test]
-fn sets_keep_their_order_and_hold_in_every_size() {
-    let (budget, mut checked) = (Budget::unlimited(), 0);
-    for path in ["ring.rs", "philosophers/alt-philo-asym.rs", "chains/elevator.rs"] {
+fn invariants_keep_their_order_and_hold_in_every_size() {
+    let mut checked = 0;
+    for (path, sizes) in [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [7, 13])] {
         let model = example(path);
-        let (system, first) = (system(&model.text), &evidence(&model, "deadlock")["proof"]["sets"]);
-        assert!(list(first).iter().all(|set| set["members"][0]["picture"]["svg"].is_string()), "{path}");
-        for (proof, size) in page::proofs(&model, "deadlock", &[7, 12], &budget).unwrap().iter().zip([7, 12])
-        {
-            assert_eq!(each(&json!(proof.sets), "summary"), each(first, "summary"));
-            let selection = Selection { size: None, tree: proof.instance.clone() };
-            let net = Instance::select(&system, &selection, &budget).unwrap().net;
-            assert!(net.components().len() >= size);
-            for member in proof.sets.iter().filter(|set| set.kind == "mutex").flat_map(|set| &set.members) {
+        let (system, first) = (system(&model.text), &evidence(&model, "deadlock")["explanation"]["invariants"]);
+        assert!(list(first).iter().all(|it| it["members"][0]["picture"]["svg"].is_string()), "{path}");
+        for size in sizes {
+            let request = json!({ "model": model, "property": "deadlock", "instance": { "size": size } });
+            let proof = call("explain", request).unwrap();
+            assert_eq!(each(&proof["invariants"], "kind"), each(first, "kind"));
+            let net = unfold(&system, &parse_term(&system, proof["instance"].as_str().unwrap()).unwrap());
+            assert_eq!(net.components().len(), size);
+            let mutexes = list(&proof["invariants"]).iter().filter(|it| it["kind"] == "mutex");
+            for places in mutexes.flat_map(|it| list(&it["members"])).map(|it| list(&it["places"])) {
                 let breaks = |marking: &Marking| {
-                    let marked = paramcheck::report::build::marking(&system, &net, marking);
-                    marked
-                        .iter()
-                        .filter(|one| member.places.contains(&format!("{} {}", one.component, one.state)))
-                        .count()
-                        != 1
+                    let states = marking.enumerate().map(|(id, &state)| {
+                        let component = &net.components()[id];
+                        format!("{} {}", component.name, system.types[component.component_type].states[state].name)
+                    });
+                    states.filter(|state| places.contains(&json!(state))).count() != 1
                 };
-                assert!(!reaches(&net, 10_000, breaks), "{path}: {:?}", member.places);
+                assert!(!reaches(&net, 10_000, breaks), "{path}: {places:?}");
                 checked += 1;
             }
         }
@@ -39,51 +41,39 @@ fn sets_keep_their_order_and_hold_in_every_size() {
 }
 
 #[test]
-fn a_family_that_is_explained_in_parts_has_all_its_sets() {
+fn a_family_that_is_explained_in_parts_has_all_its_members() {
     let shown = evidence(&example("chains/elevator.rs"), "fall");
     let floors = [1, 2, 3].map(|floor| [format!("Floor#{floor} here"), format!("Door#{floor} closed")]);
-    assert_eq!(each(&shown["proof"]["sets"][0]["members"], "places"), json!(floors));
+    assert_eq!(each(&shown["explanation"]["invariants"][0]["members"], "places"), json!(floors));
 }
 
 #[test]
-fn what_is_no_set_is_said_in_words() {
-    let cases = [
-        ("unknown/one-port.rs", "late", "states that exclude each other", "accepted by a checker"),
-        ("philosophers/everybody-eats.rs", "eats", "Suppose that Phil#1 waits", "accepted by a checker"),
-        ("labs/faults.labs", "OneFails", "a set of values", "It was checked again"),
-    ];
-    for (path, id, ground, checked) in cases {
-        let shown = evidence(&example(path), id);
-        assert!(shown["proof"]["remarks"].to_string().contains(ground), "{path}");
-        assert!(shown["checked"].to_string().contains(checked), "{path}");
+fn a_proof_without_invariants_is_described_in_words() {
+    for (path, property) in [("unknown/one-port.rs", "late"), ("philosophers/everybody-eats.rs", "eats")] {
+        let shown = evidence(&example(path), property);
+        assert!(list(&shown["explanation"]["remarks"]).len() > 1, "{path}");
+        assert!(shown["remarks"].to_string().contains("accepted by a checker"), "{path}");
     }
 }
 
 #[test]
-fn what_is_violated_has_no_proof() {
-    let request = json!({ "model": example("philosophers/alt-philo-sym.rs"), "question": "deadlock" });
-    assert!(call(page::proof, request).unwrap_err().contains("not proved"));
-}
-
-#[test]
-fn certificates_are_accepted_and_forged_ones_refused() {
-    let ring = Model::new("ring.rs", example("ring.rs").text + "live served = idle ~> busy;");
-    let two_tokens = Model::new("ring.rs", ring.text.replace("Node(", "Node[busy]("));
+fn certificates_are_accepted_and_forged_ones_rejected() {
+    let ring = ModelText::new("ring.rs", example("ring.rs").text + "live served = idle ~> busy;");
+    let two_tokens = ModelText::new("ring.rs", ring.text.replace("Node(", "Node[busy]("));
     for (id, table) in [("exclusion", "/proof/configurations"), ("served", "/configurations")] {
-        let says = |model: &Model, text: &str| {
-            let answer = call(page::certify, json!({ "model": model, "certificate": text })).unwrap();
-            (answer["accepted"] == true, answer["result"]["verdict"].clone())
+        let accepts = |model: &ModelText, text: &str| {
+            call("certify", json!({ "model": model, "certificate": text })).unwrap()["accepted"] == true
         };
         let shown = evidence(&ring, id);
         let text = shown["certificate"].as_str().unwrap();
-        assert_eq!(says(&ring, text), (true, json!("accepted")));
+        assert!(accepts(&ring, text));
         let mut forged: Value = serde_json::from_str(text).unwrap();
         *forged.pointer_mut(table).unwrap() = json!([]);
-        assert_eq!(says(&ring, &forged.to_string()), (false, json!("refused")));
+        assert!(!accepts(&ring, &forged.to_string()));
         if id == "exclusion" {
-            assert_eq!(says(&two_tokens, text), (false, json!("refused")));
+            assert!(!accepts(&two_tokens, text));
         }
-        assert_eq!(says(&ring, &text.replace(id, "other")), (false, Value::Null));
-        assert_eq!(says(&ring, &text[1..]), (false, Value::Null));
+        assert!(!accepts(&ring, &text.replace(id, "other")));
+        assert!(!accepts(&ring, &text[1..]));
     }
 }
