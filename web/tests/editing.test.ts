@@ -6,7 +6,7 @@ import {
   button,
   count,
   press,
-  question,
+  property,
   saved,
   see,
   settled,
@@ -36,7 +36,7 @@ scenario("a diagnostic is fixed by typing", async (page) => {
   await audit(page, "diagnostic");
   await page.locator(".diagnostics button").click();
   await page.keyboard.type("b");
-  await question(page, "one", "violated").waitFor();
+  await property(page, "one", "violated").waitFor();
   assert.equal(await count(page, ".diagnostics, .cm-lintRange-error"), 0);
 });
 
@@ -50,8 +50,8 @@ scenario("a verdict is stale from the key on, before any answer comes", async (p
   await press(page, "Stop");
   assert.equal(await count(page, ".proved"), 0);
   await page.unroute("**/ask");
-  await press(page, "Ask again");
-  await question(page, "exclusion", "proved").waitFor();
+  await press(page, "Check again");
+  await property(page, "exclusion", "proved").waitFor();
 });
 
 scenario("stopping, and closing the page, end the search", async (page) => {
@@ -60,13 +60,13 @@ scenario("stopping, and closing the page, end the search", async (page) => {
   try {
     await page.goto(`${patient.address}#gallery`);
     await upload(page, "Open a file", "endless.labs", ENDLESS);
-    await see(page, ".question", "Meet");
+    await see(page, ".property", "Meet");
     assert.ok(patient.children() > 0);
     await press(page, "Stop");
     await until(() => patient.children() === 0);
-    await see(page, ".badge", "no answer");
+    await see(page, ".badge", "no result");
     await shoot(page, "stopped");
-    await button(page, "Ask again").click();
+    await button(page, "Check again").click();
     await until(() => patient.children() > 0);
     await page.close();
     await until(() => patient.children() === 0);
@@ -81,13 +81,13 @@ scenario("two pages keep their own edits over a reload, until they revert", asyn
     tabs.map(async ([name, tab]) => {
       await visit(tab, "ring.rs");
       await append(tab, `error ${name} = #busy >= 3;`);
-      await question(tab, name, "proved").waitFor();
+      await property(tab, name, "proved").waitFor();
     }),
   );
   for (const [name, tab] of tabs) {
     await tab.reload();
-    await question(tab, name, "proved").waitFor();
-    assert.equal(await count(tab, ".question"), 3);
+    await property(tab, name, "proved").waitFor();
+    assert.equal(await count(tab, ".property"), 3);
   }
   await press(page, "Revert");
   assert.equal(await count(page, ".cm-line:has-text('mine')"), 0);
@@ -112,14 +112,14 @@ scenario("parameters and the schedule change verdicts", async (page) => {
   await page.goto(server.address);
   await upload(page, "Open a file", "adders.labs", WITH_PARAMETER);
   await page.getByLabel("Parameter n").fill("1");
-  await question(page, "Few", "proved").waitFor();
+  await property(page, "Few", "proved").waitFor();
   await page.getByLabel("Parameter n").fill("2");
-  await question(page, "Few", "violated").waitFor();
+  await property(page, "Few", "violated").waitFor();
   await shoot(page, "parameters");
   await visit(page, "labs/peterson.labs");
-  await question(page, "First", "violated").waitFor();
+  await property(page, "First", "violated").waitFor();
   await page.getByLabel("Schedule").selectOption("round-robin");
-  await question(page, "First", "proved").waitFor();
+  await property(page, "First", "proved").waitFor();
 });
 
 scenario("a model of 1 MB is answered, edited and kept", async (page) => {
@@ -127,18 +127,18 @@ scenario("a model of 1 MB is answered, edited and kept", async (page) => {
   assert.ok(text.length > 2 ** 20);
   await page.goto(server.address);
   await upload(page, "Open a file", "large.rws", text);
-  await question(page, "exclusion", "proved").waitFor();
+  await property(page, "exclusion", "proved").waitFor();
   await append(page, "error one = #busy >= 1;");
-  await question(page, "one", "violated").waitFor();
+  await property(page, "one", "violated").waitFor();
   await page.reload();
-  await question(page, "one", "violated").waitFor();
+  await property(page, "one", "violated").waitFor();
 });
 
 scenario("a served file opens at once; a server that has gone is named", async (page) => {
   const single = await serve("examples/ring.rs");
   try {
     await page.goto(single.address);
-    await question(page, "exclusion", "proved").waitFor();
+    await property(page, "exclusion", "proved").waitFor();
   } finally {
     await single.stop();
   }

@@ -5,7 +5,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { count, question, saved, see, settled, shoot, show } from "./support/actions";
+import { count, property, saved, see, settled, shoot, show } from "./support/actions";
 import { read, run, SCRATCH, serve, UNHURRIED } from "./support/program";
 import { scenario, server, visit } from "./support/session";
 
@@ -24,7 +24,7 @@ scenario("a hostile name and text stay text: on the page, in a report, in a site
     await page.goto(address);
     await isHarmless();
     await page.getByRole("link", { name: NAME }).click();
-    await question(page, "exclusion", "proved").waitFor();
+    await property(page, "exclusion", "proved").waitFor();
     await isHarmless();
   }
   const hostile = await serve(folder);
@@ -51,7 +51,7 @@ scenario(
     <a href="javascript:alert(3)"><rect width="9" height="9" onclick="alert(4)"/></a>
     <foreignObject><p>alert</p></foreignObject></svg>`;
     const pictures = [{ kind: "architecture", title: "hostile", svg, missing: null }];
-    await page.route("**/draw", (route) => route.fulfill({ json: { instance: null, size: null, pictures } }));
+    await page.route("**/draw", (route) => route.fulfill({ json: { size: null, pictures } }));
     await visit(page, "ring.rs");
     await show(page, "Pictures");
     assert.equal(await count(page, ".paper svg *"), 1);

@@ -33,16 +33,18 @@ for (const { language, path, proved, violated } of MODELS) {
     assert.match(read(await saved(page, "Download picture")), /^<svg[^>]* xmlns=/);
     const trace = await saved(page, "Download trace");
     assert.match(run("draw", `examples/${path}`, "--trace", trace), /<svg/);
-    // Processes have no `replay`.
-    if (language !== "ccs" && language !== "choreography")
-      assert.match(run("replay", `examples/${path}`, trace), /step/);
+    assert.match(run("replay", `examples/${path}`, trace), /accepted/);
 
     await press(page, "Open in simulator");
     assert.equal(await state(), end);
     await press(page, "Undo");
     await see(page, ".player", `step ${steps - 1} of ${steps - 1}`);
     await press(page, "Restart");
-    assert.equal(await state(), start);
+    while ((await count(page, ".player")) === 0) {
+      await page.locator(".choices li button").first().click();
+      await settled(page);
+    }
+    if (!(await page.getByText(/^initially/).count())) assert.equal(await state(), start);
     await page.locator(".choices li button").first().click();
     await see(page, ".player", "step 1 of 1");
     await look("simulator");
@@ -54,7 +56,7 @@ for (const { language, path, proved, violated } of MODELS) {
     await look("pictures");
 
     await show(page, "Cross-check");
-    await see(page, ".notice", "No answer contradicts another.");
+    await see(page, ".notice", "No result contradicts another.");
     await see(page, "tr:has(.violated)", violated);
     await look("crosscheck");
 

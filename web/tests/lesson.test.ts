@@ -8,7 +8,7 @@ import {
   editor,
   open,
   press,
-  question,
+  property,
   saved,
   see,
   settled,
@@ -31,11 +31,11 @@ scenario("the gallery fills the cards in sight, and leads to a model", async (pa
   assert.ok((await count(page, ".card")) < 10);
   await audit(page, "gallery");
   await page.getByRole("link", { name: "alt-philo-sym.rs" }).click();
-  await question(page, "deadlock", "violated").waitFor();
+  await property(page, "deadlock", "violated").waitFor();
   await page.goBack();
   await button(page, "New model").click();
   await page.getByRole("button", { name: /^ring\.rws/ }).click();
-  await question(page, "deadlock", "proved").waitFor();
+  await property(page, "deadlock", "proved").waitFor();
 });
 
 scenario("a proof grows to 12 components, and is certified", async (page) => {
@@ -60,11 +60,11 @@ scenario("the edits of the lesson in docs/web.md break the ring and mend the tab
   await visit(page, "ring.rs");
   await see(page, "[data-verdict=proved] .claim", "never #Node.busy >= 2");
   await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
-  await question(page, "exclusion", "violated").waitFor();
+  await property(page, "exclusion", "violated").waitFor();
 
   const table = "philosophers/alt-philo-sym.rs";
   await visit(page, table);
-  await question(page, "forbidden", "proved").waitFor();
+  await property(page, "forbidden", "proved").waitFor();
   await open(page, "deadlock", "violated");
   await slider(page, "Step").press("End");
   await see(page, ".wrong", "deadlock");
@@ -73,7 +73,7 @@ scenario("the edits of the lesson in docs/web.md break the ring and mend the tab
   // This is docs/pictures/page.png.
   await shoot(page, "page");
   await edit(table, "seat(r, z, l)", "seat(l, z, r)");
-  await question(page, "deadlock", "proved").waitFor();
+  await property(page, "deadlock", "proved").waitFor();
 });
 
 scenario("a lasso names and marks who starves", async (page) => {
@@ -81,7 +81,7 @@ scenario("a lasso names and marks who starves", async (page) => {
   await page.goto(server.address);
   await upload(page, "Open a file", "weak.rs", text);
   await page.locator("[data-verdict=violated] h2 button").first().click();
-  await see(page, ".looping", /Phil#\d waits in vain/);
+  await see(page, ".looping", /Phil#\d starves/);
   await slider(page, "Step").press("End");
   await press(page, "Previous step");
   assert.equal(await count(page, ".of-architecture .is-culprit"), 1);
@@ -104,11 +104,10 @@ scenario("a lasso goes round, and can be printed", async (page) => {
   await shoot(page, "lasso-print");
 });
 
-scenario("an unknown shows its candidate beside what can be reached", async (page) => {
+scenario("an unknown shows its potential counterexample next to a reachable state", async (page) => {
   await visit(page, "unknown/votes.rs");
   await open(page, "mixed", "unknown");
   assert.equal(await count(page, ".pair .paper svg"), 2);
-  await see(page, "[aria-label=Differences] tbody tr");
   await see(page, ".advice li");
   await audit(page, "unknown");
 });

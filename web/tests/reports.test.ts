@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
-import { audit, count, open, question, saved, see, settled, shoot, show, slider } from "./support/actions";
+import { audit, count, open, property, saved, see, settled, shoot, show, slider } from "./support/actions";
 import { MODELS } from "./support/models";
 import { read, run, SCRATCH, UNHURRIED } from "./support/program";
 import { scenario } from "./support/session";
@@ -29,7 +29,7 @@ scenario("a report has all steps of a run in each language", async (page) => {
     await see(page, ".player", /step ([1-9]\d*) of \1$/);
     assert.ok(await count(page, ".of-chart .is-lit"));
     await shoot(page, `report-${language}`);
-    await question(page, violated, "violated").click();
+    await property(page, violated, "violated").click();
   }
 });
 

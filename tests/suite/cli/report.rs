@@ -61,12 +61,14 @@ fn a_signal_leaves_no_site() {
     file(&folder, "a.rs", "component {");
     file(&folder, "b.labs", ENDLESS);
     let site = folder.join("site");
-    let call = ["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap(), "--time-limit", "3600"];
+    let call =
+        ["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap(), "--time-limit", "3600"];
     let mut child = command(&call).spawn().unwrap();
     // The diagnostic of the first model shows that the work has begun.
     let mut errors = child.stderr.take().unwrap();
     errors.read_exact(&mut [0]).unwrap();
-    rustix::process::kill_process(rustix::process::Pid::from_child(&child), rustix::process::Signal::INT).unwrap();
+    rustix::process::kill_process(rustix::process::Pid::from_child(&child), rustix::process::Signal::INT)
+        .unwrap();
     let errors = std::io::read_to_string(errors).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130));
     assert!(errors.ends_with("interrupted: the report was not written\n") && !site.exists(), "{errors}");

@@ -113,8 +113,11 @@ fn wait_for_end(process: &std::path::Path) {
 fn verdicts_are_streamed() {
     let served = Served::start(&["--time-limit", "3600"]);
     let (status, events) = response(served.call("ask", &about("ring.rs", RING)));
-    let mut verdicts: Vec<_> =
-        events.iter().filter(|event| event["event"] == "verdict").filter_map(|event| event["outcome"]["answer"]["verdict"].as_str()).collect();
+    let mut verdicts: Vec<_> = events
+        .iter()
+        .filter(|event| event["event"] == "verdict")
+        .filter_map(|event| event["outcome"]["answer"]["verdict"].as_str())
+        .collect();
     verdicts.sort_unstable();
     assert_eq!((status, verdicts), (200, vec!["proved", "proved", "violated"]));
     assert_eq!(events.last().unwrap()["event"], "done");
@@ -157,9 +160,7 @@ fn work_ends_when_its_connection_closes() {
         let stream = served.call(call, &about("m.labs", ENDLESS));
         let worker = served.worker();
         // Once it runs by itself it is stopped, so that it can't end by itself.
-        eventually(|| {
-            fs::read_to_string(worker.join("cmdline")).unwrap().contains("\0api\0").then_some(())
-        });
+        eventually(|| fs::read_to_string(worker.join("cmdline")).unwrap().contains("\0api\0").then_some(()));
         signal("STOP", &worker);
         drop(stream);
         wait_for_end(&worker);

@@ -16,10 +16,15 @@ fn every_verdict_is_followed_by_its_evidence() {
     let mut count = 0;
     for path in OF_EACH.into_iter().chain(more) {
         let all = events(json!({ "model": example(path) }));
-        assert!(all[0]["event"] == "model" && all.last().unwrap()["event"] == "done", "{path}: {:?}", all.last());
+        assert!(
+            all[0]["event"] == "model" && all.last().unwrap()["event"] == "done",
+            "{path}: {:?}",
+            all.last()
+        );
         for (position, event) in all.iter().enumerate().filter(|(_, event)| event["event"] == "verdict") {
             let answer = &event["outcome"]["answer"];
-            let is_it = |event: &&Value| event["event"] == "evidence" && event["property"] == answer["property"];
+            let is_it =
+                |event: &&Value| event["event"] == "evidence" && event["property"] == answer["property"];
             let evidence = &all[position..].iter().find(is_it).unwrap()["evidence"];
             assert_eq!(evidence["run"]["trace"], answer["trace"], "{path}");
             assert!(!evidence["remarks"].to_string().contains("no illustration"), "{path}: {evidence}");
@@ -79,7 +84,8 @@ fn a_runtime_error_is_reported_with_its_run() {
     let text = "system { spawn = A: 1 } agent A { interface = x: 1\n Behavior = x <- 0; x <- 1 / x }
         check { Small = always forall A a, x of a < 2 }";
     let all = events(json!({ "model": ModelText::new("a.labs", text) }));
-    let fault = all.iter().find(|event| event["event"] == "evidence" && event["property"] == "fault").unwrap();
+    let fault =
+        all.iter().find(|event| event["event"] == "evidence" && event["property"] == "fault").unwrap();
     assert_eq!(fault["evidence"]["run"]["trace"]["end"]["kind"], "fault", "{fault}");
 }
 

@@ -58,7 +58,8 @@ fn growing_gives_the_instance_of_the_term() {
 
 #[test]
 fn an_open_node_is_finished_in_the_smallest_way() {
-    let GrowAnswer { grown: answer, pictures } = drawn(&read("examples/ring.rs"), node("Ring.1", vec![node("Chain.2", vec![])])).unwrap();
+    let GrowAnswer { grown: answer, pictures } =
+        drawn(&read("examples/ring.rs"), node("Ring.1", vec![node("Chain.2", vec![])])).unwrap();
     assert_eq!((answer.instance.as_str(), answer.is_complete), ("Ring.1(Chain.2(Chain.1))", false));
     let chain = &answer.root.children[0];
     let open = json!({ "model": read("examples/ring.rs"), "tree": { "rule": null, "children": [] } });
@@ -66,9 +67,7 @@ fn an_open_node_is_finished_in_the_smallest_way() {
     assert_eq!(chain.keys, ["component-0"]);
     assert_eq!(chain.rules[1].text, "Chain(x, z) <- new y . <pass(x, y)> (Node(x), Chain(y, z))");
     assert_eq!(answer.pending, ["component-1", "component-2"]);
-    assert!(
-        pictures.chunks(1).map(keys).all(|drawn| answer.pending.iter().all(|key| drawn.contains(key)))
-    );
+    assert!(pictures.chunks(1).map(keys).all(|drawn| answer.pending.iter().all(|key| drawn.contains(key))));
 }
 
 #[test]

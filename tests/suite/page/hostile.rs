@@ -11,10 +11,7 @@ fn a_megabyte_of_mistakes_gives_some_diagnostics() {
     for name in OF_EACH {
         let about =
             call("model", json!({ "model": ModelText::new(name, "( é ; \0 {\n".repeat(100_000)) })).unwrap();
-        assert!(
-            about["title"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()),
-            "{name}"
-        );
+        assert!(about["title"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()), "{name}");
     }
 }
 
@@ -25,8 +22,7 @@ fn huge_instances_are_rejected() {
     for instance in [json!({ "size": usize::MAX }), json!({ "tree": deep }), json!({ "tree": "<é" })] {
         assert!(call("draw", json!({ "model": model, "instance": instance })).is_err());
         assert!(
-            call("explain", json!({ "model": model, "property": "deadlock", "instance": instance }))
-                .is_err()
+            call("explain", json!({ "model": model, "property": "deadlock", "instance": instance })).is_err()
         );
     }
     assert!(call("crosscheck", json!({ "model": model, "max_size": usize::MAX })).is_err());

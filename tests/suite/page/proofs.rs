@@ -13,9 +13,12 @@ use crate::suite::support::{reaches, system};
 #[test]
 fn invariants_keep_their_order_and_hold_in_every_size() {
     let mut checked = 0;
-    for (path, sizes) in [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [7, 13])] {
+    for (path, sizes) in
+        [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [7, 13])]
+    {
         let model = example(path);
-        let (system, first) = (system(&model.text), &evidence(&model, "deadlock")["explanation"]["invariants"]);
+        let (system, first) =
+            (system(&model.text), &evidence(&model, "deadlock")["explanation"]["invariants"]);
         assert!(list(first).iter().all(|it| it["members"][0]["picture"]["svg"].is_string()), "{path}");
         for size in sizes {
             let request = json!({ "model": model, "property": "deadlock", "instance": { "size": size } });
@@ -28,7 +31,10 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
                 let breaks = |marking: &Marking| {
                     let states = marking.enumerate().map(|(id, &state)| {
                         let component = &net.components()[id];
-                        format!("{} {}", component.name, system.types[component.component_type].states[state].name)
+                        format!(
+                            "{} {}",
+                            component.name, system.types[component.component_type].states[state].name
+                        )
                     });
                     states.filter(|state| places.contains(&json!(state))).count() != 1
                 };

@@ -48,7 +48,8 @@ fn random(model: &ModelText, steps: usize) -> StepRequest {
 }
 
 fn step(request: &StepRequest) -> StepAnswer {
-    page::step(ALL, request, &Budget::unlimited()).unwrap_or_else(|why| panic!("{}: {why}", request.model.name))
+    page::step(ALL, request, &Budget::unlimited())
+        .unwrap_or_else(|why| panic!("{}: {why}", request.model.name))
 }
 
 fn of_size(size: usize) -> InstanceChoice {
@@ -63,7 +64,8 @@ fn violations(model: &ModelText) -> Vec<Run> {
             runs.lock().unwrap().extend(evidence.run.map(|run| *run));
         }
     };
-    page::ask(ALL, &request, &Budget::unlimited(), &keep).unwrap_or_else(|why| panic!("{}: {why}", model.name));
+    page::ask(ALL, &request, &Budget::unlimited(), &keep)
+        .unwrap_or_else(|why| panic!("{}: {why}", model.name));
     runs.into_inner().unwrap()
 }
 
@@ -113,7 +115,12 @@ fn random_walks_fit_their_pictures_and_can_be_repeated() {
         let run = walked.run.as_ref().unwrap();
         assert_fits(&model.name, run);
         let again = step(&StepRequest { choices: walked.choices.clone(), ..request(&model) });
-        assert_eq!((&again.run.unwrap().frames, &again.enabled), (&run.frames, &walked.enabled), "{}", model.name);
+        assert_eq!(
+            (&again.run.unwrap().frames, &again.enabled),
+            (&run.frames, &walked.enabled),
+            "{}",
+            model.name
+        );
         let loaded = call("step", json!({ "model": model, "trace": run.trace })).unwrap();
         assert_eq!(loaded["run"]["trace"], json!(run.trace), "{}", model.name);
         steps += run.trace.steps.len();
@@ -130,7 +137,8 @@ fn counterexamples_fit_their_pictures_and_open_in_the_simulator() {
     for model in models {
         for run in violations(&model) {
             assert_fits(&model.name, &run);
-            let opened = step(&StepRequest { trace: Some(run.trace.clone()), ..request(&model) }).run.unwrap();
+            let opened =
+                step(&StepRequest { trace: Some(run.trace.clone()), ..request(&model) }).run.unwrap();
             assert_eq!(json!(opened.trace), json!(run.trace), "{}", model.name);
             lassos.extend(matches!(run.trace.end, End::Loop { .. }).then_some(run.trace.language));
             witnesses += run.trace.witnesses.len();
@@ -170,7 +178,8 @@ fn initial_values_are_chosen_first() {
     for model in [ModelText::new("operands.labs", OPERANDS), read("examples/rcheck/market.rcp")] {
         let StepAnswer { run, enabled_count, .. } = step(&request(&model));
         assert!(run.is_none() && enabled_count > 1);
-        let chosen = [0, 1].map(|choice| step(&StepRequest { choices: vec![choice], ..request(&model) }).chosen);
+        let chosen =
+            [0, 1].map(|choice| step(&StepRequest { choices: vec![choice], ..request(&model) }).chosen);
         assert!(chosen[0].len() == 1 && chosen[0] != chosen[1], "{chosen:?}");
     }
 }
@@ -178,14 +187,17 @@ fn initial_values_are_chosen_first() {
 #[test]
 fn a_loaded_run_continues_where_it_ends() {
     let model = ModelText::new("second.labs", SECOND_FIRST);
-    let [walked, longer] = [vec![0, 1, 0], vec![0, 1, 0, 1]].map(|choices| step(&StepRequest { choices, ..request(&model) }));
-    let loaded = step(&StepRequest { trace: walked.run.map(|run| run.trace), choices: vec![1], ..request(&model) });
+    let [walked, longer] =
+        [vec![0, 1, 0], vec![0, 1, 0, 1]].map(|choices| step(&StepRequest { choices, ..request(&model) }));
+    let loaded =
+        step(&StepRequest { trace: walked.run.map(|run| run.trace), choices: vec![1], ..request(&model) });
     assert_eq!((loaded.run, loaded.enabled), (longer.run, longer.enabled));
 }
 
 #[test]
 fn a_picture_that_is_too_large_is_missing() {
-    let run = step(&StepRequest { instance: of_size(150), ..random(&read("examples/ring.rs"), 400) }).run.unwrap();
+    let run =
+        step(&StepRequest { instance: of_size(150), ..random(&read("examples/ring.rs"), 400) }).run.unwrap();
     assert!(run.pictures[0].missing.is_some() && run.trace.steps.len() == 400);
 }
 

@@ -52,7 +52,10 @@ fn schema() -> Value {
         "report": types.call::<page::ModelRequest, page::ReportFile>(),
     }));
     calls["description"] = json!("The calls of the web API, by name.");
-    let files = [types.written.subschema_for::<paramcheck::cli::document::Document>(), types.read.subschema_for::<Trace>()];
+    let files = [
+        types.written.subschema_for::<paramcheck::cli::document::Document>(),
+        types.read.subschema_for::<Trace>(),
+    ];
     types.written.subschema_for::<page::Refusal>();
     types.written.subschema_for::<page::Report>();
     // A type that is both read and written gets the more permissive definition.

@@ -19,8 +19,8 @@ export const count = (page: Page, selector: string) => page.locator(selector).co
 export const shoot = (page: Page, name: string) =>
   page.screenshot({ path: join(ROOT, "target/screenshots", `${name}.png`) });
 
-/** The button of a question, once it has this verdict. */
-export const question = (page: Page, name: string, verdict: Verdict) =>
+/** The button of a property, once it has this verdict. */
+export const property = (page: Page, name: string, verdict: Verdict) =>
   page.locator(`[data-verdict=${verdict}] h2 button:has(b:text-is("${name}"))`);
 
 /** Waits until nothing is being loaded, and sees that nothing has failed. */
@@ -49,7 +49,7 @@ export async function show(page: Page, name: string) {
 }
 
 export async function open(page: Page, name: string, verdict: Verdict) {
-  await question(page, name, verdict).click();
+  await property(page, name, verdict).click();
   await settled(page);
 }
 
