@@ -3,10 +3,12 @@
 mod prefixes;
 mod random;
 
+use itertools::Itertools;
 use serde_json::{Value, json};
 
 use super::{decided_alone, together};
 use crate::suite::cli::{Run, file, folder, run};
+use crate::suite::support::scale;
 
 /// Of 40 states one leaves the language, so one process alone meets the fault.
 const FAULTY_LABS: &str = "system { spawn = A: 1 }
@@ -48,7 +50,9 @@ fn assert_same(arguments: &[&str]) -> i32 {
     let arguments = [arguments, &["--json"]].concat();
     let plain = run(&arguments);
     assert_ne!(plain.code, 2, "{}{}", plain.output, plain.errors);
-    for (processes, workers) in [(1, 2), (2, 2), (3, 1)] {
+    // Each process hashes the executable first, so the short run tries one shape per call.
+    let shapes = [(1, 2), (2, 2), (3, 1)].into_iter().cycle().skip(arguments.concat().len());
+    for (processes, workers) in shapes.take(scale::count(1, 3) as usize) {
         for one in together(&arguments, processes, workers) {
             assert_eq!(essence(&one), essence(&plain), "{arguments:?} by {processes}");
         }
@@ -60,7 +64,7 @@ fn examples(folder: &str, extension: &str) -> Vec<String> {
     let all = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path().display().to_string());
     let found: Vec<String> = all.filter(|path| path.ends_with(extension)).collect();
     assert!(found.len() > 10);
-    found
+    found.into_iter().sorted().step_by(scale::count(3, 1) as usize).collect()
 }
 
 #[test]

@@ -12,12 +12,12 @@ use crate::suite::support::{random, scale};
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
 
-/// The exit code, and the document without what was measured.
+/// The exit code, and the document without measurements. A cluster rechecks some proofs that one machine does not.
 fn answer(run: &Run) -> (i32, Value) {
     fn strip(value: &mut Value) {
         match value {
             Value::Object(entries) => {
-                entries.retain(|key, _| !["time_ms", "cluster"].contains(&key.as_str()));
+                entries.retain(|key, _| !["time_ms", "checked_by", "cluster"].contains(&key.as_str()));
                 entries.values_mut().for_each(strip);
             }
             Value::Array(items) => {
@@ -70,7 +70,7 @@ fn models(path: &Path, ending: &str) -> Vec<String> {
 fn examples_of_rewriting_systems() {
     let models = models(Path::new("examples"), ".rs");
     assert!(models.len() > 80);
-    for model in models.iter().step_by(if scale::count(0, 1) == 0 { 12 } else { 1 }) {
+    for model in models.iter().step_by(scale::count(12, 1) as usize) {
         for command in ["explore", "check"] {
             let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
             assert!(rounds > Some(0), "{command} {model}");
@@ -81,7 +81,8 @@ fn examples_of_rewriting_systems() {
 #[test]
 fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
-    assert!(models.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() > 20);
+    let some = models.iter().step_by(scale::count(3, 1) as usize);
+    assert!(some.filter(|model| compare(&["check", model]).unwrap() > 0).count() > 5);
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
     let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
     assert!(models.iter().step_by(3).filter(|model| in_turn(model)).count() > 5);

@@ -30,12 +30,12 @@ system = A(a, true)",
     ("table.rs", include_str!("../../../../examples/philosophers/alt-philo-sym.rs")),
 ];
 
-/// The verdict of the one question.
+/// The last verdict: that of `fault` if it is violated, or else that of the only property.
 fn verdict(call: &[&str], more: &[&str]) -> Value {
     let run = run(&[call, more, &["--json"]].concat());
     let document: Value = serde_json::from_str(&run.output).unwrap_or_else(|_| panic!("{run:?}"));
     assert_ne!(run.code, 2, "{}", run.output);
-    document["results"][0]["verdict"].clone()
+    document["results"].as_array().unwrap().last().unwrap()["verdict"].clone()
 }
 
 #[test]

@@ -122,7 +122,7 @@ fn searches_are_resumed() {
 
 #[test]
 fn examples_have_the_same_answers_within_steps() {
-    for path in examples("examples/labs", ".labs").into_iter().step_by(2) {
+    for path in examples("examples/labs", ".labs") {
         assert_same(&["check", &path, "--max-steps", "4"]);
     }
 }
