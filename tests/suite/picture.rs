@@ -1,70 +1,161 @@
-//! Pictures: well-formed, complete, the same each time, and boxes where they are to be.
+//! Pictures are well-formed, complete and deterministic, and they give rings, stars and trees their shapes.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::sync::Arc;
 
-use paramcheck::picture::{self, View, dot};
-use paramcheck_model::component::StateId;
+use itertools::Itertools;
+use paramcheck::interface::About;
+use paramcheck::{Budget, Failure, Model, Selection, Settings, SourceFile, Trace};
+use paramcheck_driver::with_simulator;
+use paramcheck_languages::ALL;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_tree, trees};
-use paramcheck_nets::instance::net::{Net, NetTransition};
-use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::term::{parse_term, print_term};
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_text::index::Idx;
+use paramcheck_picture::ChartStyle;
+use paramcheck_text::random::Random;
 use roxmltree::{Document, Node};
 
-use super::support::{case, system};
+use super::support::system;
 
 mod agents;
+mod charts;
+mod evidence;
 mod labels;
-mod pointed_out;
 mod processes;
 mod renderers;
 
-/// The examples, with an instance of a few components each.
-fn examples() -> Vec<(String, System, RewritingTree)> {
-    let mut found = Vec::new();
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
-    let families =
-        fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
-    for family in families {
-        for entry in fs::read_dir(family).unwrap() {
-            let path = entry.unwrap().path();
-            if path.extension().is_none_or(|extension| extension != "rs") {
-                continue;
+/// The text of a file, by its path in the repository.
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
+}
+
+/// The paths of the examples with one of these extensions.
+fn example_paths(extensions: &[&str]) -> Vec<String> {
+    let entries =
+        |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|entry| entry.unwrap().path());
+    let files =
+        entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")).flat_map(|folder| entries(&folder));
+    let wanted =
+        files.filter(|path| extensions.iter().any(|extension| path.extension() == Some(extension.as_ref())));
+    wanted.map(|path| path.display().to_string()).sorted().collect()
+}
+
+/// The model of a text, in the language that the extension of `name` indicates.
+fn load(name: &str, text: &str, settings: &Settings) -> Box<dyn Model> {
+    let language = paramcheck::language_of(ALL, name, None).unwrap();
+    let loaded = paramcheck::load(
+        ALL,
+        language,
+        Arc::new(SourceFile::new(name, text)),
+        settings,
+        &Budget::unlimited(),
+    );
+    loaded.model.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
+}
+
+fn try_draw(model: &dyn Model, picture: &str, about: &About<'_>) -> Result<String, Failure> {
+    model.draw(picture, about, &Budget::unlimited())
+}
+
+fn draw(model: &dyn Model, picture: &str) -> String {
+    try_draw(model, picture, &About::default()).unwrap()
+}
+
+fn full() -> About<'static> {
+    About { is_full: true, ..About::default() }
+}
+
+/// A random run of at most `length` steps.
+fn walk(model: &dyn Model, length: usize) -> Trace {
+    let (budget, mut random) = (Budget::unlimited(), Random::new(7));
+    let trace = with_simulator(model, &budget, |simulator| {
+        while simulator.values().is_none() || simulator.position() < simulator.choices() + length {
+            let count = simulator.enabled(0..0).map_or(0, |enabled| enabled.count);
+            if count == 0 || simulator.take(random.below(count)).is_err() {
+                break;
             }
-            let system = system(&fs::read_to_string(&path).unwrap());
-            let sizes = [7, 6, 8, 5, 4, 9];
-            let tree = sizes.iter().find_map(|&size| trees(&system, size).next());
-            let tree = tree.or_else(|| smallest_tree(&system)).unwrap();
-            found.push((path.display().to_string(), system, tree));
         }
+        simulator.save(None, &budget).unwrap()
+    });
+    trace.unwrap()
+}
+
+fn chart(trace: &Trace) -> String {
+    paramcheck_picture::chart(trace, &ChartStyle::default()).unwrap()
+}
+
+/// A rewriting system, both in its own types and behind the interface.
+struct Family {
+    system: System,
+    model: Box<dyn Model>,
+}
+
+/// An instance of a [`Family`].
+struct Instance {
+    tree: RewritingTree,
+    net: Net,
+    model: Box<dyn Model>,
+}
+
+impl Family {
+    fn new(text: &str) -> Self {
+        Family { system: system(text), model: load("test.rws", text, &Settings::default()) }
     }
-    found.sort_by(|one, other| one.0.cmp(&other.0));
-    assert!(found.len() > 40);
-    found
+
+    fn case(name: &str) -> Self {
+        Family::new(&read(&format!("tests/cases/{name}")))
+    }
+
+    fn marked(&self, tree: RewritingTree, marking: Option<&str>) -> Instance {
+        let selection = Selection::Tree(print_term(&self.system, &tree));
+        let model = self.model.family().unwrap().select(&selection, marking, &Budget::unlimited()).unwrap();
+        Instance { net: unfold(&self.system, &tree), tree, model }
+    }
+
+    /// The first instance of the first of these sizes that has one.
+    fn first(&self, sizes: impl IntoIterator<Item = usize>) -> Option<Instance> {
+        Some(self.marked(sizes.into_iter().find_map(|size| trees(&self.system, size).next())?, None))
+    }
+
+    fn of_size(&self, size: usize) -> Instance {
+        self.first([size]).unwrap()
+    }
 }
 
-/// Nothing is left out.
-fn everything() -> View {
-    View { all: true, ..View::default() }
+impl Instance {
+    fn draw(&self, picture: &str) -> String {
+        draw(&*self.model, picture)
+    }
+
+    fn draw_in_full(&self, picture: &str) -> String {
+        try_draw(&*self.model, picture, &full()).unwrap()
+    }
 }
 
-fn of_size(system: &System, size: usize) -> (RewritingTree, Net) {
-    let tree = trees(system, size).next().unwrap();
-    let net = unfold(system, &tree);
-    (tree, net)
+/// The examples of rewriting systems, each with a small instance.
+fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
+    let paths = example_paths(&["rs"]);
+    assert!(paths.len() > 40);
+    paths.into_iter().map(|path| {
+        let family = Family::new(&read(&path));
+        let smallest = || family.marked(smallest_tree(&family.system).unwrap(), None);
+        let instance = family.first([7, 6, 8, 5, 4, 9]).unwrap_or_else(smallest);
+        (path, family, instance)
+    })
 }
 
-/// What is written, without the rims that keep texts apart from lines.
+/// The text elements, without their white outlines.
 fn texts<'a>(document: &'a Document<'a>) -> impl Iterator<Item = Node<'a, 'a>> {
     let is_one = |node: &Node| node.has_tag_name("text") && node.attribute("class") != Some("rim");
     document.descendants().filter(is_one)
 }
 
-/// All words written, titles not among them.
+/// The visible texts.
 fn words<'a>(document: &'a Document<'a>) -> Vec<&'a str> {
     texts(document).filter_map(|node| node.text()).collect()
 }
@@ -83,7 +174,7 @@ fn number(node: Node, name: &str) -> f64 {
     node.attribute(name).unwrap().parse().unwrap()
 }
 
-/// The rectangles of groups by title: left, top, right, bottom, fill.
+/// The rectangle (left, top, right, bottom) and the fill color of each group, by its name.
 fn boxes<'a>(document: &'a Document<'a>, class: &str) -> BTreeMap<&'a str, ([f64; 4], &'a str)> {
     let mut found = BTreeMap::new();
     for group in groups(document, class) {
@@ -99,7 +190,7 @@ fn middle([left, top, right, bottom]: [f64; 4]) -> (f64, f64) {
     ((left + right) / 2.0, (top + bottom) / 2.0)
 }
 
-/// Everything that is drawn lies in the picture.
+/// Asserts that all discs and texts are inside the picture.
 fn check_frame(name: &str, document: &Document) {
     let root = document.root_element();
     let frame: Vec<f64> =
@@ -110,24 +201,23 @@ fn check_frame(name: &str, document: &Document) {
     for node in document.descendants().filter(|node| node.has_tag_name("circle")) {
         assert!(inside(number(node, "cx"), number(node, "cy")), "{name}");
     }
-    // Pictures of several types are moved as a whole.
+    // Automata have coordinate systems of their own.
     let is_moved = |node: &Node| node.ancestors().any(|above| above.attribute("transform").is_some());
     for node in document.descendants().filter(|node| node.has_tag_name("text") && !is_moved(node)) {
         assert!(inside(number(node, "x"), number(node, "y")), "{name}: {:?}", node.text());
     }
 }
 
-/// Whether a text is a port, or has it among those that are written into a box for many lines.
+/// Whether a text is a port, or a shared label that includes it.
 fn names_port(text: &str, port: &str) -> bool {
     let gathered = text.rsplit_once(" ×").is_some_and(|(ports, _)| ports.split(", ").any(|one| one == port));
     text == port || gathered
 }
 
 #[test]
-fn architectures_show_all_there_is() {
-    for (name, system, tree) in examples() {
-        let net = unfold(&system, &tree);
-        let text = picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap();
+fn architectures_are_complete() {
+    for (name, Family { system, .. }, instance) in examples() {
+        let (net, text) = (&instance.net, instance.draw("architecture"));
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
         check_frame(&name, &document);
         let words = words(&document);
@@ -153,7 +243,7 @@ fn architectures_show_all_there_is() {
                 assert!(words.iter().any(|word| names_port(word, port)), "{name}: {port}");
             }
         }
-        // No box lies on another.
+        // Boxes do not overlap.
         let areas: Vec<[f64; 4]> = boxes.values().map(|(area, _)| *area).collect();
         for (position, one) in areas.iter().enumerate() {
             for other in &areas[..position] {
@@ -162,18 +252,14 @@ fn architectures_show_all_there_is() {
                 assert!(apart, "{name}: {one:?} {other:?}");
             }
         }
-        assert_eq!(
-            text,
-            picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap(),
-            "{name}"
-        );
+        assert_eq!(text, instance.draw("architecture"), "{name}");
     }
 }
 
 #[test]
-fn automata_show_all_there_is() {
-    for (name, system, _) in examples() {
-        let text = picture::automata(&system).unwrap();
+fn automata_are_complete() {
+    for (name, Family { system, model }, _) in examples() {
+        let text = draw(&*model, "automata");
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
         check_frame(&name, &document);
         let words = words(&document);
@@ -198,18 +284,17 @@ fn automata_show_all_there_is() {
         assert_eq!(groups(&document, "transition").len(), arrows, "{name}");
         let initial: usize = system.types.iter().map(|one| one.initial.len()).sum();
         assert_eq!(groups(&document, "initial").len(), initial, "{name}");
-        // Each arrow and each mark of a start has a head.
+        // Every transition and every initial state has an arrowhead.
         let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
         assert_eq!(heads, arrows + initial, "{name}");
-        assert_eq!(text, picture::automata(&system).unwrap(), "{name}");
+        assert_eq!(text, draw(&*model, "automata"), "{name}");
     }
 }
 
 #[test]
-fn trees_show_all_there_is() {
-    for (name, system, tree) in examples() {
-        let net = unfold(&system, &tree);
-        let text = picture::rewriting(&system, &tree, &net, false).unwrap();
+fn trees_are_complete() {
+    for (name, _, instance) in examples() {
+        let (tree, net, text) = (&instance.tree, &instance.net, instance.draw("tree"));
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
         check_frame(&name, &document);
         assert_eq!(groups(&document, "node").len(), tree.nodes.len(), "{name}");
@@ -224,26 +309,24 @@ fn trees_show_all_there_is() {
 }
 
 #[test]
-fn rings_are_round_and_stars_have_a_middle() {
-    let ring = case("table1/token-ring.rs");
+fn rings_are_round_and_stars_have_a_center() {
+    let ring = Family::case("table1/token-ring.rs");
     for size in [3, 6, 12, 41] {
-        let (tree, net) = of_size(&ring, size);
-        let text = picture::architecture(&ring, &tree, &net, &net.initial(), &everything()).unwrap();
+        let text = ring.of_size(size).draw_in_full("architecture");
         let document = Document::parse(&text).unwrap();
         let places: Vec<(f64, f64)> =
             boxes(&document, "component").values().map(|(area, _)| middle(*area)).collect();
         let count = places.len() as f64;
-        let centre = (
+        let center = (
             places.iter().map(|place| place.0).sum::<f64>() / count,
             places.iter().map(|place| place.1).sum::<f64>() / count,
         );
-        let distance = |place: &(f64, f64)| (place.0 - centre.0).hypot(place.1 - centre.1);
+        let distance = |place: &(f64, f64)| (place.0 - center.0).hypot(place.1 - center.1);
         let first = distance(&places[0]);
         assert!(places.iter().all(|place| (distance(place) - first).abs() < 1.0), "{size}: {places:?}");
     }
-    let star = case("table1/star.rs");
-    let (tree, net) = of_size(&star, 8);
-    let text = picture::architecture(&star, &tree, &net, &net.initial(), &View::default()).unwrap();
+    let star = Family::case("table1/star.rs");
+    let text = star.of_size(8).draw("architecture");
     let document = Document::parse(&text).unwrap();
     let boxes = boxes(&document, "component");
     let hub = middle(boxes["Master#1"].0);
@@ -256,12 +339,11 @@ fn rings_are_round_and_stars_have_a_middle() {
 }
 
 #[test]
-fn trees_hang() {
-    let system = case("table1/tree-dfs.rs");
+fn trees_are_drawn_top_down() {
+    let family = Family::case("table1/tree-dfs.rs");
     let term = "Main.1(Node.1(Sub.1(Node.1(Sub.2, Sub.2)), Sub.1(Node.1(Sub.2, Sub.2))))";
-    let tree = parse_term(&system, term).unwrap();
-    let net = unfold(&system, &tree);
-    let text = picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap();
+    let instance = family.marked(parse_term(&family.system, term).unwrap(), None);
+    let text = instance.draw("architecture");
     let document = Document::parse(&text).unwrap();
     let boxes = boxes(&document, "component");
     let mut levels: Vec<i64> = boxes.values().map(|(area, _)| middle(*area).1.round() as i64).collect();
@@ -270,15 +352,16 @@ fn trees_hang() {
     assert_eq!(sizes, [1, 1, 2, 4]);
 }
 
-/// Also in a small tree, for which there would be room in other ways.
+/// This also holds for small trees, which other layouts would fit as well.
 #[test]
-fn what_hangs_below_a_node_is_in_the_order_of_the_rule() {
-    let system = system(include_str!("../../examples/trees/raymond.rs"));
+fn children_are_in_the_order_of_the_rule() {
+    let family = Family::new(&read("examples/trees/raymond.rs"));
     let (mut trees_seen, mut pairs) = (0, 0);
     for size in [3, 5, 7, 9] {
-        for tree in trees(&system, size) {
-            let net = unfold(&system, &tree);
-            let text = picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap();
+        for tree in trees(&family.system, size) {
+            let instance = family.marked(tree, None);
+            let Instance { tree, net, .. } = &instance;
+            let text = instance.draw("architecture");
             let document = Document::parse(&text).unwrap();
             let boxes = boxes(&document, "component");
             // Each node creates one component.
@@ -300,229 +383,95 @@ fn what_hangs_below_a_node_is_in_the_order_of_the_rule() {
 }
 
 #[test]
-fn the_marking_gives_colours_and_nothing_else() {
-    let system = case("table1/alt-philo-sym.rs");
-    let (tree, net) = of_size(&system, 6);
-    let initial = net.initial();
-    let mut marking = initial.clone();
-    let first = marking.indices().next().unwrap();
-    marking[first] = StateId::new(2);
-    let texts = [&initial, &marking]
-        .map(|one| picture::architecture(&system, &tree, &net, one, &View::default()).unwrap());
-    let [before, after] = [&texts[0], &texts[1]].map(|text| Document::parse(text).unwrap());
-    let [before, after] = [&before, &after].map(|document| boxes(document, "component"));
-    let places = |boxes: &BTreeMap<&str, ([f64; 4], &str)>| -> Vec<[f64; 4]> {
-        boxes.values().map(|one| one.0).collect()
-    };
-    assert_eq!(places(&before), places(&after));
-    let changed: Vec<&&str> =
-        before.iter().filter(|(name, one)| one.1 != after[*name].1).map(|one| one.0).collect();
-    assert_eq!(changed, [&net.components()[first].name.as_str()]);
-}
-
-/// A firing sequence of the given number of steps: always the last that is enabled.
-fn walk(net: &Net, count: usize) -> Vec<NetTransition> {
-    let mut marking = net.initial();
-    let mut steps = Vec::new();
-    while let Some(step) = net.steps(&marking).take(1_000).last().filter(|_| steps.len() < count) {
-        step.apply(&mut marking);
-        steps.push(step.into_owned());
-    }
-    steps
+fn the_state_changes_only_colors() {
+    let family = Family::case("table1/alt-philo-sym.rs");
+    let initial = family.of_size(6);
+    let texts =
+        [initial.draw("architecture"), family.marked(initial.tree, Some("Phil#1=eat")).draw("architecture")];
+    let documents = texts.each_ref().map(|text| Document::parse(text).unwrap());
+    let [before, after] = documents.each_ref().map(|document| boxes(document, "component"));
+    assert!(before.values().map(|(area, _)| area).eq(after.values().map(|(area, _)| area)));
+    assert_eq!(before.keys().filter(|&name| before[name].1 != after[name].1).collect_vec(), [&"Phil#1"]);
 }
 
 #[test]
-fn charts_show_each_step() {
-    for (name, system, tree) in examples() {
-        let net = unfold(&system, &tree);
-        let steps = walk(&net, 12);
-        let text = picture::sequence(&system, &net, &steps, &View::default()).unwrap();
-        let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
-        check_frame(&name, &document);
-        let shown = groups(&document, "step");
-        assert_eq!(shown.len(), steps.len(), "{name}");
-        let lives: Vec<&str> = groups(&document, "life").into_iter().map(title).collect();
-        let mut last = f64::NEG_INFINITY;
-        for (number_of, (group, transition)) in shown.iter().zip(&steps).enumerate() {
-            let expected = format!(
-                "{}. {}: {}",
-                number_of + 1,
-                system.rules[transition.rule].label,
-                net.step_name(&system, transition)
-            );
-            assert_eq!(title(*group), expected, "{name}");
-            let dots: Vec<Node> = group.children().filter(|node| node.has_tag_name("circle")).collect();
-            assert_eq!(dots.len(), transition.moves.len(), "{name}");
-            // Time goes downwards.
-            assert!(number(dots[0], "cy") > last, "{name}");
-            last = number(dots[0], "cy");
-            for one in &transition.moves {
-                let component = net.components()[one.component].name.as_str();
-                assert!(lives.contains(&component), "{name}: {component}");
-            }
-        }
-        assert_eq!(text, picture::sequence(&system, &net, &steps, &View::default()).unwrap(), "{name}");
+fn illegible_pictures_are_rejected() {
+    let states = (0..61).map(|state| format!("s{state}")).join(", ");
+    let many =
+        format!("component A {{ states {states}; init s0; s0 -p-> s0; }} S() <- new x . <p(x)> (A(x));");
+    for (model, picture, message) in [
+        (Family::case("table1/star.rs").of_size(101).model, "architecture", "there are 101 components"),
+        (Family::case("table1/token-ring.rs").of_size(502).model, "tree", "nodes in the tree"),
+        (Family::new(&many).model, "automata", "there are 61 states"),
+    ] {
+        let failure = try_draw(&*model, picture, &full()).unwrap_err().to_string();
+        assert!(failure.contains(message) && failure.ends_with("would not be legible"), "{failure}");
+        try_draw(&*model, picture, &About { as_dot: true, ..full() }).unwrap();
     }
 }
 
-/// Of a long trace the first and the last steps are shown, and each component is in the end what it is.
-#[test]
-fn the_middle_of_a_long_chart_is_left_out() {
-    let star = case("table1/star.rs");
-    let (_, net) = of_size(&star, 4);
-    for count in [60, 61, 75, 301] {
-        let steps = walk(&net, count);
-        let text = picture::sequence(&star, &net, &steps, &View::default()).unwrap();
-        let document = Document::parse(&text).unwrap();
-        check_frame("a long trace", &document);
-        labels::check_texts("a long trace", &document);
-        let shown = groups(&document, "step");
-        let number_of = |group: &Node| title(*group).split('.').next().unwrap().parse::<usize>().unwrap();
-        let numbers: Vec<usize> = shown.iter().map(number_of).collect();
-        let bands: Vec<&str> = groups(&document, "left-out").into_iter().map(title).collect();
-        if count == 60 {
-            assert_eq!((numbers, bands), ((1..=60).collect(), vec![]));
-            continue;
-        }
-        assert_eq!(numbers, (1..=20).chain(count - 19..=count).collect::<Vec<_>>());
-        assert_eq!(bands, [format!("steps 21 to {}", count - 20)]);
-        assert!(words(&document).contains(&format!("… {} more steps …", count - 40).as_str()));
-        if count > 300 {
-            continue;
-        }
-        let whole = picture::sequence(&star, &net, &steps, &everything()).unwrap();
-        let whole = Document::parse(&whole).unwrap();
-        assert_eq!(groups(&whole, "step").len(), count);
-        assert_eq!(last_colours(&document), last_colours(&whole), "{count}");
-    }
-}
-
-/// Per line of life the colour in which it ends.
-fn last_colours(document: &Document) -> BTreeMap<String, String> {
-    let last = |life: &Node| {
-        let mut pieces = life.children().filter(|node| node.has_tag_name("rect"));
-        pieces.next_back().and_then(|piece| piece.attribute("fill")).unwrap().to_owned()
-    };
-    let lives = groups(document, "life");
-    lives.iter().map(|life| (title(*life).to_owned(), last(life))).collect()
+/// One picture of each kind that shows the components of an instance.
+fn all_pictures(instance: &Instance) -> [String; 4] {
+    [
+        instance.draw("automata"),
+        instance.draw("architecture"),
+        instance.draw("tree"),
+        chart(&walk(&*instance.model, 3)),
+    ]
 }
 
 #[test]
-fn a_chart_of_nothing() {
-    let system = case("table1/star.rs");
-    let (_, net) = of_size(&system, 4);
-    let text = picture::sequence(&system, &net, &[], &View::default()).unwrap();
-    let document = Document::parse(&text).unwrap();
-    assert!(words(&document).contains(&"4 components in no step"), "{text}");
-}
-
-#[test]
-fn too_much_is_refused() {
-    let star = case("table1/star.rs");
-    let (tree, net) = of_size(&star, 101);
-    let refused = [
-        picture::architecture(&star, &tree, &net, &net.initial(), &everything()),
-        picture::sequence(&star, &net, &walk(&net, 301), &everything()),
-        picture::sequence(&star, &net, &wide(&net), &everything()),
-    ];
-    let chain = case("table1/token-ring.rs");
-    let (long, long_net) = of_size(&chain, 502);
-    let refused = refused.into_iter().chain([picture::rewriting(&chain, &long, &long_net, true)]);
-    let states: Vec<String> = (0..61).map(|state| format!("s{state}")).collect();
-    let many = format!(
-        "component A {{ states {}; init s0; s0 -p-> s0; }} S() <- new x . <p(x)> (A(x));",
-        states.join(", ")
-    );
-    let many = system(&many);
-    let refused = refused.chain([picture::automata(&many)]);
-    let refused: Vec<String> = refused.map(|one| one.unwrap_err().to_string()).collect();
-    insta::assert_snapshot!("too-much", refused.join("\n"));
-}
-
-/// Every transition that is enabled at the start, whether or not they fit together: many components.
-fn wide(net: &Net) -> Vec<NetTransition> {
-    net.steps(&net.initial()).map(|step| step.into_owned()).collect()
-}
-
-#[test]
-fn odd_names_are_written_whole_or_shortened() {
+fn unusual_names_are_escaped() {
     let long = "x".repeat(100);
-    let system = system(&format!(
+    let family = Family::new(&format!(
         "component Knötchen {{ states 待, b', {long}; init 待; 待 -p'-> b'; b' -> {long}; {long} -p'-> {long}; }}
          S() <- new x', y . <p'(x') p'(y)> (Knötchen(x'), Knötchen(y));"
     ));
-    let (tree, net) = of_size(&system, 2);
-    for text in [
-        picture::automata(&system).unwrap(),
-        picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap(),
-        picture::rewriting(&system, &tree, &net, false).unwrap(),
-        picture::sequence(&system, &net, &walk(&net, 3), &View::default()).unwrap(),
-    ] {
+    for text in all_pictures(&family.of_size(2)) {
         let document = Document::parse(&text).unwrap();
         let words = words(&document);
         assert!(
-            words.iter().any(|word| word.contains('待'))
-                && words.iter().any(|word| word.contains("Knötchen"))
+            ["待", "Knötchen"].iter().all(|name| words.iter().any(|word| word.contains(name))),
+            "{words:?}"
         );
         assert!(words.iter().all(|word| word.chars().count() < 80), "{words:?}");
     }
-    let automata = picture::automata(&system).unwrap();
-    assert!(automata.contains(&format!("<title>{long}</title>")) && automata.contains('…'), "{automata}");
 }
 
-/// Where a name is shortened, a title has the whole.
 #[test]
-fn long_names_are_whole_beside_the_mouse() {
+fn shortened_names_have_tooltips() {
     let [kind, port, idle, busy, rule, variable] =
         ["N", "p", "i", "b", "S", "v"].map(|letter| letter.repeat(40));
-    let system = system(&format!(
+    let family = Family::new(&format!(
         "component {kind} {{ states {idle}, {busy}; init {idle}; {idle} -{port}-> {busy}; }}
          {rule}() <- new {variable} . <{port}({variable})> {kind}({variable});"
     ));
-    let (tree, net) = of_size(&system, 1);
-    let picture_of = |picture: Result<String, picture::TooLarge>, names: &[&String]| {
-        let text = picture.unwrap();
-        let document = Document::parse(&text).unwrap();
-        let titles: Vec<&str> = document
-            .descendants()
-            .filter(|node| node.has_tag_name("title"))
-            .filter_map(|node| node.text())
-            .collect();
+    let usual = [&kind, &port, &idle, &busy];
+    let expected = [usual, usual, [&kind, &variable, &idle, &rule], usual];
+    for (text, names) in all_pictures(&family.of_size(1)).iter().zip(expected) {
+        let document = Document::parse(text).unwrap();
+        let tooltips = document.descendants().filter(|node| node.has_tag_name("g")).map(title).collect_vec();
         for name in names {
-            assert!(titles.iter().any(|title| title.contains(name.as_str())), "{name}: {titles:#?}");
+            assert!(tooltips.iter().any(|tooltip| tooltip.contains(name)), "{name}: {tooltips:#?}");
+            assert!(words(&document).iter().all(|word| !word.contains(name)), "{name}");
         }
-        assert!(words(&document).iter().all(|word| !names.iter().any(|name| word.contains(name.as_str()))));
-    };
-    picture_of(picture::automata(&system), &[&kind, &port, &idle, &busy]);
-    let architecture = picture::architecture(&system, &tree, &net, &net.initial(), &View::default());
-    picture_of(architecture, &[&kind, &port, &idle, &busy]);
-    picture_of(picture::rewriting(&system, &tree, &net, false), &[&kind, &variable, &idle, &rule]);
-    let steps = wide(&net);
-    picture_of(
-        picture::sequence(&system, &net, &steps, &View::default()),
-        &[&kind, &port, &idle, &busy, &rule],
-    );
-}
-
-/// Whether each line of a text in DOT has its quotes in pairs, and its braces are in pairs.
-fn check_dot(text: &str) {
-    for line in text.lines() {
-        let plain = line.replace("\\\\", "").replace("\\\"", "");
-        assert_eq!(plain.matches('"').count() % 2, 0, "{line}");
     }
-    assert_eq!(text.matches('{').count(), text.matches('}').count());
 }
 
 #[test]
-fn dot() {
-    for (name, system, tree) in examples() {
-        let net = unfold(&system, &tree);
-        let automata = dot::automata(&system);
-        let architecture = dot::architecture(&system, &net, &net.initial());
-        let rewriting = dot::rewriting(&system, &tree, &net);
-        for text in [&automata, &architecture, &rewriting] {
-            check_dot(text);
+fn dot_is_balanced_and_complete() {
+    for (name, Family { system, .. }, Instance { tree, net, model }) in examples() {
+        let about = About { as_dot: true, ..About::default() };
+        let texts =
+            ["automata", "architecture", "tree"].map(|picture| try_draw(&*model, picture, &about).unwrap());
+        for text in &texts {
+            for line in text.lines() {
+                let unescaped = line.replace("\\\\", "").replace("\\\"", "");
+                assert_eq!(unescaped.matches('"').count() % 2, 0, "{line}");
+            }
+            assert_eq!(text.matches('{').count(), text.matches('}').count());
         }
+        let [automata, architecture, rewriting] = texts;
         for component in net.components() {
             assert!(architecture.contains(&format!("\"{}\\n", component.name)), "{name}");
             assert!(rewriting.contains(&format!("\\n{}: ", component.name)), "{name}");
@@ -534,20 +483,34 @@ fn dot() {
     }
 }
 
+/// The web page highlights a run by these keys.
 #[test]
-fn a_small_picture() {
-    let system = system(
-        "component Node { states idle, busy; init idle; final idle; busy -out-> idle; idle -in-> busy; busy -> busy; }
-         S() <- new x, y . <out(x) in(y)> (Node(x), Node[busy](y));",
-    );
-    insta::assert_snapshot!("automaton", picture::automata(&system).unwrap());
-    let (tree, net) = of_size(&system, 2);
-    insta::assert_snapshot!(
-        "architecture",
-        picture::architecture(&system, &tree, &net, &net.initial(), &View::default()).unwrap()
-    );
-    insta::assert_snapshot!(
-        "dot",
-        dot::automata(&system) + &dot::architecture(&system, &net, &net.initial())
-    );
+fn the_keys_of_a_run_are_in_the_pictures() {
+    let rewriting = examples().map(|(name, _, instance)| (name, instance.model));
+    let others = example_paths(&["ccs", "chor", "rcp"])
+        .into_iter()
+        .map(|path| (path.clone(), load(&path, &read(&path), &Settings::default())));
+    for (name, model) in rewriting.chain(others) {
+        check_keys(&name, &*model);
+    }
+}
+
+fn check_keys(name: &str, model: &dyn Model) {
+    let about = About { is_animated: true, ..About::default() };
+    let pictures = ["automata", "architecture"]
+        .map(|picture| try_draw(model, picture, &about).unwrap_or_default())
+        .concat();
+    let trace = walk(model, 12);
+    let locations = with_simulator(model, &Budget::unlimited(), |simulator| {
+        simulator.load(&trace, &Budget::unlimited()).unwrap();
+        simulator.locations()
+    });
+    let locations = locations.unwrap();
+    assert!(!locations.is_empty(), "{name}");
+    let events = || trace.steps.iter().map(|step| &step.event);
+    // Pending messages in LAbS are delivered without a transition.
+    assert!(name.contains(".labs") || events().all(|event| !event.handles.is_empty()), "{name}");
+    for key in events().flat_map(|event| event.keys.iter().chain(&event.handles)).chain(&locations) {
+        assert!(pictures.contains(&format!("data-key=\"{key}\"")), "{name}: {key}");
+    }
 }

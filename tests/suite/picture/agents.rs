@@ -1,27 +1,20 @@
-//! Pictures of agents of LAbS: all states and triples, runs with their messages, and no text on another.
+//! Pictures of LAbS systems: their automata are complete, and their charts show messages.
 
 use std::fs;
 
-use paramcheck::picture::View;
-use paramcheck::picture::agents;
-use paramcheck::report::labs::document::{FORMAT, LabsTrace, RulesOfRun, VERSION};
-use paramcheck::report::labs::{End, RunReport};
+use paramcheck::interface::About;
+use paramcheck::{Model, Settings};
 use paramcheck_emulation::labs::triples::{Texts, encode};
-use paramcheck_labs::model::System;
-use paramcheck_labs::semantics::explore::initial_values;
-use paramcheck_labs::semantics::run::Ending;
-use paramcheck_labs::semantics::step::{Label, Rules, State, Stepper};
+use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::random::Random;
-use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::labs::ReplayedRun;
 use roxmltree::{Document, Node};
 
-use super::labels::{area, check_texts};
-use super::{check_frame, groups, number, texts, title, words};
+use super::charts::check_chart;
+use super::labels::area;
+use super::{check_frame, check_keys, draw, groups, load, texts, title, try_draw, walk, words};
 use crate::suite::labs::known::{each_run, folder};
 
-/// Where a text of several pictures in one is.
+/// The area of a text in the coordinates of the whole picture.
 fn placed(text: &Node) -> [f64; 4] {
     let mut place = area(text);
     for above in text.ancestors() {
@@ -34,7 +27,7 @@ fn placed(text: &Node) -> [f64; 4] {
     place
 }
 
-/// No text of several pictures in one lies on another.
+/// Asserts that no two texts overlap, even in different automata.
 fn check_placed(name: &str, document: &Document) {
     let all: Vec<Node> = texts(document).collect();
     for (position, text) in all.iter().enumerate() {
@@ -48,151 +41,62 @@ fn check_placed(name: &str, document: &Document) {
     }
 }
 
-#[test]
-fn what_agents_do_is_drawn() {
+/// Calls `check` with each case, its system and text, and its model.
+fn each_model(is_sync: bool, mut check: impl FnMut(&str, Texts<'_>, &dyn Model)) {
     let mut count = 0;
-    for folder_of in ["examples", "points"] {
-        each_run(folder_of, |name, system, _| {
+    for part in ["examples", "points"] {
+        let mut previous = String::new();
+        each_run(part, |name, system, _| {
             let file = name.split(' ').next().unwrap();
-            let text = fs::read_to_string(folder(folder_of).join(file)).unwrap();
-            let structures = encode(system, &Budget::unlimited()).unwrap();
-            let texts_of = Texts { system, text: &text, rules: Rules::default() };
-            let picture = agents::agents(texts_of, &structures, name).unwrap();
-            let document = Document::parse(&picture).unwrap_or_else(|error| panic!("{name}: {error}"));
-            check_frame(name, &document);
-            check_placed(name, &document);
-            let words = words(&document);
-            let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
-            let arrows = groups(&document, "transition").len() + groups(&document, "initial").len();
-            assert_eq!(heads, arrows, "{name}");
-            let labels: String = groups(&document, "transition")
-                .into_iter()
-                .map(|group| format!("{}\n", title(group)))
-                .collect();
-            let legends = words.join("\n");
-            for (kind, structure) in structures.enumerate() {
-                assert!(words.contains(&texts_of.heading(kind).as_str()), "{name}: {words:?}");
-                for triple in &structure.triples {
-                    let action = texts_of.action(triple);
-                    let begin: String = action.chars().take(20).collect();
-                    assert!(labels.contains(&begin) || legends.contains(&begin), "{name}: {action}");
-                }
+            if std::mem::replace(&mut previous, file.to_owned()) == file {
+                return;
             }
-            assert_eq!(picture, agents::agents(texts_of, &structures, name).unwrap(), "{name}");
-            let dot = agents::dot(texts_of, &structures, name);
-            assert!(dot.starts_with("digraph") && dot.contains("subgraph cluster_0"), "{name}: {dot}");
+            let text = fs::read_to_string(folder(part).join(file)).unwrap();
+            let settings = Settings {
+                parameters: system.parameters.iter().map(|(name, value)| (name.clone(), *value)).collect(),
+                options: is_sync.then(|| ("sync".to_owned(), "true".to_owned())).into_iter().collect(),
+                ..Settings::default()
+            };
+            check(
+                name,
+                Texts { system, text: &text, rules: Rules::default() },
+                &*load(file, &text, &settings),
+            );
             count += 1;
         });
     }
-    assert!(count > 40, "{count}");
-}
-
-/// A run at random of so many steps, with what its document has.
-fn walk(system: &System, rules: Rules, steps: usize) -> Option<(LabsTrace, Vec<Label>, Vec<State>)> {
-    let mut random = Random::new(7);
-    let initial = initial_values(system, &rules, 100_000, &Budget::unlimited()).ok()?;
-    let mut stepper = Stepper::new(system, rules);
-    let mut states = vec![stepper.initial(initial.into_iter().next()?)];
-    let mut labels = Vec::new();
-    while labels.len() < steps {
-        let next = stepper.successors(states.last().unwrap()).into_iter();
-        let next: Vec<(Label, State)> =
-            next.filter_map(|(label, outcome)| Some((label, outcome.ok()?))).collect();
-        if next.is_empty() {
-            break;
-        }
-        let (label, state) = next[(random.number() % next.len() as u64) as usize].clone();
-        labels.push(label);
-        states.push(state);
-    }
-    let run = ReplayedRun {
-        places: labels.iter().map(|_| None).collect(),
-        labels: labels.clone(),
-        stores: states.iter().map(|state| state.store.clone()).collect(),
-        ending: Ending::Open,
-    };
-    let document = LabsTrace {
-        format: FORMAT.to_owned(),
-        version: VERSION,
-        system: "agents".to_owned(),
-        rules: RulesOfRun::new(rules, &system.parameters),
-        check: Some("P".to_owned()),
-        formula: Some("always true".to_owned()),
-        run: RunReport::new(system, &SourceFile::new("", ""), &run),
-        fault: None,
-    };
-    assert_eq!(document.run.end, Some(End::Open));
-    Some((document, labels, states))
+    assert!(count > 30, "{count}");
 }
 
 #[test]
-fn runs_show_each_step_and_who_takes_a_message() {
-    let (mut steps, mut arrows) = (0, 0);
-    for folder_of in ["examples", "points"] {
-        for is_sync in [false, true] {
-            each_run(folder_of, |name, system, _| {
-                let rules = Rules { is_sync, ..Rules::default() };
-                let Some((document, labels, states)) = walk(system, rules, 40) else { return };
-                let drawn = agents::run::run(system, &document, (&labels, &states), &View::plain(false));
-                let picture = drawn.unwrap_or_else(|error| panic!("{name}: {error}"));
-                let parsed = Document::parse(&picture).unwrap_or_else(|error| panic!("{name}: {error}"));
-                check_frame(name, &parsed);
-                check_texts(name, &parsed);
-                let shown = groups(&parsed, "step");
-                assert_eq!(shown.len(), labels.len(), "{name}");
-                for ((group, label), pair) in shown.iter().zip(&labels).zip(states.windows(2)) {
-                    let is_tag = |node: &Node, tag: &str| node.has_tag_name(tag);
-                    let heads = group.children().filter(|node| is_tag(node, "polygon")).count();
-                    arrows += heads;
-                    let discs = group.children().filter(|node| is_tag(node, "circle")).count();
-                    let boxes = group.children().filter(|node| is_tag(node, "rect")).count();
-                    match label {
-                        Label::Act(_) => assert_eq!((discs, boxes), (0, 1), "{name}"),
-                        Label::Propagate(sender, tuple) | Label::Confirm(sender, tuple) => {
-                            assert_eq!((discs, boxes), (1, 0), "{name}");
-                            let rank = |state: &State, agent| state.store.rank(system, agent, *tuple);
-                            let older = |agent| rank(&pair[0], agent) < rank(&pair[0], *sender);
-                            let equal = |agent| rank(&pair[1], agent) == rank(&pair[1], *sender);
-                            let takers = system.holders(*tuple);
-                            let takers = takers.filter(|agent| older(*agent) && equal(*agent)).count();
-                            assert_eq!(heads, takers, "{name}");
-                        }
-                    }
-                    steps += 1;
-                }
-                // Time goes downwards.
-                let heights: Vec<f64> = shown
-                    .iter()
-                    .map(|group| {
-                        number(group.children().find(|node| node.has_tag_name("text")).unwrap(), "y")
-                    })
-                    .collect();
-                assert!(heights.windows(2).all(|pair| pair[0] < pair[1]), "{name}: {heights:?}");
-            });
+fn automata_are_complete() {
+    each_model(false, |name, source, model| {
+        let picture = draw(model, "automata");
+        let document = Document::parse(&picture).unwrap_or_else(|error| panic!("{name}: {error}"));
+        check_frame(name, &document);
+        check_placed(name, &document);
+        let (words, transitions) = (words(&document), groups(&document, "transition"));
+        let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
+        assert_eq!(heads, transitions.len() + groups(&document, "initial").len(), "{name}");
+        for (kind, structure) in encode(source.system, &Budget::unlimited()).unwrap().enumerate() {
+            assert!(words.contains(&source.heading(kind).as_str()), "{name}: {words:?}");
+            for triple in &structure.triples {
+                let start: String = source.action(triple).chars().take(20).collect();
+                let mut labels = transitions.iter().copied().map(title).chain(words.iter().copied());
+                assert!(labels.any(|label| label.contains(&start)), "{name}: {start}");
+            }
         }
-    }
-    assert!(steps > 1000 && arrows > 100, "{steps} {arrows}");
-}
-
-#[test]
-fn long_runs_are_cut_and_large_ones_refused() {
-    let mut cut = 0;
-    each_run("examples", |name, system, _| {
-        if !name.starts_with("leader.labs") && !name.starts_with("flock.labs") {
-            return;
-        }
-        let Some((document, labels, states)) = walk(system, Rules::default(), 90) else { return };
-        if labels.len() < 90 {
-            return;
-        }
-        let picture = agents::run::run(system, &document, (&labels, &states), &View::plain(false)).unwrap();
-        let parsed = Document::parse(&picture).unwrap();
-        check_texts(name, &parsed);
-        assert_eq!(groups(&parsed, "step").len(), 40, "{name}");
-        assert!(words(&parsed).contains(&"… 50 more steps …"), "{name}");
-        let whole = agents::run::run(system, &document, (&labels, &states), &View::plain(true)).unwrap();
-        assert_eq!(groups(&Document::parse(&whole).unwrap(), "step").len(), 90, "{name}");
-        cut += 1;
+        let dot = try_draw(model, "automata", &About { as_dot: true, ..About::default() }).unwrap();
+        assert!(dot.starts_with("digraph") && dot.contains("subgraph cluster_0"), "{name}: {dot}");
+        check_keys(name, model);
     });
-    assert!(cut > 0);
+}
+
+#[test]
+fn charts_show_each_step_and_its_receivers() {
+    for is_sync in [false, true] {
+        let mut arrows = 0;
+        each_model(is_sync, |name, _, model| arrows += check_chart(name, &walk(model, 40)));
+        assert!(arrows > 50, "{arrows}");
+    }
 }

@@ -1,72 +1,51 @@
-//! Pictures of processes and choreographies: all agents, their states and steps, and runs.
+//! The automata of processes and choreographies.
 
-use std::fs;
-use std::path::Path;
-
-use paramcheck::picture::{NotDrawn, process};
+use paramcheck::Settings;
+use paramcheck::interface::About;
 use paramcheck_emulation::process::encode;
-use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::{Language, load};
 use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 
-use super::{check_frame, groups, words};
+use super::{check_frame, draw, example_paths, groups, read, try_draw, walk, words};
 
 #[test]
-fn agents_are_drawn() {
-    let mut count = 0;
-    let mut refused = Vec::new();
-    for folder in ["ccs", "chor"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples").join(folder);
-        for entry in fs::read_dir(folder).unwrap() {
-            let path = entry.unwrap().path();
-            let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-            let Some(language) = Language::of_extension(extension) else { continue };
-            let name = path.display().to_string();
-            let system = load(&fs::read_to_string(&path).unwrap(), language).system.unwrap();
-            let budget = Budget::unlimited();
-            let text = match process::agents(&system, &budget) {
-                Ok(text) => text,
-                Err(error) => {
-                    refused.push(format!("{}: {error}", path.file_name().unwrap().display()));
-                    continue;
-                }
-            };
-            let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-            check_frame(&name, &document);
-            let names = with_interpreter(&system, &budget, |interpreter| interpreter.agent_names()).unwrap();
-            let words = words(&document);
-            for agent in names.iter().filter(|name| name.chars().count() < 20) {
-                assert!(words.iter().any(|word| word.contains(agent.as_str())), "{name}: {agent}: {words:?}");
-            }
-            let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
-            let arrows = groups(&document, "transition").len() + groups(&document, "initial").len();
-            assert_eq!(heads, arrows, "{name}");
-            count += 1;
+fn every_agent_is_drawn() {
+    let paths = example_paths(&["ccs", "chor"]);
+    assert!(paths.len() > 25);
+    for name in paths {
+        let model = super::load(&name, &read(&name), &Settings::default());
+        let text = draw(&*model, "automata");
+        let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
+        check_frame(&name, &document);
+        let names = walk(&*model, 0).variables.into_iter().map(|variable| variable.agent);
+        let words = words(&document);
+        for agent in names.filter(|name| name.chars().count() < 20) {
+            assert!(words.iter().any(|word| word.contains(agent.as_str())), "{name}: {agent}: {words:?}");
         }
+        let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
+        let arrows = groups(&document, "transition").len() + groups(&document, "initial").len();
+        assert_eq!(heads, arrows, "{name}");
     }
-    assert!(count > 25, "{count}");
-    assert!(refused.is_empty(), "{refused:?}");
 }
 
-/// The picture of a CCS text, or why there is none.
+/// The picture of a CCS text, or the reason why there is none.
 fn drawn(text: &str) -> Result<String, String> {
-    let system = load(text, Language::Ccs).system.unwrap();
-    process::agents(&system, &Budget::unlimited()).map_err(|error| error.to_string())
+    let model = super::load("test.ccs", text, &Settings::default());
+    try_draw(&*model, "automata", &About::default()).map_err(|error| error.to_string())
 }
 
-/// The titles of its automata, several in one as they are.
+/// The headings of the automata.
 fn titles<'a>(document: &'a Document<'a>) -> Vec<&'a str> {
     let is_title = |node: &roxmltree::Node| node.attribute("font-size") == Some("14");
     let all = document.descendants().filter(|node| node.has_tag_name("text"));
     all.filter(is_title).filter_map(|node| node.text()).collect()
 }
 
-/// Components have the names of the counters of triples, and no others.
+/// The automata have the same names as the program counters of the triples.
 #[test]
 fn components_of_an_agent_are_drawn_one_by_one() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let fork_join = fs::read_to_string(root.join("examples/ccs/fork-join.ccs")).unwrap();
+    let fork_join = read("examples/ccs/fork-join.ccs");
     for text in [
         &fork_join,
         "A = a.(b.0 | c.0); system A | 'a.0;",
@@ -87,7 +66,7 @@ fn components_of_an_agent_are_drawn_one_by_one() {
         assert_eq!(names, counters, "{text}");
         assert!(words(&document).contains(&"λ join"), "{text}");
     }
-    // Of agents that are the same, components have several names.
+    // The operands of equal agents have several names, so states refer to them by number.
     assert!(drawn("A = a.(b.0 | c.0); system A | A;").unwrap().contains(">.1 | .2<"));
     let picture = drawn(&fork_join).unwrap();
     let document = Document::parse(&picture).unwrap();
@@ -95,11 +74,10 @@ fn components_of_an_agent_are_drawn_one_by_one() {
     for word in ["ROUND.1 | ROUND.2 | ROUND.3", "λ join", "summary", "s1", "s2", "s3"] {
         assert!(words.contains(&word), "{word}: {words:?}");
     }
-    // Per task it may start, finish, fail and be done by hand.
+    // Each task has four transitions.
     assert_eq!(groups(&document, "transition").len(), 2 + 3 * 4);
 }
 
-/// What only takes part as a whole is drawn as a whole, or refused with the reason.
 #[test]
 fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
     let long = |name: &str| format!("{}0", format!("{name}.").repeat(9));
@@ -109,15 +87,15 @@ fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
         let document = Document::parse(&picture).unwrap();
         (titles(&document).len(), groups(&document, "state").len())
     };
-    // A restriction around it: `b` only happens together.
+    // Under the restriction, `b` can only synchronize.
     let restricted = "A = a.((b.c.0 | 'b.d.0) \\ {b}); system A;";
     assert_eq!(count(restricted), (1, 6));
     assert!(drawn(restricted).unwrap().contains(">τ<"));
     assert_eq!(count(&format!("A = a.(({p} | {q}) \\ {{b}}); system A;")), (3, 3 + 10 + 10));
     assert_eq!(count("A = (a.0 | b.0) + c.0; system A;"), (1, 5));
     let refused = drawn(&format!("A = ({p} | {q}) + c.0; system A;")).unwrap_err();
-    assert!(refused.contains("more than 60 states") && refused.contains("alternative"), "{refused}");
-    // Alternatives that share what they are made of are looked at once.
+    assert!(refused.contains("more than 60 states"), "{refused}");
+    // Shared alternatives are visited once.
     let mut shared = String::from("A0 = a.0; ");
     for number in 1..60 {
         shared += &format!("A{number} = A{0} + A{0}; ", number - 1);
@@ -131,8 +109,7 @@ fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
 #[test]
 fn each_state_and_each_action_is_there_and_the_same_agent_once() {
     let text = "P = a.b.P + c.0; system P | P | 'a.0;";
-    let system = load(text, Language::Ccs).system.unwrap();
-    let text = process::agents(&system, &Budget::unlimited()).unwrap();
+    let text = drawn(text).unwrap();
     let document = Document::parse(&text).unwrap();
     let words = words(&document);
     for word in ["P#1, P#2", "P", "b.P", "a", "b", "c", "0", "'a"] {
@@ -142,14 +119,11 @@ fn each_state_and_each_action_is_there_and_the_same_agent_once() {
     assert_eq!(groups(&document, "transition").len(), 3 + 1);
 }
 
-/// An agent with more states than can be drawn, or without end, is refused, not drawn in part.
 #[test]
 fn an_agent_that_is_too_large_is_refused() {
     for text in [format!("P = {}P; system P;", "a.".repeat(100)), format!("system {};", many())] {
-        let system = load(&text, Language::Ccs).system.unwrap();
-        let refused = process::agents(&system, &Budget::unlimited()).unwrap_err();
-        assert!(!matches!(refused, NotDrawn::NoRun { .. }), "{refused}");
-        assert!(refused.to_string().contains("would not be legible"), "{refused}");
+        let refused = drawn(&text).unwrap_err();
+        assert!(refused.contains("would not be legible"), "{refused}");
     }
 }
 

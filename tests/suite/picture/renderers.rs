@@ -1,21 +1,15 @@
-//! Pictures as two programs draw them that share no code: every text can be read in both.
-//!
-//! `rsvg-convert` (librsvg) and `cairosvg` differ in what they know of SVG: what only one of them knows must
-//! not be needed.
+//! Every text is legible in two independent SVG renderers, `rsvg-convert` and `cairosvg`.
 
 use std::fs;
 use std::path::Path;
 
-use paramcheck::picture::{self, View};
-use paramcheck_nets::instance::unfold::unfold;
 use roxmltree::Document;
 
 use super::labels::area;
-use super::{everything, examples, number, of_size, texts, walk};
-use crate::suite::support::case;
+use super::{Family, chart, examples, number, texts, walk};
 use crate::suite::support::tools::{Scratch, program};
 
-/// How much larger than it says a picture is drawn.
+/// The scale at which pictures are rendered.
 const ZOOM: f64 = 2.0;
 
 /// The brightness of each pixel from 0 to 255, line by line, with the width of a line.
@@ -31,7 +25,7 @@ fn pixels(path: &Path) -> (Vec<u8>, usize) {
     (pixels, info.width as usize)
 }
 
-/// How many dark pixels each text of a picture has, as `reader` draws it.
+/// The number of dark pixels in each text of a picture, as rendered by `reader`.
 fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
     let (from, to) = (folder.join("picture.svg"), folder.join(format!("{reader}.png")));
     fs::write(&from, text).unwrap();
@@ -47,7 +41,7 @@ fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
     assert!((width as f64 - number(root, "width") * ZOOM).abs() < 2.0, "{reader}: {width} pixels");
     let mut found = Vec::new();
     for text in texts(&document) {
-        // Pictures of several types are moved as a whole.
+        // Automata have coordinate systems of their own.
         if text.ancestors().any(|above| above.attribute("transform").is_some()) {
             continue;
         }
@@ -67,22 +61,13 @@ fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
 /// Some pictures of each kind.
 fn pictures() -> Vec<(String, String)> {
     let mut found = Vec::new();
-    for (name, system, tree) in examples().into_iter().step_by(6) {
-        let net = unfold(&system, &tree);
-        let view = View::default();
-        let architecture = picture::architecture(&system, &tree, &net, &net.initial(), &view).unwrap();
-        found.push((format!("{name}, architecture"), architecture));
-        found.push((
-            format!("{name}, trace"),
-            picture::sequence(&system, &net, &walk(&net, 4), &view).unwrap(),
-        ));
+    for (name, _, instance) in examples().step_by(6) {
+        found.push((format!("{name}, architecture"), instance.draw("architecture")));
+        found.push((format!("{name}, trace"), chart(&walk(&*instance.model, 4))));
     }
-    let star = case("table1/star.rs");
-    let (tree, net) = of_size(&star, 41);
-    for (name, view) in [("a star", View::default()), ("all of a star", everything())] {
-        let text = picture::architecture(&star, &tree, &net, &net.initial(), &view).unwrap();
-        found.push((name.to_owned(), text));
-    }
+    let star = Family::case("table1/star.rs").of_size(41);
+    found.push(("a star".to_owned(), star.draw("architecture")));
+    found.push(("all of a star".to_owned(), star.draw_in_full("architecture")));
     found
 }
 
@@ -93,7 +78,7 @@ fn texts_can_be_read_in_two_readers() {
     let folder = scratch.path();
     let mut count = 0;
     for (name, text) in pictures() {
-        // The characters of most fonts: for others a reader may have none.
+        // A renderer may have no font for other characters.
         let usual = |word: &str| word.chars().filter(char::is_ascii_alphanumeric).count();
         let one = dark(folder, "rsvg-convert", &text);
         let other = dark(folder, "cairosvg", &text);
