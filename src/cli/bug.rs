@@ -10,7 +10,7 @@ use paramcheck_text::diagnostic::codes::input::BUG;
 use paramcheck_text::source::SourceFile;
 
 use super::files;
-use super::model::quoted;
+use crate::shell::quoted;
 
 /// Writes a report, and returns the diagnostic that names its file. `number` distinguishes the bugs of one call.
 pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> Diagnostic {

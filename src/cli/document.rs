@@ -10,7 +10,7 @@ use serde::{Serialize, Serializer};
 
 pub use super::cluster::ClusterReport;
 use super::supervisor;
-pub use crate::diagnostic::DiagnosticReport;
+use crate::diagnostic::DiagnosticReport;
 
 /// The version of the document. It changes when a key is renamed, removed or redefined; new keys may appear
 /// without that.

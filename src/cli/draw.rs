@@ -2,7 +2,7 @@
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_driver::{self as driver, Plan};
+use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Info, Needs, Options, Output, PropertyId, Selection, Truth};
 use paramcheck_picture::{ChartStyle, chart};
 use paramcheck_text::index::Idx;
@@ -201,14 +201,9 @@ impl Arguments {
         let mut answer = None;
         if picture.needs == Needs::Answer {
             // The result is about all sizes. The selected instance only illustrates it.
-            let results = driver::check_all(
-                &*subject.model,
-                &properties,
-                &Plan::default(),
-                &Options::default(),
-                &budget,
-            )?;
-            answer = results.into_iter().next().transpose()?;
+            answer = driver::answers(&*subject.model, &properties, &Options::default(), &budget)?
+                .into_iter()
+                .next();
             budget.check()?;
             subject.narrow(&self.scope)?;
         }

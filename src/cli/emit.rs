@@ -2,7 +2,7 @@
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_driver::{self as driver, Plan};
+use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_text::nearest::nearest;
 
@@ -104,10 +104,7 @@ impl Run for Arguments {
         let budget = supervisor::budget();
         let answer = match (needs, &properties[..]) {
             (Needs::Answer, [_]) => {
-                driver::check_all(&*subject.model, &properties, &Plan::default(), &options, &budget)?
-                    .into_iter()
-                    .next()
-                    .transpose()?
+                driver::answers(&*subject.model, &properties, &options, &budget)?.into_iter().next()
             }
             (Needs::Answer, _) => return Err(Error::usage(format!("`--as {name}` needs one --property"))),
             _ => None,

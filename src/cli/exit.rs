@@ -6,9 +6,10 @@ use paramcheck_interface::Verdict;
 use paramcheck_text::limits::Stop;
 
 /// The outcome of a call. If several apply, the greatest is reported. The numbers never change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exit {
     /// 0: every property is proved, or the command did its work.
+    #[default]
     Success,
     /// 3: nothing is violated, but some result is unknown.
     Unknown,

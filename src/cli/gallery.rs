@@ -9,6 +9,7 @@ use paramcheck_interface::Template;
 use paramcheck_text::diagnostic::codes::input as codes;
 
 use super::error::Rejected;
+use super::new::instantiate;
 use super::{Languages, files, folders};
 use crate::page::{Example, Gallery, ModelText};
 
@@ -41,8 +42,7 @@ pub(super) fn of(languages: Languages, root: Option<&Path>) -> Result<Gallery, B
 
 fn example_of(template: &Template, extension: &str) -> Example {
     let file = format!("{}.{extension}", template.name);
-    let mut model =
-        ModelText::new(&file, template.text.replace("FILE", &file).replacen("NAME", template.name, 1));
+    let mut model = ModelText::new(&file, instantiate(template, template.name, &file));
     let parameters = template.parameters.iter().filter_map(|text| parse_parameter(text));
     model.settings.parameters.extend(parameters.map(|(name, values)| (name, *values.start())));
     Example { description: template.help.to_owned(), ..Example::of(model) }

@@ -16,7 +16,6 @@ use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions
 use super::session::Session;
 use super::{Languages, files, folders, outputs, supervisor};
 use crate::shell;
-pub(super) use crate::shell::quoted;
 
 /// The maximum number of combinations of parameter values.
 const MAX_COMBINATIONS: usize = 10_000;

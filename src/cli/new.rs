@@ -11,10 +11,10 @@ use paramcheck_interface::{Failure, Info, Template};
 
 use super::command::{Command, Run};
 use super::error::Error;
-use super::model::quoted;
 use super::options::LanguageName;
 use super::session::Session;
 use super::{Languages, files, folders};
+use crate::shell::quoted;
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>("new", "Write a commented model to start from");
 

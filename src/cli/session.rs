@@ -15,13 +15,14 @@ use paramcheck_text::source::SourceFile;
 
 use self::record::Record;
 use super::console::Console;
-use super::document::{Acceptance, Checked, DiagnosticReport, Document, FileReport, InFile, Judgment};
+use super::document::{Acceptance, Checked, Document, FileReport, InFile, Judgment};
 use super::error::Error;
 use super::exit::Exit;
 use super::model::{Input, Subject};
 use super::options::{Denied, Presentation};
 use super::supervisor::{self, PROGRESS, lock, progress};
 use super::{Languages, bug, files};
+use crate::diagnostic::DiagnosticReport;
 
 /// The state of one call.
 pub(super) struct Session {

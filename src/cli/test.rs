@@ -8,8 +8,8 @@ use std::time::Instant;
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
+use paramcheck_driver as driver;
 use paramcheck_driver::text::{self, plural};
-use paramcheck_driver::{self as driver, Plan};
 use paramcheck_files::Mode;
 use paramcheck_interface::{Answer, Inclusion, Options, Property, PropertyId};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
@@ -217,17 +217,10 @@ fn check(
         memory: supervisor::memory_left(),
         ..Options::default()
     };
-    let results = session.search(|_, budget| {
+    Ok(session.search(|_, budget| {
         let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
-        driver::check_all(
-            &*model,
-            &properties,
-            &Plan::default(),
-            &options,
-            limited.as_ref().unwrap_or(budget),
-        )
-    })?;
-    Ok(results.into_iter().collect::<Result<_, _>>()?)
+        driver::answers(&*model, &properties, &options, limited.as_ref().unwrap_or(budget))
+    })?)
 }
 
 fn describe(difference: &Difference, file: &str, stop: Option<Stop>) -> String {

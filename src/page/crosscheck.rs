@@ -8,7 +8,7 @@ use std::time::Instant;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use paramcheck_driver::{self as driver, Plan, ReplayError};
+use paramcheck_driver::{self as driver, ReplayError};
 use paramcheck_interface::{Answer, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
@@ -45,9 +45,8 @@ pub fn crosscheck(
         Some(deadline) => budget.within(deadline.saturating_duration_since(Instant::now()) / 2),
         None => budget.clone(),
     };
-    let ids = subject.find(None)?;
-    let results = driver::check_all(&*subject.model, &ids, &Plan::default(), &Options::default(), &half)?;
-    subject.compare(&results.into_iter().collect::<Result<Vec<_>, _>>()?, request.max_size, budget)
+    let answers = driver::answers(&*subject.model, &subject.find(None)?, &Options::default(), &half)?;
+    subject.compare(&answers, request.max_size, budget)
 }
 
 impl Subject {
@@ -63,7 +62,12 @@ impl Subject {
         };
         let smallest = self.sizes(budget)?.first().copied().unwrap_or(usize::MAX);
         at_most(MAX_COMPONENTS, smallest, "components")?;
-        Ok(family.crosscheck(answers, max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest), &Options::default(), budget))
+        Ok(family.crosscheck(
+            answers,
+            max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest),
+            &Options::default(),
+            budget,
+        ))
     }
 
     fn compare_with_reference(&self, answer: &Answer, budget: &Budget) -> Comparison {

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use paramcheck_driver::{self as driver, Plan, text};
+use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{
     Bug, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
 };
@@ -39,8 +39,8 @@ pub fn explain(
     at_most(MAX_COMPONENTS, request.instance.size.unwrap_or(0), "components of a proof")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     let (family, ids) = (subject.family()?, subject.find(Some(std::slice::from_ref(&request.property)))?);
-    let results = driver::check_all(&*subject.model, &ids, &Plan::default(), &Options::default(), budget)?;
-    let answer = results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))??;
+    let results = driver::answers(&*subject.model, &ids, &Options::default(), budget)?;
+    let answer = results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))?;
     // An interrupted search may have found other invariants than those that the page shows.
     budget.check()?;
     family.explain(&answer, &request.instance.selection()?, true, budget)

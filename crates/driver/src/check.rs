@@ -107,6 +107,16 @@ pub fn check_all(
     Ok(ordered)
 }
 
+/// Decides the properties with the default plan, for callers that cannot continue after a bug in one of them.
+pub fn answers(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<Answer>, Failure> {
+    Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
+}
+
 /// Properties that are decided in one search.
 type Group = Vec<PropertyId>;
 

@@ -15,7 +15,7 @@ mod select;
 pub mod text;
 mod walk;
 
-pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, check, check_all};
+pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, answers, check, check_all};
 pub use declaration::Declaration;
 pub use load::{language_of, load, parse_parameter, require, validate, validate_settings};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};

@@ -78,7 +78,7 @@ pub fn replay<S: Semantics>(
     Ok(Run { initial, steps, end: trace.end.clone() })
 }
 
-fn mismatch(replayed: usize, halt: Halt) -> Mismatch {
+pub(crate) fn mismatch(replayed: usize, halt: Halt) -> Mismatch {
     match halt {
         Halt::Stopped(stop) => Mismatch::Stopped(stop),
         other => Mismatch::Invalid { replayed, message: other.to_string() },

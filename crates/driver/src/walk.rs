@@ -8,7 +8,7 @@ use paramcheck_interface::{
 };
 use paramcheck_text::limits::Budget;
 
-use crate::replay::{end_in, record, replay};
+use crate::replay::{end_in, mismatch, record, replay};
 
 /// The number of steps between two stored states.
 const CHECKPOINT_INTERVAL: usize = 1_024;
@@ -246,10 +246,7 @@ impl<S: Semantics> Simulator for Walk<S> {
         let Run { initial, steps, end } = replay(&mut self.semantics, trace, budget)?;
         (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
         (self.checkpoints, self.here, self.position) = (vec![initial.clone()], Start::State(initial), 0);
-        self.go_to(self.steps.len()).map_err(|halt| match halt {
-            Halt::Stopped(stop) => Mismatch::Stopped(stop),
-            other => Mismatch::Invalid { replayed: 0, message: other.to_string() },
-        })
+        self.go_to(self.steps.len()).map_err(|halt| mismatch(0, halt))
     }
 
     fn save(&mut self, property: Option<&Property>, budget: &Budget) -> Result<Trace, Halt> {

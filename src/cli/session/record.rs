@@ -6,14 +6,15 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Answer, CheckedBy, End, Proof, Property, Scope, Status, Trace, Unknown};
+use paramcheck_interface::{Answer, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown};
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::limits::{Outcome, Stop};
 use paramcheck_text::printable;
 
-use crate::cli::document::{Checked, DiagnosticReport, Document, FileReport, InFile};
+use crate::cli::document::{Checked, Document, FileReport, InFile};
 use crate::cli::exit::Exit;
 use crate::cli::supervisor::{self, PROGRESS, while_printable};
+use crate::diagnostic::DiagnosticReport;
 
 /// The number of values in the longest trace that there is time to print after an overrun.
 const MAX_TRACE_VALUES: usize = 50_000;
@@ -28,6 +29,7 @@ pub(super) struct Pending {
 }
 
 /// The part of a session that the supervisor can read.
+#[derive(Default)]
 pub(super) struct Record {
     /// The reported results.
     pub document: Document,
@@ -46,15 +48,7 @@ pub(super) struct Record {
 
 impl Record {
     pub(super) fn new(command: &'static str) -> Self {
-        Record {
-            document: Document::new(command),
-            subject: None,
-            pending: BTreeMap::new(),
-            later_files: VecDeque::new(),
-            prefix: String::new(),
-            exit: Exit::Success,
-            announced: 0,
-        }
+        Record { document: Document::new(command), ..Record::default() }
     }
 
     /// The name of the current file; empty if there is none.
@@ -181,16 +175,5 @@ fn without_trace(answer: &Answer, stop: Stop) -> Answer {
 
 /// The placeholder for a trace that is lost. It has no variables, so it never replays.
 fn empty_trace(language: &str, scope: &Scope) -> Trace {
-    Trace {
-        language: language.to_owned(),
-        settings: scope.settings.clone(),
-        instance: None,
-        property: None,
-        max_steps: None,
-        variables: Vec::new(),
-        initial: Vec::new(),
-        steps: Vec::new(),
-        end: End::Open,
-        witnesses: Vec::new(),
-    }
+    Trace::new(language, scope.settings.clone(), Vec::new())
 }

@@ -102,18 +102,8 @@ impl<'a> Recorder<'a> {
     }
 
     pub(super) fn header(&self) -> Trace {
-        Trace {
-            language: INFO.name.to_owned(),
-            settings: self.model.settings.clone(),
-            instance: None,
-            property: None,
-            max_steps: self.max_steps,
-            variables: self.slots.iter().map(|slot| slot.variable(&self.model.system)).collect(),
-            initial: Vec::new(),
-            steps: Vec::new(),
-            end: End::Open,
-            witnesses: Vec::new(),
-        }
+        let variables = self.slots.iter().map(|slot| slot.variable(&self.model.system)).collect();
+        Trace { max_steps: self.max_steps, ..Trace::new(INFO.name, self.model.settings.clone(), variables) }
     }
 
     pub(super) fn values(&self, store: &Store) -> Vec<Value> {

@@ -181,18 +181,8 @@ impl Semantics for Rules<'_, '_> {
 fn header(model: &ProcessModel) -> Trace {
     let agents = model.agents.iter().map(|agent| Variable { agent: agent.clone(), ..Variable::default() });
     let turn = Variable { name: Some("turn".to_owned()), internal: true, ..Variable::default() };
-    Trace {
-        language: model.info.name.to_owned(),
-        settings: model.settings.clone(),
-        instance: None,
-        property: None,
-        max_steps: None,
-        variables: agents.chain((model.schedule == Schedule::RoundRobin).then_some(turn)).collect(),
-        initial: Vec::new(),
-        steps: Vec::new(),
-        end: End::Open,
-        witnesses: Vec::new(),
-    }
+    let variables = agents.chain((model.schedule == Schedule::RoundRobin).then_some(turn));
+    Trace::new(model.info.name, model.settings.clone(), variables.collect())
 }
 
 /// The event of a step. `via` is the action whose synchronization with its co-action gives a `tau`.

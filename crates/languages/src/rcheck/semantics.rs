@@ -89,18 +89,7 @@ impl Semantics for Rules<'_> {
             });
             once(location).chain(locals)
         });
-        Trace {
-            language: INFO.name.to_owned(),
-            settings: self.model.settings.clone(),
-            instance: None,
-            property: None,
-            max_steps: None,
-            variables: variables.collect(),
-            initial: Vec::new(),
-            steps: Vec::new(),
-            end: End::Open,
-            witnesses: Vec::new(),
-        }
+        Trace::new(INFO.name, self.model.settings.clone(), variables.collect())
     }
 
     fn values(&self, state: &State) -> Vec<Value> {
