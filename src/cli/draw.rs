@@ -22,12 +22,8 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
 
 /// The picture that every language has.
-pub(super) const TRACE: Output = Output {
-    name: "trace",
-    help: "the steps of a trace, as a sequence chart",
-    extensions: &[],
-    needs: Needs::Trace,
-};
+pub(super) const TRACE: Output =
+    Output::new("trace", Needs::Trace, "the steps of a trace, as a sequence chart");
 
 const SVG: Format = Format { name: "svg", extensions: &["svg"] };
 const DOT: Format = Format { name: "dot", extensions: &["dot", "gv"] };

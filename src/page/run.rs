@@ -17,7 +17,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use super::subject::{Subject, picture};
+use super::subject::Subject;
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
 /// The maximum number of steps of a run. Every call takes all of them again.
@@ -310,7 +310,8 @@ impl Player<'_> {
         let about = About { is_animated: true, ..About::default() };
         let pictures = self.subject.pictures(self.system, about, self.budget).take(ANIMATED_PICTURES);
         let style = ChartStyle { is_full: trace.steps.len() <= MAX_STEPS, is_animated: true };
-        let pictures = pictures.chain([picture("chart", "Sequence chart", chart(&trace, &style))]).collect();
+        let pictures =
+            pictures.chain([Picture::new("chart", "Sequence chart", chart(&trace, &style))]).collect();
         Ok(Some(Run { pictures, boxes: boxes.collect(), frames, trace }))
     }
 }

@@ -267,7 +267,7 @@ impl Subject {
         let outputs = self.info.pictures.iter();
         outputs.filter(|output| matches!(output.needs, Needs::Nothing | Needs::Instance)).map(move |output| {
             let draw = |is_full| system.draw(output.name, &About { is_full, ..about }, budget);
-            picture(output.name, output.name, draw(true).or_else(|_| draw(false)))
+            Picture::new(output.name, output.name, draw(true).or_else(|_| draw(false)))
         })
     }
 }
@@ -278,10 +278,4 @@ fn size_of(system: &dyn Model) -> Option<usize> {
         Extent::Sizes { max_size, .. } => Some(max_size),
         Extent::AllSizes | Extent::System => None,
     }
-}
-
-/// A picture, or the reason why it could not be drawn.
-pub(super) fn picture(kind: &str, title: &str, drawn: Result<String, impl ToString>) -> Picture {
-    let missing = drawn.as_ref().err().map(ToString::to_string);
-    Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing }
 }

@@ -352,6 +352,11 @@ impl Detail {
         Detail { is_verbose: true, ..Detail::new(key, text) }
     }
 
+    /// The remark that the processes of a cluster did not share the work on a property.
+    pub fn not_distributed() -> Self {
+        Detail::new("not-distributed", "each process decided this property alone")
+    }
+
     /// Adds the value for programs.
     #[must_use]
     pub fn with_value(self, value: impl Into<serde_json::Value>) -> Self {

@@ -147,6 +147,13 @@ pub struct Output {
     pub needs: Needs,
 }
 
+impl Output {
+    /// An output without a file extension of its own.
+    pub const fn new(name: &'static str, needs: Needs, help: &'static str) -> Self {
+        Output { name, help, extensions: &[], needs }
+    }
+}
+
 /// The input that an [`Output`] requires besides the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Needs {

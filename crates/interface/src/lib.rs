@@ -32,7 +32,7 @@ pub use family::{
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{
     About, Checker, Decided, Defined, Inclusion, Kind, Model, Picture, Property, PropertyId, StateSpace,
-    Summary,
+    Summary, WithSimulator,
 };
 pub use options::{DEFAULT_MAX_STATES, Options};
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};

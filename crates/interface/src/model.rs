@@ -51,11 +51,7 @@ pub trait Model: Send + Sync {
 
     /// Calls `with` on a simulator of the model's reference [`Semantics`](crate::Semantics). A model of several
     /// instances uses the most balanced of the largest ones.
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure>;
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure>;
 
     /// Writes the model in one of [`Info::formats`](crate::Info::formats).
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
@@ -82,6 +78,9 @@ pub trait Checker {
 
 /// The result for one property.
 pub type Decided = Result<Answer, Bug>;
+
+/// The callback to which [`Model::simulate`] lends its simulator.
+pub type WithSimulator<'a> = &'a mut (dyn FnMut(&mut dyn Simulator) + Send);
 
 /// The result of [`Model::define`].
 #[derive(Clone, Debug, Default)]
@@ -122,6 +121,18 @@ pub struct Property {
     /// Whether it is checked when the user selects no property.
     #[serde(skip)]
     pub inclusion: Inclusion,
+}
+
+impl Property {
+    /// A property of the first group that has no position in the model's file.
+    pub fn new(
+        name: impl Into<String>,
+        kind: Kind,
+        formula: impl Into<String>,
+        inclusion: Inclusion,
+    ) -> Self {
+        Property { name: name.into(), kind, formula: formula.into(), span: None, group: 0, inclusion }
+    }
 }
 
 /// The kind of a property.
@@ -211,4 +222,12 @@ pub struct Picture {
     pub svg: Option<String>,
     /// The reason why there is no document.
     pub missing: Option<String>,
+}
+
+impl Picture {
+    /// A picture, or the reason why it could not be drawn.
+    pub fn new(kind: &str, title: &str, drawn: Result<String, impl ToString>) -> Self {
+        let missing = drawn.as_ref().err().map(ToString::to_string);
+        Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing }
+    }
 }

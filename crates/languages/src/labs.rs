@@ -22,8 +22,8 @@ use paramcheck_emulation::labs::triples::Texts;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
     About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, LanguageOption,
-    Loaded, Model, Options, Property, PropertyId, Schedule, Scope, Settings, Simulator, StateSpace, Summary,
-    Template,
+    Loaded, Model, Options, Property, PropertyId, Schedule, Scope, Settings, StateSpace, Summary, Template,
+    WithSimulator,
 };
 use paramcheck_labs::model::{self, System};
 use paramcheck_labs::semantics::step::Rules;
@@ -198,11 +198,7 @@ impl Model for LabsModel {
         Ok(())
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         let reference = Reference::new(self, budget);
         if !reference.may_start() {
             return Err(self.no_start(verdict::NoStart::NoInitialState).into());

@@ -21,12 +21,8 @@ pub const INTERNAL: &str = "τ";
 /// The label of the transition that leaves a parallel composition after all its operands have terminated.
 pub const JOIN: &str = "λ join";
 /// The declaration of this picture for [`Info::pictures`](paramcheck_interface::Info::pictures).
-pub const OUTPUT: Output = Output {
-    name: "automata",
-    help: "the states and transitions of each type of component or agent",
-    extensions: &[],
-    needs: Needs::Nothing,
-};
+pub const OUTPUT: Output =
+    Output::new("automata", Needs::Nothing, "the states and transitions of each type of component or agent");
 /// The advice for automata that are too large to draw.
 pub const HELP: &str = "`--as dot` writes the picture for Graphviz, without a limit";
 

@@ -91,8 +91,6 @@ pub struct Verdict {
     pub smallest: RewritingTree,
     /// The engines that were run, in this order.
     pub engines: Vec<EngineRun>,
-    /// How long it took.
-    pub elapsed: Duration,
 }
 
 /// The name of an engine, as on the command line.

@@ -9,7 +9,7 @@ mod fairness;
 mod instance;
 mod search;
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::live::LiveCertificate;
@@ -53,8 +53,6 @@ pub struct LiveVerdict {
     pub rungs: Vec<(Strength, Option<usize>)>,
     /// The smallest instance of the system.
     pub smallest: RewritingTree,
-    /// How long it took.
-    pub elapsed: Duration,
 }
 
 /// Evidence of *proved*.
@@ -126,13 +124,11 @@ pub fn decide(
     choice: Option<Level>,
     options: &Tuning,
 ) -> Result<LiveVerdict, InternalBug> {
-    let start = Instant::now();
     let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
     let search = Search::new(system, live, options);
     let mut question = Question { system, live, options, search, rungs: Vec::new() };
     let status = question.climb(choice)?;
-    let (rungs, elapsed) = (question.rungs, start.elapsed());
-    Ok(LiveVerdict { live: live.clone(), choice, status, rungs, smallest, elapsed })
+    Ok(LiveVerdict { live: live.clone(), choice, status, rungs: question.rungs, smallest })
 }
 
 type LiveStatus = Status<LiveProved, LiveViolated, LiveUnknown>;

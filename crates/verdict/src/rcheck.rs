@@ -21,7 +21,7 @@ use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::limits::Budget;
 
 use super::Status;
-use crate::labs::roll_call;
+use crate::labs::{roll_call, runtime_error};
 
 mod dialect;
 mod evidence;
@@ -216,10 +216,6 @@ fn no_value() -> Unknown {
     Unknown::new(Reason::RuntimeError, "a condition or an observation in it has no value")
 }
 
-fn faulty() -> Unknown {
-    Unknown::new(Reason::RuntimeError, "the model has a runtime error")
-}
-
 /// Confirms a run of the engine as a violation of a property, unless that cannot be decided.
 ///
 /// # Errors
@@ -328,7 +324,7 @@ impl<'a> Decider<'a> {
         let search = Search { fairness, ..self.limits };
         let run = match self.reducer.check(&mut checked, &spec.formula, &search, budget) {
             Found::Violated(run) => run,
-            Found::Fault(Halt::Fault, _) => return Ok(Status::Unknown(faulty())),
+            Found::Fault(Halt::Fault, _) => return Ok(Status::Unknown(runtime_error())),
             Found::Fault(Halt::TooMany, _) => return Ok(Status::Unknown(too_many_receivers())),
             Found::Fault(Halt::Full, _) | Found::Unknown(check::Reason::States) => {
                 return Ok(Status::Unknown(Unknown::state_limit(search.max_states)));
@@ -356,7 +352,7 @@ impl<'a> Decider<'a> {
     ) -> Result<Status<Proof, Violation, Unknown>, String> {
         if self.engine.may_fail() {
             if self.explored().fault.is_some() {
-                return Ok(Status::Unknown(faulty()));
+                return Ok(Status::Unknown(runtime_error()));
             }
             if let open @ Status::Unknown(_) = self.exhausted() {
                 return Ok(open);
@@ -392,7 +388,7 @@ impl<'a> Decider<'a> {
                 let run = evidence::replayed(self.system, &self.engine, &path.run(End::Stops))?;
                 Status::Violated(Violation { run, fault: None })
             }
-            None if explored.fault.is_some() => Status::Unknown(faulty()),
+            None if explored.fault.is_some() => Status::Unknown(runtime_error()),
             None => self.exhausted(),
         })
     }

@@ -114,25 +114,19 @@ impl Decider<'_> {
     /// # Errors
     /// As [`decide`].
     pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, InternalBug> {
-        let (system, start) = (self.system, Instant::now());
+        let system = self.system;
         let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
         let question = Question { shared: self, system, error, options };
-        let (mut status, engines) = match &options.engine {
-            EngineChoice::Direct => {
-                let (status, run) = question.direct()?;
-                (status, vec![run])
-            }
+        let (mut status, run) = match &options.engine {
+            EngineChoice::Direct => question.direct()?,
             #[cfg(feature = "wsks")]
-            EngineChoice::Mona(setup) => {
-                let (status, run) = question.mona(setup)?;
-                (status, vec![run])
-            }
+            EngineChoice::Mona(setup) => question.mona(setup)?,
         };
         if let Status::Proved(proved) = &mut status {
             proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
         }
-        let allowed = options.invariants.clone();
-        Ok(Verdict { error: error.clone(), status, allowed, smallest, engines, elapsed: start.elapsed() })
+        let (allowed, engines) = (options.invariants.clone(), vec![run]);
+        Ok(Verdict { error: error.clone(), status, allowed, smallest, engines })
     }
 }
 

@@ -259,12 +259,7 @@ impl Prover<'_> {
         let weights = states.iter().map(|&(component, state)| (component, state, 1)).collect();
         let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
         let error = NamedError { name: "entered".to_owned(), formula };
-        let invariants = InvariantChoice {
-            stages: vec![vec![InvariantKind::SIPHON], simple_kinds()],
-            dead_interactions: false,
-            last_resort: Vec::new(),
-            exclusive: false,
-        };
+        let invariants = simple_after(vec![InvariantKind::SIPHON]);
         match self.engine.decide(&error, &invariants, &mut NoScout, self.budget) {
             Outcome::Proved { evidence, .. } => self.is_accepted(&error, &evidence),
             _ => Ok(false),
@@ -293,4 +288,10 @@ impl Prover<'_> {
 
 fn simple_kinds() -> Vec<InvariantKind> {
     vec![InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::SIPHON, InvariantKind::AtMost(1)]
+}
+
+/// The choice that tries `first`, then the simple kinds, and nothing else.
+pub(super) fn simple_after(first: Vec<InvariantKind>) -> InvariantChoice {
+    let stages = vec![first, simple_kinds()];
+    InvariantChoice { stages, dead_interactions: false, last_resort: Vec::new(), exclusive: false }
 }

@@ -183,9 +183,7 @@ impl LabsChecker<'_> {
             results.push(answer.map(|mut answer| {
                 answer.elapsed = elapsed.max(Duration::from_nanos(1));
                 if self.options.cluster.is_some() && !goal.is_shared(self.options.max_steps) {
-                    answer
-                        .details
-                        .push(Detail::new("not-distributed", "each process decided this property alone"));
+                    answer.details.push(Detail::not_distributed());
                 }
                 let visits_all_states = match goal {
                     Goal::Property(written) => {

@@ -107,13 +107,13 @@ impl LabsModel {
         let inclusion =
             if model.system.properties.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
         let formula = "a runtime error, such as an overflow";
-        model.add(built_in(FAULT, formula, inclusion), Meaning::Fault);
+        model.add(Property::new(FAULT, Kind::Error, formula, inclusion), Meaning::Fault);
         for written in model.system.properties.clone() {
             let property = Property { span: Some(written.span), ..describe(&written, &model.source.text) };
             model.add(property, Meaning::Written(Box::new(written)));
         }
         let formula = "no step is enabled, and some agent has not terminated";
-        model.add(built_in(DEADLOCK, formula, Inclusion::OnRequest), Meaning::Deadlock);
+        model.add(Property::new(DEADLOCK, Kind::Error, formula, Inclusion::OnRequest), Meaning::Deadlock);
         Ok(model)
     }
 
@@ -228,18 +228,6 @@ impl LabsModel {
     }
 }
 
-/// All properties are in one group, because a runtime error that one search finds withdraws the proofs of the others.
-fn built_in(name: &str, formula: &str, inclusion: Inclusion) -> Property {
-    Property {
-        name: name.to_owned(),
-        kind: Kind::Error,
-        formula: formula.to_owned(),
-        span: None,
-        group: 0,
-        inclusion,
-    }
-}
-
 /// The description of a property that is declared in `text`.
 fn describe(written: &model::Property, text: &str) -> Property {
     let kind = match written.modality {
@@ -251,7 +239,8 @@ fn describe(written: &model::Property, text: &str) -> Property {
         // The other scopes are temporal safety patterns.
         Modality::Ltl(_) | Modality::Scope { .. } => Kind::Ltl,
     };
-    Property { kind, ..built_in(&written.name, &written.text(text), Inclusion::Default) }
+    // All properties are in one group: a runtime error that one search finds withdraws the other proofs.
+    Property::new(&written.name, kind, written.text(text), Inclusion::Default)
 }
 
 fn foreign_call(name: &str, span: Option<Span>) -> Diagnostic {

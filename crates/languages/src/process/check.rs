@@ -91,7 +91,7 @@ impl Engine<'_> {
         let size = format!("{states}, {}", plural(explored.transitions, "transition"));
         let mut details = vec![Detail::verbose("states", size).with_value(explored.states)];
         if checked.is_alone && self.options.cluster.is_some() {
-            details.push(Detail::new("not-distributed", "each process decided this property alone"));
+            details.push(Detail::not_distributed());
         }
         Ok(Answer { remarks, details, ..Answer::new(property.clone(), self.scope(property), status) })
     }

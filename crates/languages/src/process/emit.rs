@@ -35,7 +35,7 @@ pub(super) const FORMATS: &[Output] = &[
         help: "The triples as the paper's tables define them",
         ..export::TRIPLES
     },
-    Output { name: "peers", help: "The projection of each peer", extensions: &[], needs: Needs::Nothing },
+    Output::new("peers", Needs::Nothing, "The projection of each peer"),
 ];
 
 /// The maximum size of all projections in bytes. Constants are unfolded, so they can be longer than the model.

@@ -7,7 +7,7 @@ use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
     About, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model, Options,
-    Property, PropertyId, Scope, Settings, Simulator, StateSpace, Summary,
+    Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_process::lower::Lowered;
 use paramcheck_process::model::{Check, Goal, System};
@@ -178,11 +178,7 @@ impl Model for ProcessModel {
         Ok(())
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         with_interpreter(&self.system, budget, |interpreter| {
             with(&mut Walk::new(Rules::new(self, interpreter), budget)?);
             Ok(())

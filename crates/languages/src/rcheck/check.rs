@@ -78,7 +78,7 @@ impl Engine<'_> {
         };
         let mut details = vec![Detail::verbose("states", states).with_value(outcome.states)];
         if outcome.is_alone {
-            details.push(Detail::new("not-distributed", "each process decided this property alone"));
+            details.push(Detail::not_distributed());
         }
         let (answer, warnings) =
             (Answer::new(property.clone(), self.scope(id), status), self.warnings(outcome.warning));

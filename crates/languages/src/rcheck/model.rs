@@ -7,7 +7,7 @@ use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
     About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Loaded, Model, Options, Property,
-    PropertyId, Scope, Settings, Simulator, StateSpace, Summary,
+    PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_rcheck::lower::Lowered;
 use paramcheck_rcheck::model::{Spec, System};
@@ -51,22 +51,14 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
 impl RcheckModel {
     fn add_spec(&mut self, name: String, span: Option<Span>, spec: Spec) -> PropertyId {
         let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
-        self.properties.push(Property {
-            name,
-            kind: Kind::Ltl,
-            formula: spec.text.clone(),
-            span,
-            group: 0,
-            inclusion,
-        });
+        self.properties.push(Property { span, ..Property::new(name, Kind::Ltl, &spec.text, inclusion) });
         self.system.specs.push(spec);
         let fairness = temporal_fairness(self.settings.fairness.unwrap_or_default());
         self.goals.push(Goal::Spec(self.system.specs.len() - 1, fairness))
     }
 
     fn add_error(&mut self, goal: Goal, formula: &str, inclusion: Inclusion) {
-        let (name, formula) = (goal.name(), formula.to_owned());
-        self.properties.push(Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion });
+        self.properties.push(Property::new(goal.name(), Kind::Error, formula, inclusion));
         self.goals.push(goal);
     }
 
@@ -157,11 +149,7 @@ impl Model for RcheckModel {
         Ok(())
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         with(&mut Walk::new(Rules::with_initial_values(self, budget)?, budget)?);
         Ok(())
     }

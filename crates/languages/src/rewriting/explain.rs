@@ -69,9 +69,7 @@ impl Explainer<'_> {
         title: &str,
         draw: impl FnOnce() -> Result<String, TooLarge>,
     ) -> Option<Picture> {
-        let drawn = self.with_pictures.then(draw)?;
-        let missing = drawn.as_ref().err().map(TooLarge::to_string);
-        Some(Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing })
+        self.with_pictures.then(|| Picture::new(kind, title, draw()))
     }
 
     /// The instance with the states of an invariant highlighted.

@@ -17,15 +17,8 @@ const MONA: Output = Output {
     needs: Needs::Nothing,
 };
 
-pub(super) const FORMATS: [Output; 2] = [
-    MONA,
-    Output {
-        name: "formula",
-        help: "The same WSkS formula, in mathematical notation",
-        extensions: &[],
-        needs: Needs::Nothing,
-    },
-];
+pub(super) const FORMATS: [Output; 2] =
+    [MONA, Output::new("formula", Needs::Nothing, "The same WSkS formula, in mathematical notation")];
 
 /// The formula for the selected error condition, by default for `deadlock`.
 pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {

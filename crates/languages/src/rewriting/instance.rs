@@ -17,8 +17,8 @@ use std::borrow::Cow;
 
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
-    About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, Simulator,
-    StateSpace, Summary,
+    About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace, Summary,
+    WithSimulator,
 };
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::system::System;
@@ -163,11 +163,7 @@ impl Model for InstanceModel {
         Ok(())
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         let instance = self.one(budget)?;
         with(&mut Walk::new(Reference::new(&self.core, &instance), budget)?);
         Ok(())

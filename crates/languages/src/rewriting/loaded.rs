@@ -92,15 +92,8 @@ impl Core {
             Goal::Ltl(ltl) => (&ltl.name, Kind::Ltl, ltl.text.clone()),
             Goal::Marking(target) => (&target.name, Kind::Error, target.text.clone()),
         };
-        let (name, group) = (name.clone(), self.properties.len());
-        self.properties.push(Property {
-            name,
-            kind,
-            formula,
-            span: None,
-            group,
-            inclusion: Inclusion::Default,
-        });
+        let group = self.properties.len();
+        self.properties.push(Property { group, ..Property::new(name, kind, formula, Inclusion::Default) });
         self.goals.push(goal);
         PropertyId::new(group)
     }

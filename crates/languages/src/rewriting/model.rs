@@ -3,8 +3,8 @@
 use itertools::Itertools;
 use paramcheck_interface::{
     About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family,
-    Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, Simulator, StateSpace,
-    Summary,
+    Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, StateSpace, Summary,
+    WithSimulator,
 };
 use paramcheck_model::rule::{PredicateId, Rule};
 use paramcheck_model::statistics::Statistics;
@@ -73,11 +73,7 @@ impl Model for AllSizes {
         self.typical(budget)?.explore(options, budget, each)
     }
 
-    fn simulate(
-        &self,
-        budget: &Budget,
-        with: &mut (dyn FnMut(&mut dyn Simulator) + Send),
-    ) -> Result<(), Failure> {
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
         self.typical(budget)?.simulate(budget, with)
     }
 

@@ -30,30 +30,18 @@ use paramcheck_text::limits::Budget;
 
 pub(super) use evidence::{framed, invariant, limit, witnesses};
 
-const ARCHITECTURE: Output = Output {
-    name: "architecture",
-    help: "the components of an instance in one state, and their interactions",
-    extensions: &[],
-    needs: Needs::Instance,
-};
-const TREE: Output = Output {
-    name: "tree",
-    help: "the rewriting tree of an instance",
-    extensions: &[],
-    needs: Needs::Instance,
-};
-const PROOF: Output = Output {
-    name: "proof",
-    help: "an invariant of a proof, in an instance",
-    extensions: &[],
-    needs: Needs::Answer,
-};
-const LIMIT: Output = Output {
-    name: "limit",
-    help: "the potential counterexample to a liveness property whose verdict is unknown",
-    extensions: &[],
-    needs: Needs::Answer,
-};
+const ARCHITECTURE: Output = Output::new(
+    "architecture",
+    Needs::Instance,
+    "the components of an instance in one state, and their interactions",
+);
+const TREE: Output = Output::new("tree", Needs::Instance, "the rewriting tree of an instance");
+const PROOF: Output = Output::new("proof", Needs::Answer, "an invariant of a proof, in an instance");
+const LIMIT: Output = Output::new(
+    "limit",
+    Needs::Answer,
+    "the potential counterexample to a liveness property whose verdict is unknown",
+);
 
 /// The pictures that [`draw`] supports.
 pub(super) const PICTURES: &[Output] = &[ARCHITECTURE, automata::OUTPUT, TREE, PROOF, LIMIT];

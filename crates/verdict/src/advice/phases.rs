@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::firing::{Alive, InteractionFiring, firings};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::PortId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::structure::Relation;
@@ -21,6 +20,7 @@ use paramcheck_text::limits::Budget;
 
 use super::history::SeesFirings;
 use crate::scout::{Explorer, each_net, see_firings};
+use crate::vacuity::simple_after;
 
 /// Markings visited to see what fires.
 const MAX_STATES: usize = 20_000;
@@ -150,14 +150,7 @@ impl Seen {
         let budget = &budget.with_work(MAX_WORK);
         budget.check().ok()?;
         let engine = Direct::within(&split, budget).ok()?.with_effort(EFFORT);
-        let simple =
-            vec![InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::SIPHON, InvariantKind::AtMost(1)];
-        let choice = InvariantChoice {
-            stages: vec![vec![InvariantKind::TRAP, InvariantKind::Parity], simple],
-            dead_interactions: false,
-            last_resort: Vec::new(),
-            exclusive: false,
-        };
+        let choice = simple_after(vec![InvariantKind::TRAP, InvariantKind::Parity]);
         let mut scout = SeesFirings(Explorer::new(&split, error, 1, budget));
         let outcome = engine.decide(error, &choice, &mut scout, budget);
         let Outcome::Proved { invariants: kinds, .. } = outcome else {

@@ -6,7 +6,7 @@
 
 use paramcheck_emulation::rcheck::{Checked, Engine, Question, Reducer};
 use paramcheck_rcheck::dialect::{Translation, fault_warning, translate};
-use paramcheck_rcheck::model::{Spec, System};
+use paramcheck_rcheck::model::{Formula, Observation, Spec, System};
 use paramcheck_temporal::check::{Answer as Found, Options as Search};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
@@ -41,7 +41,8 @@ impl Decider<'_> {
         let max_states = self.limits.max_states.min(MAX_STATES);
         for (translation, fairness, ours, warning) in &mut decided {
             let search = Search { fairness: *fairness, max_states, ..self.limits };
-            let theirs = holds(&mut engine, &mut reducer, &translation.spec, &search, self.budget);
+            let Spec { formula, observations, .. } = &translation.spec;
+            let theirs = holds(&mut engine, &mut reducer, formula, observations, &search, self.budget);
             **warning = (theirs != Some(*ours)).then(|| translation.warning(theirs.is_some()));
         }
     }
@@ -58,16 +59,17 @@ fn affected(system: &System, spec: &Spec) -> Option<Translation> {
 }
 
 /// Whether a property holds, if a small search decides it.
-fn holds<'a>(
+pub(super) fn holds<'a>(
     engine: &mut Engine<'a>,
     reducer: &mut Reducer<'a>,
-    spec: &'a Spec,
+    formula: &Formula,
+    observations: &'a [Observation],
     search: &Search,
     budget: &Budget,
 ) -> Option<bool> {
-    let question = Question::new(engine, &spec.formula, &spec.observations);
+    let question = Question::new(engine, formula, observations);
     let mut checked = Checked { engine, question: &question };
-    match reducer.check(&mut checked, &spec.formula, search, budget) {
+    match reducer.check(&mut checked, formula, search, budget) {
         _ if question.is_undefined() => None,
         Found::Holds => Some(true),
         Found::Violated(_) => Some(false),

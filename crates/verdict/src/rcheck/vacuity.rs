@@ -1,10 +1,12 @@
 //! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
 //! after never holds.
 
-use paramcheck_emulation::rcheck::{Checked, Engine, Question, Reducer};
-use paramcheck_rcheck::model::{Formula, Observation, Spec, Term};
-use paramcheck_temporal::check::{Answer, Options};
+use paramcheck_emulation::rcheck::{Engine, Reducer};
+use paramcheck_rcheck::model::{Formula, Spec, Term};
+use paramcheck_temporal::check::Options;
 use paramcheck_text::limits::Budget;
+
+use super::dialect::holds;
 
 /// The most states of a system whose properties are looked at: it takes a search for each part.
 pub(super) const MAX_STATES: usize = 20_000;
@@ -38,9 +40,10 @@ pub(super) fn vacuous<'a>(
     let mut parts = Parts::default();
     parts.add(&spec.formula, false);
     let Parts { left_sides, observations } = parts;
+    let search = Options { max_states: MAX_STATES, ..Options::default() };
     let mut never = |formula: &Formula| {
         let formula = Formula::Globally(Box::new(formula.clone()));
-        holds(engine, reducer, &formula, &spec.observations, budget)
+        holds(engine, reducer, &formula, &spec.observations, &search, budget) == Some(true)
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
         !formulas.is_empty() && formulas.iter().all(never)
@@ -54,21 +57,6 @@ pub(super) fn vacuous<'a>(
         body: Box::new(Formula::State(Term::Constant(0))),
     });
     all(unobserved.collect(), &mut never).then_some(Vacuous::Observations)
-}
-
-/// Whether a formula holds, without doubt.
-fn holds<'a>(
-    engine: &mut Engine<'a>,
-    reducer: &mut Reducer<'a>,
-    formula: &Formula,
-    observations: &'a [Observation],
-    budget: &Budget,
-) -> bool {
-    let question = Question::new(engine, formula, observations);
-    let mut checked = Checked { engine, question: &question };
-    let options = Options { max_states: MAX_STATES, ..Options::default() };
-    let answer = reducer.check(&mut checked, formula, &options, budget);
-    matches!(answer, Answer::Holds) && !question.is_undefined()
 }
 
 /// What a property makes demands for.

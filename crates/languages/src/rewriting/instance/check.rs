@@ -325,7 +325,7 @@ impl<'a> Explicit<'a> {
         let mut answer =
             Answer { remarks: task.remarks.clone(), ..Answer::new(task.property.clone(), scope, status) };
         if self.options.cluster.is_some() && matches!(task.goal, Goal::Live(_) | Goal::Ltl(_)) {
-            answer.details.push(Detail::new("not-distributed", "each process decided this property alone"));
+            answer.details.push(Detail::not_distributed());
         }
         answer
     }
