@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop, StopSwitch, Work};
 use timely::WorkerConfig;
 use timely::communication::allocator::ProcessBuilder;

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use paramcheck_files::Mode;
-use paramcheck_nets::explore::cluster::{Checkpoints, Shape};
+use paramcheck_interface::cluster::{Checkpoints, Shape};
 use paramcheck_text::limits::Stop;
 use xxhash_rust::xxh3::Xxh3;
 

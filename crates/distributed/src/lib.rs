@@ -1,4 +1,4 @@
-//! Exploration on several machines: the sockets and files under [`paramcheck_nets::explore::cluster`].
+//! Exploration on several machines: the sockets and files under [`paramcheck_interface::cluster`].
 //!
 //! The processes that [`Hosts`] lists find each other in a [`Meeting`], where they compare their [`Identity`]. Their
 //! connections then belong to a [`Dataflow`], which carries the rounds of searches on timely dataflow (Murray et

@@ -12,7 +12,7 @@ use std::sync::{Arc, Weak};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use paramcheck_nets::explore::cluster::Shape;
+use paramcheck_interface::cluster::Shape;
 use serde::{Deserialize, Serialize};
 
 use crate::{Dataflow, Folder, Hosts, Identity, Problem};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::sync::mpsc::{Receiver, Sender, TryRecvError};
 
-use paramcheck_nets::explore::cluster::Parcel;
+use paramcheck_interface::cluster::Parcel;
 use paramcheck_text::limits::Stop;
 use timely::Accountable;
 use timely::bytes::arc::Bytes;

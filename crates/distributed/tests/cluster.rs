@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, Problem};
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Shape, Stamp};
+use paramcheck_interface::cluster::{Checkpoints, Cluster, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Does `work` in three processes of two workers, at ports from `port` on.

@@ -46,7 +46,11 @@ pub fn load(
 ///
 /// # Errors
 /// The first setting that it does not declare.
-pub fn validate_settings(languages: &[&dyn Language], info: &Info, settings: &Settings) -> Result<(), Failure> {
+pub fn validate_settings(
+    languages: &[&dyn Language],
+    info: &Info,
+    settings: &Settings,
+) -> Result<(), Failure> {
     if let Some((name, value)) = settings.parameters.first_key_value() {
         require(languages, info, &format!("parameters such as `{name}={value}`"), &|info| {
             info.has_parameters

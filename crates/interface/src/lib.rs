@@ -8,6 +8,7 @@
 //! This crate holds traits and plain data only. The algorithms over them are in `paramcheck-driver`.
 
 mod answer;
+pub mod cluster;
 pub mod editor;
 mod failure;
 mod family;
@@ -18,8 +19,6 @@ mod options;
 mod semantics;
 mod settings;
 mod trace;
-
-pub use paramcheck_nets::explore::cluster;
 
 pub use answer::{
     Advice, Answer, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status, Unknown, Verdict,

@@ -5,9 +5,11 @@ use itertools::Itertools;
 use super::files;
 
 /// The folders that must work for every language.
-const GENERIC: [&str; 5] = ["src/", "crates/interface/", "crates/driver/", "crates/picture/", "crates/language-server/"];
+const GENERIC: [&str; 5] =
+    ["src/", "crates/interface/", "crates/driver/", "crates/picture/", "crates/language-server/"];
 /// The other folders of the front end.
-const SPECIFIC: [&str; 4] = ["crates/languages/", "crates/verdict/", "crates/explanation/", "crates/web-server/"];
+const SPECIFIC: [&str; 4] =
+    ["crates/languages/", "crates/verdict/", "crates/explanation/", "crates/web-server/"];
 
 /// The files in `folders`, without tests.
 fn sources(folders: &[&str]) -> Vec<(String, String)> {
@@ -57,7 +59,9 @@ fn languages_do_not_import_each_other() {
 fn shared_types_are_defined_once() {
     for name in ["Answer", "Trace", "Options", "Settings", "Unknown"] {
         let defines = |text: &str| {
-            words(text).tuple_windows().any(|(keyword, word)| matches!(keyword, "struct" | "enum") && word == name)
+            words(text)
+                .tuple_windows()
+                .any(|(keyword, word)| matches!(keyword, "struct" | "enum") && word == name)
         };
         let found = files_with(&[&GENERIC[..], &SPECIFIC].concat(), defines);
         assert!(matches!(&found[..], [file] if file.starts_with("crates/interface/")), "{name}: {found:?}");

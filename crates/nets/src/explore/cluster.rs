@@ -8,7 +8,6 @@
 //! Invariant: parcels meet only if their [`Stamp`]s are equal. Processes that have gone different ways, because
 //! a limit ended something in one of them, get no answer rather than half of another question's.
 
-use std::fmt::Debug;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 use paramcheck_text::limits::{Budget, Stop};
@@ -17,92 +16,17 @@ use super::system::State;
 
 mod simulated;
 
+pub use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 pub use simulated::simulate;
 
 /// How many words a process deals out in one round, about.
 const DEALT_AT_ONCE: usize = 1 << 18;
 
-/// What one worker sends to another in a round.
-pub type Parcel = Vec<u64>;
-
-/// Who takes part. Worker `w` of process `p` is the *peer* `p * workers + w`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Shape {
-    /// Which process this is, from 0.
-    pub process: usize,
-    /// How many there are.
-    pub processes: usize,
-    /// How many workers each has.
-    pub workers: usize,
-}
-
-impl Shape {
-    /// How many workers there are in all.
-    pub fn peers(self) -> usize {
-        self.processes * self.workers
-    }
-
-    /// The peer that keeps a state.
-    #[inline]
-    pub fn owner(self, state: &impl State) -> usize {
-        // Mixed once more: a partition's tables use the same hash, and need all its bits to vary.
-        (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * self.peers() as u64) >> 32) as usize
-    }
-}
-
-/// What a round belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stamp {
-    /// A hash of what the work is.
-    pub job: u64,
-    /// The level that a search goes through; `None` in rounds before and after that.
-    pub level: Option<usize>,
-}
-
-/// The processes of a run.
-pub trait Cluster: Debug + Sync {
-    /// Who takes part.
-    fn shape(&self) -> Shape;
-
-    /// One round. `parcels[w][p]` goes from this process's worker `w` to the peer `p`; in the result, `[w][p]`
-    /// is what `w` got from `p`. Where `budget` has ended, the others are still waited for a while.
-    ///
-    /// # Errors
-    /// [`Stop::Lost`]: a process is gone, or came with another stamp; or why the wait was given up. Every later
-    /// round fails too.
-    fn exchange(
-        &self,
-        stamp: Stamp,
-        parcels: Vec<Vec<Parcel>>,
-        budget: &Budget,
-    ) -> Result<Vec<Vec<Parcel>>, Stop>;
-
-    /// Where this process keeps finished levels, if it does.
-    fn checkpoints(&self) -> Option<&dyn Checkpoints>;
-}
-
-/// Finished levels of the searches of one process, by job, level, and worker of this process.
-pub trait Checkpoints: Sync {
-    /// How many levels, from 0 on without a gap, every worker has kept.
-    fn levels(&self, job: u64) -> usize;
-
-    /// Keeps all of `words`, or nothing.
-    ///
-    /// # Errors
-    /// They can't be kept.
-    fn save(
-        &self,
-        job: u64,
-        level: usize,
-        worker: usize,
-        words: &mut dyn Iterator<Item = &[u64]>,
-    ) -> Result<(), Stop>;
-
-    /// Exactly what was kept.
-    ///
-    /// # Errors
-    /// It is gone or damaged.
-    fn load(&self, job: u64, level: usize, worker: usize) -> Result<Vec<u64>, Stop>;
+/// The peer that stores a state.
+#[inline]
+pub fn owner(shape: Shape, state: &impl State) -> usize {
+    // Mixed once more: a partition's tables use the same hash, and need all its bits to vary.
+    (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * shape.peers() as u64) >> 32) as usize
 }
 
 /// A piece of work that all processes do together. Each calls the same methods in the same order.
@@ -167,7 +91,7 @@ impl<'a> Job<'a> {
             let width = states.peek().map_or(0, |state| state.words().len());
             let mut parcels = vec![Parcel::new(); shape.processes];
             for state in states.by_ref().take(DEALT_AT_ONCE.div_ceil(width.max(1))) {
-                parcels[shape.owner(&state) / shape.workers].extend_from_slice(state.words());
+                parcels[owner(shape, &state) / shape.workers].extend_from_slice(state.words());
             }
             parcels.iter_mut().for_each(|parcel| parcel.push(width as u64));
             let mut is_over = true;

@@ -8,7 +8,7 @@ use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{Action, TripleId};
 use paramcheck_emulation::{Structure, states};
 use paramcheck_interface::Options;
-use paramcheck_nets::explore::cluster::{Cluster, Job, simulate};
+use paramcheck_nets::explore::cluster::{self, Cluster, Job, simulate};
 use paramcheck_nets::explore::system::TransitionSystem;
 use paramcheck_process::Language::Ccs;
 use paramcheck_process::model::System;
@@ -165,7 +165,7 @@ fn a_dropped_state_is_found() {
         let together = simulate(3, 1, |cluster| {
             let shape = cluster.shape();
             let own: Vec<_> =
-                all.iter().copied().filter(|state| shape.owner(*state) == shape.process).collect();
+                all.iter().copied().filter(|state| cluster::owner(shape, *state) == shape.process).collect();
             check_set(Some(Job::of(cluster)), &structure, packed.packing(), &own, never, threads, &budget)
         });
         assert_eq!(together, [alone; 3]);

@@ -4,7 +4,7 @@
 //! many states these are, and the sender's [`News`].
 
 use super::{Seen, Tally};
-use crate::explore::cluster::{Checkpoints, Parcel, Shape};
+use crate::explore::cluster::{self, Checkpoints, Parcel, Shape};
 use crate::explore::engine::visited::{Bucket, Last, Visited, last};
 use crate::explore::engine::{WORDS_PER_CHECK, WORK_PER_CHECK};
 use crate::explore::system::{Goal, State, TransitionSystem};
@@ -83,7 +83,7 @@ impl<S: State> Partition<S> {
     pub(super) fn start(&mut self, initial: &[S], shape: Shape) {
         let peer = shape.process * shape.workers + self.worker;
         self.visited.begin_level();
-        let own = initial.iter().filter(|state| shape.owner(*state) == peer);
+        let own = initial.iter().filter(|state| cluster::owner(shape, *state) == peer);
         self.insert(initial.len(), own.map(|state| (state.clone(), None)));
     }
 
@@ -116,7 +116,7 @@ impl<S: State> Partition<S> {
                         (work, *stop) = (0, budget.check().err());
                     }
                     let mut send = |action, next: S| {
-                        let owner = shape.owner(&next);
+                        let owner = cluster::owner(shape, &next);
                         parcels[owner].extend_from_slice(next.words());
                         lasts[owner].push(last(action));
                         words += next.words().len();

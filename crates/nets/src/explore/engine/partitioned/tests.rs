@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use itertools::{Itertools, iproduct};
 
 use super::*;
-use crate::explore::cluster::{Cluster, Parcel, Shape, simulate};
+use crate::explore::cluster::{self, Cluster, Parcel, Shape, simulate};
 use crate::explore::system::{Wide, with_width};
 
 /// A random graph beside some bits that can be set in any order, of which the sleep-set rule leaves one. The node
@@ -425,7 +425,7 @@ fn dealt_states_come_to_their_owners_once() {
         let (shape, mut got) = (cluster.shape(), Vec::new());
         let own = [0..0, 0..10, 10..6_000][shape.process].clone();
         Job::of(cluster).deal(own.map(state), |one| got.push(one), &Budget::unlimited()).unwrap();
-        assert!(got.iter().all(|one| shape.owner(one) / shape.workers == shape.process));
+        assert!(got.iter().all(|one| cluster::owner(shape, one) / shape.workers == shape.process));
         got
     });
     assert!(all.into_iter().flatten().sorted().eq((0..6_000).map(state)));

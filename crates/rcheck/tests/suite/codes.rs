@@ -1,7 +1,5 @@
 //! The codes of the diagnostics: each is given by its wrong example, and by it alone; the right one is right.
 
-#![allow(clippy::unwrap_used, missing_docs)]
-
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_text::diagnostic::codes::rcheck::{meaning, syntax};

@@ -1,8 +1,6 @@
 //! R-CHECK: every known answer comes out, with evidence that the rules as they are written accept; errors of
 //! the model are answers.
 
-#![allow(clippy::expect_used, clippy::unwrap_used, missing_docs)]
-
 use std::path::Path;
 
 use paramcheck_interface::{Failure, Options, Reason, Unknown};
@@ -16,8 +14,7 @@ use paramcheck_verdict::Status;
 use paramcheck_verdict::rcheck::{Goal, Outcome, Proof, Run, decide};
 use serde_json::Value;
 
-#[path = "../../rcheck/tests/support/random.rs"]
-mod random;
+use crate::rcheck_systems as random;
 
 fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system

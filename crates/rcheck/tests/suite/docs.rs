@@ -1,7 +1,5 @@
 //! The models in `docs/rcheck.md` are read without a message, and what they claim holds.
 
-#![allow(clippy::unwrap_used, missing_docs)]
-
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};

@@ -1,5 +1,4 @@
 //! Random systems of agents: the values that the analysis gives to cells, and the rules on process terms.
-#![allow(clippy::expect_used, clippy::panic)]
 
 use paramcheck_emulation::labs::engine::Engine;
 use paramcheck_labs::model::{Expr, System};
@@ -10,8 +9,7 @@ use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
-#[path = "../../labs/tests/support/random.rs"]
-mod random;
+use crate::labs_systems as random;
 
 /// How many states are listed by the rules.
 const MOST_STATES: usize = 300;

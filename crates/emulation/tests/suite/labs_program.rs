@@ -1,6 +1,5 @@
 //! Programs of agents: their states, steps and answers by the definition of triples, and the rules on process
 //! terms, on the models with known answers and on random systems.
-#![allow(clippy::expect_used, clippy::panic)]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -19,10 +18,8 @@ use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
-#[path = "../../labs/tests/support/known.rs"]
-mod known;
-#[path = "../../labs/tests/support/random.rs"]
-mod random;
+use crate::known;
+use crate::labs_systems as random;
 
 /// How many states are listed by the rules; larger systems are left out.
 const MOST_STATES: usize = 1_000;

@@ -1,8 +1,6 @@
 //! The models with known answers: sizes and verdicts, in our reading and in that of the published tool, with
 //! and without fairness, by the rules as they are written.
 
-#![allow(clippy::expect_used, clippy::unwrap_used, missing_docs)]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -1,5 +1,4 @@
 //! Random systems of agents: no answer is at odds with its recheck by the rules.
-#![allow(clippy::expect_used, clippy::panic)]
 
 use paramcheck_interface::Options;
 use paramcheck_labs::format::format;
@@ -11,8 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::{Findings, Goal, NoStart, Proof};
 
-#[path = "../../labs/tests/support/random.rs"]
-mod random;
+use crate::labs_systems as random;
 
 fn seeds() -> std::ops::Range<u64> {
     let number = |name: &str| std::env::var(name).ok().and_then(|number| number.parse().ok());

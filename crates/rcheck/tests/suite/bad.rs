@@ -1,7 +1,5 @@
 //! Texts that must be refused or warned of: each message, where it stands, and what remains true.
 
-#![allow(clippy::expect_used, clippy::unwrap_used, missing_docs)]
-
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,8 +1,6 @@
 //! The packed engine for R-CHECK against the rules as they are written: the same states, steps, and answers to
 //! every property, on the models with known answers and on random ones.
 
-#![allow(clippy::expect_used, clippy::unwrap_used, missing_docs)]
-
 use std::collections::{BTreeMap, HashMap};
 use std::path::Path;
 
@@ -18,8 +16,7 @@ use paramcheck_temporal::system;
 use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
-#[path = "../../rcheck/tests/support/random.rs"]
-mod random;
+use crate::rcheck_systems as random;
 
 fn system(text: &str, as_rcheck: bool) -> System {
     let loaded = load(text, Options { as_rcheck });

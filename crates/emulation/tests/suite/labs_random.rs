@@ -1,5 +1,4 @@
 //! Random systems of agents: the packed engine, and the rules on process terms.
-#![allow(clippy::expect_used, clippy::panic)]
 
 use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::{Engine, Evidence, Options, Outcome};
@@ -15,8 +14,7 @@ use paramcheck_labs::{Parameters, load};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 
-#[path = "../../labs/tests/support/random.rs"]
-mod random;
+use crate::labs_systems as random;
 
 /// How many states are listed by the rules; larger systems are left out.
 const MOST_STATES: usize = 1_500;

@@ -2,8 +2,6 @@
 //!
 //! Runs where `PARAMCHECK_LONG` is set; NuSMV must then be there (`tests/tools/install`).
 
-#![allow(clippy::disallowed_methods, clippy::expect_used, clippy::unwrap_used, missing_docs)]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,8 +15,7 @@ use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
 use serde_json::Value;
 
-#[path = "../../rcheck/tests/support/random.rs"]
-mod random;
+use crate::rcheck_systems as random;
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck")

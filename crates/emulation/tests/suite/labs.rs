@@ -1,5 +1,4 @@
 //! The models with known answers: numbers of stores, verdicts, shortest ways, by the packed engine.
-#![allow(clippy::expect_used, clippy::panic)]
 
 use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::{Engine, Options, Outcome};
@@ -8,8 +7,7 @@ use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
 use serde_json::Value;
 
-#[path = "../../labs/tests/support/known.rs"]
-mod known;
+use crate::known;
 
 use known::{each_run, rules};
 
