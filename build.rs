@@ -1,5 +1,4 @@
-//! Gives the program what it was built from: `PARAMCHECK_BUILD`, the version with the commit and its day. Gives
-//! the tests `cfg(long_tests)` where `PARAMCHECK_LONG=1` is set.
+//! Gives the program what it was built from: `PARAMCHECK_BUILD`, the version with the commit and its day.
 //!
 //! `--version` prints it. Nothing is fetched. Outside a checkout (a package, an unpacked archive) there is no
 //! commit, and the version stands alone.
@@ -11,12 +10,6 @@ fn main() {
     println!("cargo:rerun-if-changed=build.rs");
     // They are in the program, and a new file among them would go unnoticed.
     println!("cargo:rerun-if-changed=examples");
-    // How much the tests do: see tests/suite/support/scale.rs.
-    println!("cargo:rerun-if-env-changed=PARAMCHECK_LONG");
-    println!("cargo:rustc-check-cfg=cfg(long_tests)");
-    if std::env::var_os("PARAMCHECK_LONG").is_some_and(|value| value == "1") {
-        println!("cargo:rustc-cfg=long_tests");
-    }
     let version = std::env::var("CARGO_PKG_VERSION").unwrap_or_default();
     let build = match commit() {
         Some(commit) => format!("{version} ({commit})"),
@@ -33,7 +26,7 @@ fn commit() -> Option<String> {
         return None;
     }
     // Every commit and checkout adds a line here, in worktrees as well, whose `.git` is a file.
-    // TEMPORARY     println!("cargo:rerun-if-changed={}", git(&["rev-parse", "--git-path", "logs/HEAD"])?);
+    println!("cargo:rerun-if-changed={}", git(&["rev-parse", "--git-path", "logs/HEAD"])?);
     git(&["log", "-1", "--format=%h %cs"])
 }
 

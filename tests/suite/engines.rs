@@ -34,7 +34,7 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
 use super::components;
-use super::support::scale::LONG;
+use super::support::scale::is_long;
 use super::support::standalone::{self, Limits};
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::{self, NoScout, random};
@@ -244,12 +244,12 @@ fn engines_agree_on_all_models() {
     // other; by all of them where the environment requests it, which takes as long again as everything else.
     let is_longest = std::env::var_os("PARAMCHECK_ALONE").is_some();
     let tally = for_each(&cases, |(number, case), tally| {
-        let alone_too = is_longest || LONG && number % sets == number / sets % sets;
+        let alone_too = is_longest || is_long() && number % sets == number / sets % sets;
         compare(case, alone_too, 10 * TIME, tally);
     });
     let open: Vec<&str> = tally.open.iter().filter_map(|open| Some(open.split_once(": ")?.0)).collect();
     let mut expected = vec![format!("{TOO_LARGE}, MONA")];
-    expected.extend((is_longest || LONG).then(|| format!("{TOO_LARGE}, mona alone")));
+    expected.extend((is_longest || is_long()).then(|| format!("{TOO_LARGE}, mona alone")));
     assert_eq!(open, expected, "{tally:#?}");
     assert!(tally.unsatisfiable > 900 && tally.satisfiable > 900, "{tally:#?}");
     assert!(tally.refutations_tried > tally.satisfiable * 3 / 4, "{tally:#?}");
@@ -267,8 +267,9 @@ fn engines_agree_on_random_systems() {
             questions.push((questions.len(), Case { name, system, error, kinds }));
         }
     }
-    let tally =
-        for_each(&questions, |(number, case), tally| compare(case, LONG && number % 7 == 0, TIME, tally));
+    let tally = for_each(&questions, |(number, case), tally| {
+        compare(case, is_long() && number % 7 == 0, TIME, tally)
+    });
     check_open(&tally, questions.len() / 100);
     assert!(
         tally.unsatisfiable > questions.len() / 5 && tally.satisfiable > questions.len() / 5,
@@ -342,7 +343,7 @@ fn engines_agree_on_random_formulas_over_components() {
     let tally = for_each(&questions, |(number, text, error), tally| {
         let kinds = kinds[number % 2].clone();
         let case = Case { name: text, system: &system, error: error.clone(), kinds };
-        compare(&case, LONG && number % 5 == 0, TIME, tally);
+        compare(&case, is_long() && number % 5 == 0, TIME, tally);
     });
     assert_eq!(tally.open, [""; 0], "{tally:#?}");
     assert!(tally.unsatisfiable > 15 && tally.satisfiable > 50, "{tally:#?}");

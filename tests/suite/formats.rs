@@ -30,25 +30,25 @@ macro_rules! agrees_on_all_models {
         }
 
         #[test]
-        #[cfg_attr(not(long_tests), ignore = $why_ignored)]
+        #[ignore = $why_ignored]
         fn agrees_on_the_examples() {
             check_folder(0);
         }
 
         #[test]
-        #[cfg_attr(not(long_tests), ignore = $why_ignored)]
+        #[ignore = $why_ignored]
         fn agrees_on_table1() {
             check_folder(1);
         }
 
         #[test]
-        #[cfg_attr(not(long_tests), ignore = $why_ignored)]
+        #[ignore = $why_ignored]
         fn agrees_on_more() {
             check_folder(2);
         }
 
         #[test]
-        #[cfg_attr(not(long_tests), ignore = $why_ignored)]
+        #[ignore = $why_ignored]
         fn agrees_on_classic() {
             check_folder(3);
         }
@@ -167,7 +167,7 @@ fn check_all(explored: &Explored) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn all_agree_on_random_systems() {
     let mut count = 0;
     for seed in seeds(30, 30) {
@@ -193,7 +193,7 @@ fn check_with_solvers(explored: &Explored) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, Z3 and ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
 fn all_agree_on_structure() {
     let cases =
         ["structure/flip-two.rs", "structure/two-servers.rs"].map(|name| (name.to_owned(), case(name)));
@@ -208,7 +208,7 @@ fn all_agree_on_structure() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn tables_of_thousands_of_cases_are_read() {
     let system = system(
         "component C { states a, b; init a; a -take-> b; } component L { states f, h; init f; f -give-> h; }
@@ -224,7 +224,7 @@ fn tables_of_thousands_of_cases_are_read() {
 const COLLECTIVES: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, Z3 and ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
 fn all_agree_on_collectives() {
     let (seeds, mut count) = (seeds(0, 0), 0);
     for (name, system) in with_collectives(seeds.clone()) {

@@ -364,7 +364,7 @@ fn is_satisfiable(program: &str) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn random_formulas_are_decided_as_the_stand_alone_program_does() {
     let mut satisfiable = [0, 0];
     for seed in 1..=160_u64 {

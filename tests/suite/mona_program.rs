@@ -76,7 +76,7 @@ fn kinds(text: &str) -> Vec<InvariantKind> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn the_published_questions_get_their_answers() {
     let all = InvariantKind::all_up_to(2);
     for (file, system, error, expected) in expectations("table1") {
@@ -87,7 +87,7 @@ fn the_published_questions_get_their_answers() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn sets_of_invariants_prove_what_they_should() {
     let mut decided = 0;
     for folder in ["table1", "more", "classic"] {
@@ -127,7 +127,7 @@ const WORDS: &str = "all0 all1 all2 allpos assert const const_tree defaultwhere1
     verify where ws1s ws2s";
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn any_name_can_be_written() {
     let long = "n".repeat(9_000);
     let others = [&long[..], "x'y", "_", "ν'ν", &"ν'".repeat(2_000)];
@@ -149,14 +149,14 @@ fn any_name_can_be_written() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn names_longer_than_mona_reads() {
     let system = load(include_str!("../cases/found/long-name-mona.rs")).system.unwrap();
     decide("long-name-mona.rs", &system, "both", &[InvariantKind::TRAP, InvariantKind::MUTEX]);
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn the_papers_definitions_mean_the_same() {
     for name in ["token-ring.rs", "star.rs", "tree-back-root.rs"] {
         let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(name);

@@ -93,21 +93,21 @@ fn known(tool: &Tool, most_stores: u64) -> Count {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin"]
 fn spin_agrees() {
     let count = known(&Tool { backend: &spin::Spin, patience: Duration::from_secs(60) }, 1_000);
     assert!(count.proved > 10 && count.violated > 20, "{count:?}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs NuSMV"]
 fn nusmv_agrees() {
     let count = known(&Tool { backend: &nusmv::NuSmv, patience: Duration::from_secs(4) }, 100);
     assert!(count.proved > 10 && count.violated > 20, "{count:?}");
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Z3"]
 fn z3_agrees() {
     let count = known(&Tool { backend: &z3::Z3, patience: Duration::from_secs(4) }, 12);
     assert!(count.proved > 2 && count.violated > 2, "{count:?}");
@@ -115,7 +115,7 @@ fn z3_agrees() {
 
 /// Bounded runs, against this program's own answers.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_bounded_runs() {
     const STEPS: usize = 2;
     let tool = Tool { backend: &esbmc::Esbmc, patience: Duration::from_secs(4) };
@@ -149,7 +149,7 @@ fn esbmc_agrees_on_bounded_runs() {
 
 /// What leaves the language is found, replayed, and keeps all properties from being proved.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn faults_are_found() {
     let text = "system { environment = a[2]: 0  spawn = A: 2 }
         agent A { interface = i: 0  Behavior = a[i] <-- 1; (i < 5 -> i <- i + 1); Behavior }

@@ -106,7 +106,7 @@ fn at(location: usize) -> Condition {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV and Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV and Z3"]
 fn a_swap_is_made_at_once() {
     // x, y := y, x; and where x is 2 the end is reached.
     let structure = Builder::new(2, &["swap", "stop"])
@@ -131,7 +131,7 @@ fn a_swap_is_made_at_once() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV and Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV and Z3"]
 fn values_out_of_bounds_are_no_steps() {
     // x counts from -1 to 3, and can't go further.
     let next = binary(variable(0), Operator::Add, number(1));
@@ -144,7 +144,7 @@ fn values_out_of_bounds_are_no_steps() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV and Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV and Z3"]
 fn guards_ask_for_values_before_the_step() {
     // x goes from 0 to 4 by ones, y adds up what x was: at the end x is 4 and y is 6.
     let less = binary(variable(0), Operator::Less, number(4));
@@ -172,7 +172,7 @@ fn guards_ask_for_values_before_the_step() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn a_quotient_by_zero_is_no_value() {
     // x is 0 or 7 or -7; 10 / x is 1 or -1, and no step where there is no value.
     let quotient = || binary(number(10), Operator::Divide, variable(0));

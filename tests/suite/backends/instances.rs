@@ -79,7 +79,7 @@ fn check_folder(backend: &dyn Backend, folder: &str) {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Z3"]
 fn z3_reads_clauses_about_a_single_state() {
     let system = system("component A { states a; init a; a -p-> a; } S() <- new x . <p(x)> A(x);");
     let net = unfold_within(&system, &trees(&system, 1).next().unwrap(), 10).unwrap();

@@ -118,7 +118,7 @@ folders! {
 
 /// Where no agent can take part in any step, whatever is assumed of the order.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn all_agree_where_nothing_can_happen() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for text in BARREN {
@@ -131,7 +131,7 @@ fn all_agree_where_nothing_can_happen() {
 
 /// Small random systems, most of them with parallel compositions inside of agents.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn all_agree_on_random_systems() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     let mut count = 0;

@@ -96,8 +96,7 @@ fn a_proof_from_a_tool_that_crashes_does_not_count() {
         assert!(!script.contains("SEGV") || words.contains("ended by signal 11: sat"), "{words}");
     }
     let proved = fake("z3", &format!("echo sat; echo '{no_proof}'; exit 1"));
-    run_with_tools(proved.path(), &["check", TWO_PHASE, "-p", "no_rollback", "--engine", "z3"])
-        .output_of(0);
+    run_with_tools(proved.path(), &["check", TWO_PHASE, "-p", "no_rollback", "--engine", "z3"]).output_of(0);
 }
 
 #[test]
@@ -252,9 +251,7 @@ fn contradictions_are_bugs() {
     let files = left_in(folder.path(), "NuSMV");
     assert_eq!(files.len(), 1, "{files:?}");
     let text = fs::read_to_string(folder.path().join(&files[0])).unwrap();
-    for part in
-        ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"]
-    {
+    for part in ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     // How tools ended is reported in words, and no line ends with blanks.
@@ -298,7 +295,7 @@ fn run_with_all(arguments: &[&str]) -> Run {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn all_engines_agree() {
     for (arguments, code) in [
         (&["check", TWO_PHASE][..], 1),
@@ -336,11 +333,12 @@ fn all_engines_agree() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin"]
 fn spin_finds_shortest_counterexamples() {
     // Both find a shortest counterexample.
     let trace = |engine: &str| {
-        let run = run_with_all(&[PHILOSOPHERS, "--size", "6", "--error", "deadlock", "--engine", engine, "--json"]);
+        let run =
+            run_with_all(&[PHILOSOPHERS, "--size", "6", "--error", "deadlock", "--engine", engine, "--json"]);
         document_of("check", &run, 1)["results"][0]["trace"]["steps"].as_array().unwrap().len()
     };
     assert_eq!(trace("spin"), trace("explicit"));
@@ -349,13 +347,16 @@ fn spin_finds_shortest_counterexamples() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin, NuSMV, ESBMC and Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
 fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
     let path = super::file(&super::folder("rcheck-engines"), "choice.rcp", super::rcheck::CHOICE);
     for engine in ["spin", "nusmv", "esbmc", "z3"] {
         let document = document_of("check", &run_with_all(&[&path, "--engine", engine, "--json"]), 1);
         let [safe, live] = [0, 1].map(|at| &document["results"][at]);
-        assert_eq!([&safe["verdict"], &live["verdict"], &live["trace"]["end"]["kind"]], ["proved", "violated", "loop"]);
+        assert_eq!(
+            [&safe["verdict"], &live["verdict"], &live["trace"]["end"]["kind"]],
+            ["proved", "violated", "loop"]
+        );
         assert_eq!(live["trace"]["steps"][0]["participants"][1]["action"], "no");
     }
 }

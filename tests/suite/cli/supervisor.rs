@@ -13,7 +13,7 @@ use pretty_assertions::assert_eq;
 use serde_json::Value;
 
 use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
-use crate::suite::support::scale::LONG;
+use crate::suite::support::scale::is_long;
 
 /// Inputs that take minutes or gigabytes in some phase of some command.
 fn hostile_inputs() -> Vec<PathBuf> {
@@ -132,7 +132,7 @@ fn every_command_keeps_its_limits_on_every_hostile_input() {
 
 #[test]
 fn every_command_obeys_sigterm_on_hostile_input() {
-    for (model, call) in iproduct!(hostile_inputs().iter().step_by(if LONG { 1 } else { 5 }), CALLS) {
+    for (model, call) in iproduct!(hostile_inputs().iter().step_by(if is_long() { 1 } else { 5 }), CALLS) {
         let mut polls = 0;
         let terminate = |child: &Child| {
             polls += usize::from(super::signals::catches_signals(child));

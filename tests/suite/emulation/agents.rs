@@ -106,7 +106,7 @@ fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &
 
 /// All programs by the strictest compiler, and their runs by a quick one.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs gcc and tcc: PARAMCHECK_LONG=1")]
+#[ignore = "runs gcc and tcc"]
 fn programs_in_c_run_as_the_rules_say() {
     let folder = Scratch::new();
     let mut files = Vec::new();

@@ -64,7 +64,7 @@ fn formula(net: &Net, live: &Live) -> Option<String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs NuSMV"]
 fn nusmv_answers_the_same() {
     let scratch = Scratch::new();
     let path = scratch.path().join("fair.smv");

@@ -39,7 +39,7 @@ const WORDS: &str = "A ABF ABG AF AG ASSIGN AX BU COMPASSION COMPID COMPUTE COMP
     show skip timeout trace true typedef unless unsigned until xr xs";
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn keywords_are_names() {
     // What the language of models does not keep for itself.
     let own =
@@ -56,7 +56,7 @@ fn keywords_are_names() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn names_that_meet_those_of_the_text() {
     let states =
         ["t1", "step", "none", "stuck", "terminated", "may_1", "system_", "Node_1", "Node_1_2", "Node_t1"];
@@ -68,7 +68,7 @@ fn names_that_meet_those_of_the_text() {
 
 /// Spin fails at names of 512 letters, and at strings of 2,048 bytes.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn names_longer_than_other_programs_read() {
     for letters in [190, 250, 500, 1_000, 2_100, 9_000] {
         let states = ["a", "b", "c"].map(|end| format!("s{}{end}", "x'".repeat(letters / 2)));
@@ -84,13 +84,13 @@ fn names_longer_than_other_programs_read() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn words_of_other_programs_as_states_and_errors() {
     check("smv-toint.rs", include_str!("../../cases/found/smv-toint.rs"));
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn letters_that_only_models_know() {
     let errors = "error größe = #μ' >= 1;\nerror größe' = #名 == 2 | #μ'' == 0;\n";
     check(
@@ -100,7 +100,7 @@ fn letters_that_only_models_know() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn components_of_very_many_states() {
     let states: Vec<String> = (0..300).map(|number| format!("s{number}")).collect();
     let steps: Vec<String> = (1..300).map(|number| format!("s{} -tick-> s{number};", number - 1)).collect();
@@ -116,7 +116,7 @@ fn components_of_very_many_states() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn nothing_ever_happens() {
     check(
         "still",
@@ -165,7 +165,7 @@ fn formulas(finals: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin and NuSMV: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin and NuSMV"]
 fn every_kind_of_error() {
     for finals in ["", "final c;", "final a, c;", "final *;"] {
         check(finals, &formulas(finals));

@@ -28,4 +28,4 @@ pub(super) fn check(explored: &Explored) {
     assert_eq!(answers, expected, "{name}\n{report}\n{text}");
 }
 
-agrees_on_all_models!("runs NuSMV: PARAMCHECK_LONG=1");
+agrees_on_all_models!("runs NuSMV");

@@ -82,7 +82,7 @@ pub(super) fn check(explored: &Explored) {
     }
 }
 
-agrees_on_all_models!("runs Spin: PARAMCHECK_LONG=1");
+agrees_on_all_models!("runs Spin");
 
 /// Runs a heading's commands as they stand there; the output of Spin for each.
 fn follow(text: &str) -> Vec<String> {
@@ -97,7 +97,7 @@ fn follow(text: &str) -> Vec<String> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Spin: PARAMCHECK_LONG=1")]
+#[ignore = "runs Spin"]
 fn the_heading_says_how_to_run_it() {
     let text = include_str!("../../../examples/philosophers/alt-philo-sym.rs");
     let explored = instances("alt-philo-sym.rs", text).remove(1);

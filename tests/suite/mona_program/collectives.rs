@@ -28,7 +28,7 @@ use crate::suite::support::{self, seeds};
 const MAX_PLACES: usize = 12;
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn traps_and_mutexes_prove_what_they_should() {
     let mut decided = 0;
     for (file, system, error, expected) in expectations("collectives") {
@@ -194,7 +194,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn formulas_agree_with_expanded_nets() {
     let (mut compared, mut asked) = (0, 0);
     for seed in seeds(6, 6) {
@@ -206,7 +206,7 @@ fn formulas_agree_with_expanded_nets() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn regions_stay_what_they_were_where_rules_are_split() {
     let interactions = [
         ("go(x) all free left of x", ""),

@@ -16,7 +16,7 @@ use crate::suite::support::random::{self, Random};
 use crate::suite::support::{self, seeds};
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn traps_and_mutexes_prove_what_they_should() {
     let mut decided = 0;
     for (file, system, error, expected) in expectations("structure") {
@@ -64,7 +64,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn formulas_agree_with_the_definition() {
     let (mut compared, mut asked) = (0, 0);
     for seed in seeds(10, 10) {
@@ -76,7 +76,7 @@ fn formulas_agree_with_the_definition() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs the program mona: PARAMCHECK_LONG=1")]
+#[ignore = "runs the program mona"]
 fn relations_stay_what_they_were_where_rules_are_split() {
     // A `Mute` lacks the port, so its interactions vanish.
     let text = "component Node { states a, b; init a; a -p-> b; b -q-> a; }

@@ -72,7 +72,7 @@ fn pictures() -> Vec<(String, String)> {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs rsvg-convert and cairosvg: PARAMCHECK_LONG=1")]
+#[ignore = "runs rsvg-convert and cairosvg"]
 fn texts_can_be_read_in_two_readers() {
     let scratch = Scratch::new();
     let folder = scratch.path();

@@ -31,7 +31,7 @@ impl Drop for Scratch {
 }
 
 /// A program as `tests/tools/install` puts it there, or else as the machine has it. It must be there: tests
-/// that need more than Rust are ignored unless [`PARAMCHECK_LONG`](super::scale) requests them.
+/// that need more than Rust are ignored by default.
 pub(crate) fn program(name: &str) -> Command {
     Command::new(path_of(name))
 }

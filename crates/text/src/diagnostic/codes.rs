@@ -31,7 +31,7 @@ pub mod input {
         UNREADABLE = Error "E0001" "input that cannot be read";
         NOT_UTF8 = Error "E0002" "input that is not UTF-8";
         TOO_LARGE = Error "E0003" "input that is too large";
-        NO_SUCH_ERROR = Error "E0004" "question about an error that does not exist";
+        NO_SUCH_ERROR = Error "E0004" "property that does not exist";
         UNWRITABLE = Error "E0005" "output that cannot be written";
         BUG = Error "E0006" "bug in paramcheck";
         NO_FORMULA = Error "E0007" "question that has no formula";
@@ -42,7 +42,6 @@ pub mod input {
         NO_INSTANCE = Error "E0013" "instance that does not exist";
         NOT_WRITABLE = Error "E0014" "error that cannot be written for another program";
         BAD_CERTIFICATE = Error "E0015" "certificate that cannot be read";
-        BAD_CANDIDATE = Error "E0016" "candidate that cannot be used";
         BAD_EXPECTATIONS = Error "E0019" "expected answers that cannot be read";
         NO_COMPONENT = Error "E0020" "component that the instance does not have";
         UNSUPPORTED = Error "E0021" "feature that the language does not support";
@@ -235,9 +234,7 @@ pub mod process {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            NO_SUCH_CHECK = Error "E0501" "question about a check that does not exist";
             OTHER_KIND_OF_FILE = Error "E0502" "file of another kind";
-            NOT_A_CHOREOGRAPHY = Error "E0503" "only choreographies have peers";
             TOO_LARGE = Error "E0504" "states or triples that are too many";
             MISSING_BACKEND = Error "E0507" "a back end whose programs are not there";
             NOT_IN_THE_PAPER = Error "E0508" "what the paper's tables can't translate";

@@ -35,7 +35,7 @@ fn hold(
 
 /// Every model, sizes up to 6, one instance of each size.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Z3: PARAMCHECK_LONG=1")]
+#[ignore = "runs Z3"]
 fn z3_agrees_with_exploration() {
     each(&explored(1), |instance| {
         let Explored { subject, distances, .. } = instance;
@@ -65,7 +65,7 @@ const FOR_SPACER: &[(&str, &str, Schedule, bool)] = &[
 ];
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs Z3 and ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs Z3 and ESBMC"]
 fn processes_are_answered_as_is_known() {
     let backends: [(&dyn Backend, Vec<_>); 2] =
         [(&Esbmc, KNOWN.to_vec()), (&Z3, [KNOWN, FOR_SPACER].concat())];
@@ -80,7 +80,7 @@ fn processes_are_answered_as_is_known() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs ESBMC"]
 fn data_is_answered_as_is_known() {
     let subject = &data::subjects()[0];
     let plain = Plain::new(&subject.structure, Schedule::Any);

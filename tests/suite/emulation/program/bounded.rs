@@ -30,7 +30,7 @@ pub(super) fn is_reached(subject: &Subject, question: &Question, schedule: Sched
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs ESBMC"]
 fn esbmc_finds_what_is_near_and_nothing_nearer() {
     let mut subjects = data::subjects();
     subjects.extend(instances("examples/philosophers/alt-philo-sym.rs", 3..=3));

@@ -132,7 +132,7 @@ fn never(name: &str, condition: Condition) -> Question {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_instances_of_every_size() {
     let instances = explored(MAX_TREES);
     each(&instances, Explored::check);
@@ -145,7 +145,7 @@ fn esbmc_agrees_on_instances_of_every_size() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs ESBMC: PARAMCHECK_LONG=1")]
+#[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_collectives() {
     for name in ["coin-toss", "illinois"] {
         let model = case(&format!("collectives/{name}.rs"));

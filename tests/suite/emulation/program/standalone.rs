@@ -128,7 +128,7 @@ fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs gcc and tcc: PARAMCHECK_LONG=1")]
+#[ignore = "runs gcc and tcc"]
 fn instances_run_as_their_structures_do() {
     let subjects: Vec<Subject> = examples(".rs").iter().flat_map(|file| instances(file, 3..=4)).collect();
     assert!(subjects.len() > 40);
@@ -137,7 +137,7 @@ fn instances_run_as_their_structures_do() {
 
 /// Where no step is possible whatever happens, or only one, there is nothing to choose.
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs gcc and tcc: PARAMCHECK_LONG=1")]
+#[ignore = "runs gcc and tcc"]
 fn what_has_no_choice_runs_too() {
     let subject = |system: &str| {
         let model = load(&barren(system), Language::Ccs).system.unwrap();
@@ -152,7 +152,7 @@ fn what_has_no_choice_runs_too() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs gcc and tcc: PARAMCHECK_LONG=1")]
+#[ignore = "runs gcc and tcc"]
 fn processes_run_as_their_structures_do() {
     let files = [examples(".ccs"), examples(".chor")].concat();
     let subjects: Vec<Subject> = files.iter().map(|file| process(file)).collect();
@@ -160,7 +160,7 @@ fn processes_run_as_their_structures_do() {
 }
 
 #[test]
-#[cfg_attr(not(long_tests), ignore = "runs gcc and tcc: PARAMCHECK_LONG=1")]
+#[ignore = "runs gcc and tcc"]
 fn structures_with_data_run_as_they_should() {
     assert!(check(&data::subjects(), 12, 60) > 100);
 }
