@@ -1,7 +1,7 @@
 //! The document that `--json` prints. It has one shape for all commands and languages.
 
 use std::collections::BTreeMap;
-use std::io::{self, BufWriter, Write};
+use std::io::{self, BufWriter, StdoutLock, Write};
 
 use paramcheck_interface::{Answer, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
 use paramcheck_text::printable;
@@ -64,25 +64,32 @@ impl Document {
 
     /// Prints the document to standard output.
     pub(super) fn print(&self) -> io::Result<()> {
-        let mut output = BufWriter::with_capacity(1 << 16, Escaping);
+        let mut output = Escaping(BufWriter::with_capacity(1 << 16, io::stdout().lock()));
         serde_json::to_writer_pretty(&mut output, self)?;
         writeln!(output)?;
         output.flush()
     }
 }
 
-/// Standard output, with the control characters escaped that JSON allows in strings. Every write must consist of
-/// whole characters, as those of the serializer do.
-struct Escaping;
+/// Standard output for the serializer, which writes a token or a part of a string at a time. It escapes the control
+/// characters that JSON allows in strings. After an overrun it also shortens long strings, to finish in time.
+struct Escaping(BufWriter<StdoutLock<'static>>);
 
 impl Write for Escaping {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        io::stdout().write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
+        const MAX_LATE_BYTES: usize = 1000;
+        if bytes.len() > MAX_LATE_BYTES && supervisor::overrun().is_some() {
+            // A character that is cut in two becomes U+FFFD.
+            self.write_all(&bytes[..MAX_LATE_BYTES])?;
+            self.0.write_all("…".as_bytes())?;
+        } else {
+            self.0.write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
+        }
         Ok(bytes.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        io::stdout().flush()
+        self.0.flush()
     }
 }
 

@@ -184,7 +184,7 @@ fn comments_and_file_names_cannot_forge_output() {
         let gap = if model.comment == "//" { format!("{line}/*COMMENT{FORGED}*/ ") } else { line };
         let name = format!("{FORGED}*\\ESCAPED.{}", model.extension);
         let path = file(&folder, &name, model.text.replace(' ', &gap));
-        for call in model.calls.iter().chain(&["report @ --format markdown"]) {
+        for call in model.calls.iter().chain(&["report @ --as markdown"]) {
             let run = call_on(call, &path);
             assert_harmless(&run, call);
             assert!(run.code <= 1 && !run.output.is_empty(), "{call} on .{}: {run:?}", model.extension);
