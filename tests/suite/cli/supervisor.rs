@@ -13,7 +13,7 @@ use pretty_assertions::assert_eq;
 use serde_json::Value;
 
 use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
-use crate::suite::support::scale::LONG;
+use crate::suite::support::scale;
 
 /// Inputs that take minutes or gigabytes in some phase of some command.
 fn hostile_inputs() -> Vec<PathBuf> {
@@ -55,6 +55,11 @@ const CALLS: &[&str] = &[
     "api report",
     "api step",
 ];
+
+/// Every input with every call in a long run. Otherwise a sample in which each input and each call occurs.
+fn combinations() -> impl Iterator<Item = (PathBuf, &'static str)> {
+    iproduct!(hostile_inputs(), CALLS.iter().copied()).step_by(scale::count(13, 1) as usize)
+}
 
 const MEMORY_MIB: u64 = 60;
 
@@ -125,14 +130,14 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
 #[test]
 fn every_command_keeps_its_limits_on_every_hostile_input() {
     let limits = ["--time-limit", "0.15", "--memory-limit", &MEMORY_MIB.to_string()];
-    for (model, call) in iproduct!(&hostile_inputs(), CALLS) {
-        check_call(call, model, &limits, |_| (), "hostile-limits");
+    for (model, call) in combinations() {
+        check_call(call, &model, &limits, |_| (), "hostile-limits");
     }
 }
 
 #[test]
 fn every_command_obeys_sigterm_on_hostile_input() {
-    for (model, call) in iproduct!(hostile_inputs().iter().step_by(if LONG { 1 } else { 5 }), CALLS) {
+    for (model, call) in combinations() {
         let mut polls = 0;
         let terminate = |child: &Child| {
             polls += usize::from(super::signals::catches_signals(child));
@@ -140,7 +145,7 @@ fn every_command_obeys_sigterm_on_hostile_input() {
                 Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap();
             }
         };
-        check_call(call, model, &["--memory-limit", &MEMORY_MIB.to_string()], terminate, "hostile-signal");
+        check_call(call, &model, &["--memory-limit", &MEMORY_MIB.to_string()], terminate, "hostile-signal");
     }
 }
 
