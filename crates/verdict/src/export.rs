@@ -26,9 +26,9 @@ pub const C: Output =
     format("c", &["c"], "A C program for one property; --engine esbmc, cbmc, cpachecker or symbiotic");
 /// A C program that searches for a lasso.
 pub const C_LASSO: Output =
-    format("c-lasso", &[], "Like c, but liveness becomes reachability of a lasso instead of termination");
+    format("c-lasso", &["c"], "Like c, but liveness becomes reachability of a lasso instead of termination");
 /// A C program for a compiler.
-pub const C_STANDALONE: Output = format("c-standalone", &[], "A C program that executes one random run");
+pub const C_STANDALONE: Output = format("c-standalone", &["c"], "A C program that executes one random run");
 /// Constrained Horn clauses.
 pub const CHC: Output = format("chc", &["smt2"], "Constrained Horn clauses for one property");
 /// A program for Spin.
@@ -38,16 +38,16 @@ pub const SMV: Output = format("smv", &["smv"], "A sequential program for NuSMV,
 /// The triples as a table.
 pub const TRIPLES: Output = format("triples", &[], "The transition triples");
 /// The triples as a graph.
-pub const TRIPLES_DOT: Output = format("triples-dot", &["dot"], "The transition triples, for Graphviz");
+pub const TRIPLES_DOT: Output = format("triples-dot", &["dot", "gv"], "The transition triples, for Graphviz");
 /// The state space.
 pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, in the Aldébaran format");
 /// The state space as a graph.
-pub const LTS_DOT: Output = format("lts-dot", &[], "The labeled transition system, for Graphviz");
+pub const LTS_DOT: Output = format("lts-dot", &["dot", "gv"], "The labeled transition system, for Graphviz");
 /// The minimized state space.
-pub const LTS_REDUCED: Output = format("lts-reduced", &[], "Like lts, modulo strong bisimilarity");
+pub const LTS_REDUCED: Output = format("lts-reduced", &["aut"], "Like lts, modulo strong bisimilarity");
 /// The minimized state space as a graph.
 pub const LTS_REDUCED_DOT: Output =
-    format("lts-reduced-dot", &[], "Like lts-dot, modulo strong bisimilarity");
+    format("lts-reduced-dot", &["dot", "gv"], "Like lts-dot, modulo strong bisimilarity");
 
 /// Whether [`program`] writes this format.
 pub fn is_program(format: &str) -> bool {

@@ -15,7 +15,7 @@ use super::model::RcheckModel;
 
 pub(super) const FORMATS: &[Output] = &[
     Output { help: "A model for NuSMV with every SPEC, or the selected ones", ..export::SMV },
-    Output { name: "smv-sequential", extensions: &[], ..export::SMV },
+    Output { name: "smv-sequential", ..export::SMV },
     export::PROMELA,
     export::C,
     export::C_STANDALONE,
