@@ -96,8 +96,7 @@ fn a_proof_from_a_tool_that_crashes_does_not_count() {
         assert!(!script.contains("SEGV") || words.contains("ended by signal 11: sat"), "{words}");
     }
     let proved = fake("z3", &format!("echo sat; echo '{no_proof}'; exit 1"));
-    run_with_tools(proved.path(), &["check", TWO_PHASE, "-p", "no_rollback", "--engine", "z3"])
-        .output_of(0);
+    run_with_tools(proved.path(), &["check", TWO_PHASE, "-p", "no_rollback", "--engine", "z3"]).output_of(0);
 }
 
 #[test]
@@ -252,9 +251,7 @@ fn contradictions_are_bugs() {
     let files = left_in(folder.path(), "NuSMV");
     assert_eq!(files.len(), 1, "{files:?}");
     let text = fs::read_to_string(folder.path().join(&files[0])).unwrap();
-    for part in
-        ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"]
-    {
+    for part in ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     // How tools ended is reported in words, and no line ends with blanks.
@@ -275,13 +272,13 @@ fn a_missing_engine_is_reported() {
         let text = |bytes| redact(&String::from_utf8(bytes).unwrap());
         Run { output: text(output.stdout), errors: text(output.stderr), code: output.status.code().unwrap() }
     };
-    let errors = with(&["check", TWO_PHASE, "--engine", "spin"]).errors_of(2);
+    let errors = with(&["check", TWO_PHASE, "--engine", "spin", "-q"]).errors_of(2);
     assert!(errors.contains("error[E0507]: the engine spin is not installed"), "{errors}");
     assert!(errors.contains("needs spin: Debian package spin"), "{errors}");
     let all = with(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
     let document = document_of("check", &all, 0);
     assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 1);
-    let errors = with(&["check", TWO_PHASE, "--engine", "spinn"]).errors_of(2);
+    let errors = with(&["check", TWO_PHASE, "--engine", "spinn", "-q"]).errors_of(2);
     assert!(errors.contains("did you mean `spin`?"), "{errors}");
 }
 
@@ -340,7 +337,8 @@ fn all_engines_agree() {
 fn spin_finds_shortest_counterexamples() {
     // Both find a shortest counterexample.
     let trace = |engine: &str| {
-        let run = run_with_all(&[PHILOSOPHERS, "--size", "6", "--error", "deadlock", "--engine", engine, "--json"]);
+        let run =
+            run_with_all(&[PHILOSOPHERS, "--size", "6", "--error", "deadlock", "--engine", engine, "--json"]);
         document_of("check", &run, 1)["results"][0]["trace"]["steps"].as_array().unwrap().len()
     };
     assert_eq!(trace("spin"), trace("explicit"));
@@ -355,7 +353,10 @@ fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
     for engine in ["spin", "nusmv", "esbmc", "z3"] {
         let document = document_of("check", &run_with_all(&[&path, "--engine", engine, "--json"]), 1);
         let [safe, live] = [0, 1].map(|at| &document["results"][at]);
-        assert_eq!([&safe["verdict"], &live["verdict"], &live["trace"]["end"]["kind"]], ["proved", "violated", "loop"]);
+        assert_eq!(
+            [&safe["verdict"], &live["verdict"], &live["trace"]["end"]["kind"]],
+            ["proved", "violated", "loop"]
+        );
         assert_eq!(live["trace"]["steps"][0]["participants"][1]["action"], "no");
     }
 }

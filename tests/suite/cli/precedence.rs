@@ -341,8 +341,7 @@ fn every_language_reads_and_shows_the_standard_precedence() {
 fn arrows_on_which_spin_and_nusmv_disagree_need_parentheses() {
     let (folder, lasso) = (folder("precedence-arrows"), Lasso::fixed());
     for (language, arrow) in STANDARD.into_iter().cartesian_product(["->", "<->"]) {
-        let errors =
-            lasso.check(&folder, language, &[format!("G ( a -> F b {arrow} c )")], &[]).errors_of(2);
+        let errors = lasso.check(&folder, language, &[format!("G ( a -> F b {arrow} c )")], &[]).errors_of(2);
         let [a, b, c] = ATOMS.map(|atom| lasso.spelled(atom, language));
         for reading in [format!("`({a} -> F {b}) {arrow} {c}`"), format!("`{a} -> (F {b} {arrow} {c})`")] {
             assert!(errors.contains(&reading), "{reading}: {errors}");
@@ -402,7 +401,10 @@ fn rcheck_warns_with_both_readings_and_fmt_keeps_its_own() {
             assert!(is_shown(ours) && is_shown(standard), "{}", checked.errors);
             if !formula.contains("//") {
                 assert!(
-                    run(&[&[&file(&folder, "m.rcp", &text), "--list"], options].concat()).output.contains(ours) && formatted.contains(ours),
+                    run(&[&[&file(&folder, "m.rcp", &text), "--list"], options].concat())
+                        .output
+                        .contains(ours)
+                        && formatted.contains(ours),
                     "{}{formatted}",
                     checked.output
                 );

@@ -79,7 +79,10 @@ fn triples_are_those_of_the_figures() {
     ] {
         let arguments = |format| ["emit", "-", "--language", "ccs", "--as", format];
         insta::assert_snapshot!(name, run_with(&arguments("triples"), text).output_of(0));
-        insta::assert_snapshot!(format!("{name}-dot"), run_with(&arguments("triples-dot"), text).output_of(0));
+        insta::assert_snapshot!(
+            format!("{name}-dot"),
+            run_with(&arguments("triples-dot"), text).output_of(0)
+        );
     }
     let open = "tests/cases/emulation/2pc-open.ccs";
     insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
@@ -101,8 +104,7 @@ fn triples_are_those_of_the_figures() {
 #[test]
 fn the_papers_triples_are_printed_with_their_faults() {
     let text = "K = c.K; system (a.0 | ((b.0; 'a.0) + (d.0; K)); 0 | ((a.0 | b.0) |[a]| a.0); e.0) \\ {d};";
-    let paper =
-        |text: &str| run_with(&["emit", "-", "--language", "ccs", "--as", "triples-paper"], text);
+    let paper = |text: &str| run_with(&["emit", "-", "--language", "ccs", "--as", "triples-paper"], text);
     insta::assert_snapshot!("paper", paper(text).output_of(0));
     let open = "tests/cases/emulation/2pc-open.ccs";
     insta::assert_snapshot!("paper-2pc", run(&["emit", open, "--as", "triples-paper"]).output_of(0));
@@ -142,4 +144,3 @@ fn programs_are_written() {
     let standalone = run(&["emit", open, "--as", "c-standalone"]).output_of(0);
     assert!(standalone.contains("int main(int count"), "{standalone}");
 }
-

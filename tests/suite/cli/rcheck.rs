@@ -22,7 +22,10 @@ SPEC F b-on;
 fn the_articles_syntax_is_converted() {
     let today = run(&["fmt", "--to", "today", ALLOCATION]).output_beside_warnings(0);
     assert!(today.contains("enum channel {c, empty, g1, g2, vmm1, vmm2, vmm3, t}\n"), "{today}");
-    assert!(today.contains("SPEC G (manager-automaton-state = 1 -> F manager-automaton-state = 0);\n"), "{today}");
+    assert!(
+        today.contains("SPEC G (manager-automaton-state = 1 -> F manager-automaton-state = 0);\n"),
+        "{today}"
+    );
     let path = file(&folder("rcheck-fmt"), "today.rcp", &today);
     assert_eq!(run(&["fmt", "--check", &path]).output_of(0), "");
     assert_eq!(run(&["fmt", "--to", "today", &path]).output_beside_warnings(0), today);
@@ -50,16 +53,25 @@ fn verdicts_are_the_known_ones_and_counterexamples_replay() {
             if !properties.iter().any(|property| property[key].is_string()) {
                 continue;
             }
-            let holds = |property: &Value| property[key].as_str().or(property["verdict"].as_str()) == Some("holds");
+            let holds =
+                |property: &Value| property[key].as_str().or(property["verdict"].as_str()) == Some("holds");
             let code = i32::from(!properties.iter().all(holds));
             let document = document_of("check", &run(&[&path, "--json", option]), code);
             let results = document["results"].as_array().unwrap();
             assert_eq!(results.len(), properties.len(), "{path}");
             for (result, property) in results.iter().zip(properties) {
-                assert_eq!(result["verdict"], if holds(property) { "proved" } else { "violated" }, "{path}: {property}");
+                assert_eq!(
+                    result["verdict"],
+                    if holds(property) { "proved" } else { "violated" },
+                    "{path}: {property}"
+                );
                 if !holds(property) {
                     fs::write(&trace, result["trace"].to_string()).unwrap();
-                    assert_eq!(run(&["replay", &path, trace.to_str().unwrap()]).code, 0, "{path}: {property}");
+                    assert_eq!(
+                        run(&["replay", &path, trace.to_str().unwrap()]).code,
+                        0,
+                        "{path}: {property}"
+                    );
                 }
                 count += usize::from(property[key].is_string());
             }
@@ -149,10 +161,7 @@ fn forged_traces_are_rejected() {
 fn the_pictures_of_the_guide_are_what_is_drawn() {
     let is_drawn = |name: &str, call: &[&str]| {
         let path = format!("docs/pictures/{name}.svg");
-        assert!(
-            run(call).output_of(0) == fs::read_to_string(&path).unwrap(),
-            "{path} is out of date"
-        );
+        assert!(run(call).output_of(0) == fs::read_to_string(&path).unwrap(), "{path} is out of date");
     };
     is_drawn("handover", &["draw", &example("handover")]);
     for (name, model) in

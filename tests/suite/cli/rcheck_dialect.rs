@@ -150,8 +150,7 @@ fn other_commands_take_the_option() {
     let path = file(&folder("rcheck-dialect-commands"), "m.rcp", pair(SEND, OVERFLOW, "G !a-s"));
     let why = run_with(&["step", &path, "--as-rcheck"], "why\n").output_of(0);
     assert!(why.contains("would assign a value that is out of range"), "{why}");
-    for call in [&["explore"][..], &["emit", "--as", "smv"], &["emit", "--as", "promela", "-p", "1"]]
-    {
+    for call in [&["explore"][..], &["emit", "--as", "smv"], &["emit", "--as", "promela", "-p", "1"]] {
         let theirs = run(&[call, &[&path, "--as-rcheck"]].concat()).output_of(0);
         assert_ne!(run(&[call, &[&path]].concat()).output, theirs);
     }

@@ -30,7 +30,8 @@ fn runs_are_judged_as_the_engine_does() {
             Some(&fairness) => Settings { fairness: Some(fairness), ..Settings::default() },
             None => Settings { schedule: Schedule::RoundRobin, ..Settings::default() },
         };
-        let (language, source) = (language_of(ALL, name, None).unwrap(), Arc::new(SourceFile::new(name, &text)));
+        let (language, source) =
+            (language_of(ALL, name, None).unwrap(), Arc::new(SourceFile::new(name, &text)));
         let Some(mut model) = load(ALL, language, source, &settings, budget).model else { continue };
         let ids = select(&mut *model, &[]).properties;
         let answers = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
@@ -38,7 +39,11 @@ fn runs_are_judged_as_the_engine_does() {
             let context = format!("{}, {settings:?}:\n{text}", answer.property.name);
             if let Some(trace) = answer.trace() {
                 let trace: Trace = serde_json::from_str(&serde_json::to_string(trace).unwrap()).unwrap();
-                assert_eq!(replay_on(&*model, &trace, budget).map(|it| it.truth), Ok(Some(Truth::Violated)), "{context}");
+                assert_eq!(
+                    replay_on(&*model, &trace, budget).map(|it| it.truth),
+                    Ok(Some(Truth::Violated)),
+                    "{context}"
+                );
                 replayed += 1;
             } else if answer.verdict() == Verdict::Proved {
                 let mut random = Random::new(seed);

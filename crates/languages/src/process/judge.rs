@@ -64,7 +64,7 @@ pub(super) fn judge(
         Err(Refusal::Stopped(stop)) => return Err(stop.into()),
         Err(Refusal::NoRun(step)) => return Err(Halt::Rejected(format!("step {} is not enabled", step + 1))),
         Err(Refusal::Unfair) => "the cycle is not fair to some agent",
-        Err(Refusal::Satisfies) if end == system::End::Open => "the run has not violated it so far",
+        Err(Refusal::Satisfies) if end == system::End::Open => "it depends on later steps",
         Err(Refusal::Satisfies) => "the run satisfies it",
     };
     Ok(Truth::NotViolated(reason.to_owned()))

@@ -96,7 +96,7 @@ impl Model for RcheckModel {
         };
         let head = format!("{}\nSPEC {before}", self.source.text);
         let longer = paramcheck_rcheck::load(
-            &format!("{head}{}\n{after}", declaration.formula),
+            &format!("{head}{}{after}", declaration.formula),
             parser_options(&self.settings),
         );
         // The formula refers to the system by indices, so the text must have added nothing else.
@@ -105,6 +105,9 @@ impl Model for RcheckModel {
             specs.pop().filter(|_| longer == self.system)
         });
         let property = spec.map(|spec| {
+            if let Some(fault) = self.goals.iter().position(|goal| matches!(goal, Goal::Fault)) {
+                self.properties[fault].inclusion = Inclusion::IfViolated;
+            }
             let mut spec = Spec { number: self.system.specs.len() + 1, ..spec };
             while self.properties.iter().any(|property| property.name == spec.name()) {
                 spec.number += 1;

@@ -191,7 +191,7 @@ impl Semantics for Rules<'_> {
             return Ok(if is_violated {
                 Truth::Violated
             } else {
-                Truth::NotViolated("the run does not end in it".into())
+                Truth::NotViolated("the run does not end in such a state".into())
             });
         };
         let end = match run.end {
@@ -212,7 +212,7 @@ impl Semantics for Rules<'_> {
         Ok(match run.truth(self.system, &self.system.specs[position]) {
             Ok(prefix::Truth::False) => Truth::Violated,
             Ok(prefix::Truth::True) => Truth::NotViolated("the run satisfies it".to_owned()),
-            Ok(prefix::Truth::Open) => Truth::NotViolated("the run has not violated it so far".to_owned()),
+            Ok(prefix::Truth::Open) => Truth::NotViolated("it depends on later steps".to_owned()),
             Err(why) => Truth::Undecided(why),
         })
     }
