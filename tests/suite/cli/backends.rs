@@ -279,7 +279,7 @@ fn a_missing_engine_is_reported() {
     let document = document_of("check", &all, 0);
     assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 1);
     let errors = with(&["check", TWO_PHASE, "--engine", "spinn", "-q"]).errors_of(2);
-    assert!(errors.contains("did you mean `spin`?"), "{errors}");
+    assert!(errors.contains("explicit, spin, nusmv"), "{errors}");
 }
 
 /// The program with the tools that tests use.
