@@ -3,6 +3,7 @@
 //! The driver decides the properties. Meanwhile, other threads report progress and prepare the evidence, so that
 //! neither waits for a hard property. The order of events depends on timing; their content does not.
 
+use std::collections::BTreeSet;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
@@ -25,6 +26,10 @@ use crate::shell::spell;
 
 /// The interval between two progress events.
 const PULSE: Duration = Duration::from_millis(250);
+/// The time for one short search of [`Inquiry::check_easy`].
+const ATTEMPT: Duration = Duration::from_millis(400);
+/// The maximum number of properties that get a short search of their own.
+const MAX_ATTEMPTS: usize = 12;
 /// The number of threads that prepare evidence. With two, one hard explanation delays no other.
 const EVIDENCE_THREADS: usize = 2;
 /// The stack of each, in bytes. Formulas and terms are traversed recursively.
@@ -203,22 +208,24 @@ impl Inquiry<'_> {
         let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
         let budget = self.budget.within(self.time.saturating_mul(count));
-        let mut bug = None;
-        driver::check(&**model, properties, &plan, &Options::default(), &budget, &mut |event| match event {
-            CheckEvent::Started(id) => _ = started.send(Some(id)),
-            CheckEvent::Verdict(_, answer) => {
+        let (mut reported, mut bug) = (BTreeSet::new(), None);
+        let mut report = |answer: &Answer| {
+            // Each search that meets a runtime error reports it.
+            if reported.insert(answer.property.name.clone()) {
                 _ = started.send(None);
                 (self.emit)(AskEvent::Verdict { outcome: outcome(answer.clone()) });
                 if self.with_evidence {
                     _ = decided.send(answer.clone());
                 }
             }
+        };
+        let open = self.check_easy(properties, &budget, &mut report)?;
+        let has_advice = plan.with_advice && model.family().is_some();
+        driver::check(&**model, &open, &plan, &Options::default(), &budget, &mut |event| match event {
+            CheckEvent::Started(id) => _ = started.send(Some(id)),
+            CheckEvent::Verdict(_, answer) => report(answer),
             CheckEvent::Complete(_, result) => match *result {
-                Ok(answer)
-                    if plan.with_advice
-                        && model.family().is_some()
-                        && answer.verdict() != Verdict::Proved =>
-                {
+                Ok(answer) if has_advice && answer.verdict() != Verdict::Proved => {
                     (self.emit)(AskEvent::Advice { outcome: outcome(answer) });
                 }
                 Ok(_) => {}
@@ -226,6 +233,38 @@ impl Inquiry<'_> {
             },
         })?;
         bug.map_or(Ok(()), |bug| Err(bug.into()))
+    }
+
+    /// One search decides all properties of a single system, so a hard one would delay the others. If that search
+    /// does not end at once, each property gets a short search of its own. Returns the properties that remain.
+    fn check_easy(
+        &self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        report: &mut dyn FnMut(&Answer),
+    ) -> Result<Vec<PropertyId>, Failure> {
+        let (model, mut open) = (&*self.subject.model, properties.to_vec());
+        if model.family().is_some() || properties.len() < 2 {
+            return Ok(open);
+        }
+        for group in [properties].into_iter().chain(properties.chunks(1).take(MAX_ATTEMPTS)) {
+            if open.is_empty() || budget.check().is_err() {
+                break;
+            }
+            let results = driver::check_all(
+                model,
+                group,
+                &Plan::default(),
+                &Options::default(),
+                &budget.within(ATTEMPT),
+            )?;
+            let answers = results.into_iter().collect::<Result<Vec<_>, _>>()?;
+            if answers.iter().all(|answer| answer.stop().is_none()) {
+                answers.iter().for_each(&mut *report);
+                open.retain(|id| !group.contains(id));
+            }
+        }
+        Ok(open)
     }
 
     fn report_progress(&self, started: &Receiver<Option<PropertyId>>) {

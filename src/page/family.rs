@@ -11,7 +11,7 @@ use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::subject::Subject;
+use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
 /// The request of the call `explain`.
@@ -36,14 +36,17 @@ pub fn explain(
     request: &ExplainRequest,
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
-    at_most(MAX_COMPONENTS, request.instance.size.unwrap_or(0), "components of a proof")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     let (family, ids) = (subject.family()?, subject.find(Some(std::slice::from_ref(&request.property)))?);
+    let shown = request.instance.selection()?;
+    subject.with_system(&shown, budget, |system| {
+        at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")
+    })?;
     let results = driver::answers(&*subject.model, &ids, &Options::default(), budget)?;
     let answer = results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))?;
     // An interrupted search may have found other invariants than those that the page shows.
     budget.check()?;
-    family.explain(&answer, &request.instance.selection()?, true, budget)
+    family.explain(&answer, &shown, true, budget)
 }
 
 /// The request of the call `certify`.

@@ -272,7 +272,8 @@ impl Subject {
     }
 }
 
-fn size_of(system: &dyn Model) -> Option<usize> {
+/// The number of components, if `system` is an instance.
+pub(super) fn size_of(system: &dyn Model) -> Option<usize> {
     match system.summary().scope.extent {
         Extent::Instance { size, .. } => Some(size),
         Extent::Sizes { max_size, .. } => Some(max_size),

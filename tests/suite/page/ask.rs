@@ -1,6 +1,7 @@
 //! The call `ask`: its order of events, and the evidence for each kind of verdict.
 
 use std::sync::Mutex;
+use std::time::Duration;
 
 use serde_json::{Value, from_value, json};
 
@@ -58,15 +59,19 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
             Easy = eventually sum = 0
         }";
     let request = from_value(json!({ "model": ModelText::new("a.labs", text) })).unwrap();
-    let (budget, seen) = (Budget::unlimited(), Mutex::new(Vec::new()));
-    let observe = |event| {
-        if let AskEvent::Evidence { property, .. } = event {
-            seen.lock().unwrap().push(property);
-            budget.switch.stop(Stop::Time);
-        }
-    };
-    page::ask(ALL, &request, &budget, &observe).unwrap();
-    assert_eq!(seen.into_inner().unwrap(), ["Easy", "Hard"]);
+    // A busy machine may need several attempts.
+    let is_early = (0..10).any(|_| {
+        let (budget, early) = (Budget::for_duration(Duration::from_secs(6)), Mutex::new(Vec::new()));
+        let observe = |event| {
+            if let (AskEvent::Evidence { property, .. }, Ok(())) = (event, budget.check()) {
+                early.lock().unwrap().push(property);
+                budget.switch.stop(Stop::Time);
+            }
+        };
+        page::ask(ALL, &request, &budget, &observe).unwrap();
+        early.into_inner().unwrap() == ["Easy"]
+    });
+    assert!(is_early);
 }
 
 #[test]

@@ -119,7 +119,7 @@ fn the_crosscheck_agrees_in_every_language() {
         for row in list(&table["comparisons"]) {
             assert_eq!(list(&row["by_size"]).len(), list(&table["sizes"]).len());
             assert_eq!(row["agrees"], true, "{path}: {row}");
-            match list(&row["by_size"]).iter().rfind(|verdict| verdict.is_string()) {
+            match list(&row["by_size"]).iter().rfind(|verdict| verdict.is_string() && *verdict != "unknown") {
                 Some(largest) => assert_eq!(*largest, row["verdict"], "{path}: {row}"),
                 None => assert!(row["text"].to_string().contains("confirms"), "{path}: {row}"),
             }

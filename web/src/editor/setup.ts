@@ -12,7 +12,7 @@ import {
   lineNumbers,
 } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
-import type { Diagnostic } from "../api";
+import type { DiagnosticReport as Diagnostic } from "../api";
 import { token } from "../syntax/tokens";
 
 export const reading = (label: string): Extension => [
@@ -52,8 +52,13 @@ export function offset(doc: Text, line: number, column: number): number {
 
 export function underlines(doc: Text, diagnostics: Diagnostic[]): Underline[] {
   return diagnostics.flatMap(({ line, column, end_line, end_column, severity, message, help }) => {
-    if (line === null || column === null) return [];
+    if (line === undefined || column === undefined) return [];
     const [from, to] = [offset(doc, line, column), offset(doc, end_line ?? line, end_column ?? column)];
-    return { from, to, severity, message: help ? `${message}\n${help}` : message };
+    return {
+      from,
+      to,
+      severity: severity === "error" ? "error" : "warning",
+      message: help ? `${message}\n${help}` : message,
+    };
   });
 }

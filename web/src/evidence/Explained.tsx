@@ -54,7 +54,11 @@ function InvariantView({ set, number }: { set: Explanation["invariants"][number]
   const member = set.members[chosen] ?? set.members[0];
   return (
     <div class="stage set">
-      {member?.picture ? <Figure picture={member.picture} /> : <p class="notice">This instance has no such invariant.</p>}
+      {member?.picture ? (
+        <Figure picture={member.picture} />
+      ) : (
+        <p class="notice">This instance has no such invariant.</p>
+      )}
       <div class="stack">
         <h3>
           Invariant {number}: {set.kind}

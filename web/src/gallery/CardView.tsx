@@ -33,7 +33,9 @@ export function CardView({
         {card.verdicts.length > NAMED ? (
           <Tally verdicts={card.verdicts.map((one) => one.verdict)} />
         ) : (
-          card.verdicts.map(({ property, verdict }) => <Badge verdict={verdict} text={`${property}: ${verdict}`} />)
+          card.verdicts.map(({ property, verdict }) => (
+            <Badge verdict={verdict} text={`${property}: ${verdict}`} />
+          ))
         )}
         {note && <span class="badge stale">{note}</span>}
       </div>

@@ -46,7 +46,11 @@ export function LiveCard({ example }: { example: Example }) {
   return <CardView card={card} note={filling.note ?? (draft ? "edited" : undefined)} element={element} />;
 }
 
-async function fill(model: ModelText, show: (filling: Filling) => void, signal: AbortSignal): Promise<Filling> {
+async function fill(
+  model: ModelText,
+  show: (filling: Filling) => void,
+  signal: AbortSignal,
+): Promise<Filling> {
   const about = await inTurn(() => call("model", { model }, signal));
   const picture = about.pictures.find((one) => one.svg) ?? null;
   if (about.title === null) {
@@ -66,6 +70,8 @@ async function fill(model: ModelText, show: (filling: Filling) => void, signal: 
       show({ picture, verdicts: verdicts(), note: "checking" });
     }
   });
-  const note = [...found.values()].includes("unknown") ? `with ${SECONDS_FOR_EACH} s per property` : undefined;
+  const note = [...found.values()].includes("unknown")
+    ? `with ${SECONDS_FOR_EACH} s per property`
+    : undefined;
   return { picture, verdicts: verdicts(), note };
 }

@@ -31,14 +31,14 @@ export async function call<Name extends Exclude<keyof Calls, "ask">>(
   return (await post(name, request, signal)).json().catch(gone);
 }
 
-export type News = Exclude<AskEvent, { event: "done" | "refusal" }>;
+export type News = Exclude<AskEvent, { event: "done" }>;
 
 /** The events of `ask` as they come; none after an abort. A stream that ends before `done` is an error. */
 export async function* ask(request: Calls["ask"]["request"], signal: AbortSignal): AsyncGenerator<News> {
   let isDone = false;
   for await (const line of lines(await post("ask", request, signal))) {
     signal.throwIfAborted();
-    const event = JSON.parse(line) as AskEvent;
+    const event = JSON.parse(line) as AskEvent | Refusal;
     if (event.event === "refusal") throw refused(event);
     if (event.event === "done") isDone = true;
     else yield event;

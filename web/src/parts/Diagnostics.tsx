@@ -20,7 +20,7 @@ export function Diagnostics({
           <b>
             {severity} {code}
           </b>{" "}
-          {line !== null &&
+          {line !== undefined &&
             (onPlace ? (
               <button class="link" onClick={() => onPlace(line, column ?? 1)}>
                 line {line}

@@ -37,7 +37,11 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
         <div class="stack">
           {children}
           <Happening moment={moment} />
-          {run.trace.end.kind === "fault" && position === run.trace.steps.length && (<p class="wrong">Runtime error: <Prose text={run.trace.end.message} /></p>)}
+          {run.trace.end.kind === "fault" && position === run.trace.steps.length && (
+            <p class="wrong">
+              Runtime error: <Prose text={run.trace.end.message} />
+            </p>
+          )}
           <StepList {...positioned} />
         </div>
       </div>
@@ -65,7 +69,9 @@ function Happening({ moment: { step, rows, frame } }: { moment: Moment }) {
   return (
     <div class="happening" role="status">
       <b>{label}</b>
-      {frame.line && !label.includes(`line ${frame.line}`) && <span class="faint"> line&nbsp;{frame.line}</span>}
+      {frame.line && !label.includes(`line ${frame.line}`) && (
+        <span class="faint"> line&nbsp;{frame.line}</span>
+      )}
       {rows.map(
         ({ variable, value, before }) =>
           before !== undefined && (

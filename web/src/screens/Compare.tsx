@@ -74,7 +74,9 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
   const names = new Set(sides.flatMap((side) => side.rows.map(({ listed }) => listed.property)));
   const rows = [...names].map((name) => {
     const [before, now] = [cellOf(sides[0], name), cellOf(sides[1], name)];
-    const [was, is] = sides.map((side) => side.rows.filter((row) => row.listed.property === name).map((row) => claim(row.listed))[0]);
+    const [was, is] = sides.map(
+      (side) => side.rows.filter((row) => row.listed.property === name).map((row) => claim(row.listed))[0],
+    );
     return {
       name,
       claims: was && is && was !== is ? [was, is] : null,

@@ -61,7 +61,13 @@ export function Simulator({
   const choices = (
     <Loaded from={here} doing="Computing the enabled steps">
       {(answer) => (
-        <Choices answer={answer} among={among} onTake={take} onPoint={setPointed} onAll={() => setAmong(null)} />
+        <Choices
+          answer={answer}
+          among={among}
+          onTake={take}
+          onPoint={setPointed}
+          onAll={() => setAmong(null)}
+        />
       )}
     </Loaded>
   );
@@ -123,7 +129,15 @@ function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoi
   });
   return (
     <div class="choices" ref={box} tabIndex={-1}>
-      <h3>{enabled_count === 0 ? "No step is enabled" : among ? "Which of these?" : run ? "Choose a step" : "Choose an initial value"}</h3>
+      <h3>
+        {enabled_count === 0
+          ? "No step is enabled"
+          : among
+            ? "Which of these?"
+            : run
+              ? "Choose a step"
+              : "Choose an initial value"}
+      </h3>
       {enabled.some((step) => step.handles.length > 0) && (
         <p class="faint small">Here, or on a green line of the picture.</p>
       )}

@@ -9,7 +9,11 @@ export function Status({ answers: { about, rows, status, stop, again } }: { answ
     <div class="row status" data-status={status}>
       <h2 title={about?.title ?? undefined}>{about?.title ?? "Model"}</h2>
       <span class="row" role="status" aria-busy={isAsking}>
-        <Tally verdicts={rows.flatMap(({ outcome, isStale }) => (outcome && !isStale ? outcome.answer.verdict : []))} />
+        <Tally
+          verdicts={rows.flatMap(({ outcome, isStale }) =>
+            outcome && !isStale ? outcome.answer.verdict : [],
+          )}
+        />
         {isAsking && <span class="waiting">{isDecided ? "Preparing the evidence…" : "Checking…"}</span>}
         {status === "stopped" && <span class="faint">Stopped.</span>}
       </span>

@@ -4,7 +4,8 @@ import type { Property } from "../api";
 /** The statement that a proof establishes. "Proved" next to a bare error condition would suggest the opposite. */
 export const claim = ({ kind, formula }: Property) => `${kind === "error" ? "never " : ""}\`${formula}\``;
 
-export const count = (number: number | string, noun: string) => `${number} ${noun}${Number(number) === 1 ? "" : "s"}`;
+export const count = (number: number | string, noun: string) =>
+  `${number} ${noun}${Number(number) === 1 ? "" : "s"}`;
 
 export const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 

@@ -60,11 +60,11 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
       >
         {shows("Verdicts") &&
           results.map((one) => {
-const id = one.outcome.answer.property;
+            const id = one.outcome.answer.property;
             return (
               <PropertyView
                 listed={one.outcome.answer}
- outcome={one.outcome}
+                outcome={one.outcome}
                 evidence={one.evidence}
                 source={sourceOf(`${stem(example.path)}-${id}`, one)}
                 isOpen={isPrinting || open === id}
