@@ -80,7 +80,13 @@ pub fn certify(
 ) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
-        Ok(Certified::Accepted(answer)) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
+        // The page shows only the model's own properties, so the formula of another would be hidden.
+        Ok(Certified::Accepted(answer)) => {
+            match subject.find(Some(std::slice::from_ref(&answer.property.name))) {
+                Ok(_) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
+                Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
+            }
+        }
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
         Err(failure) => Err(failure),

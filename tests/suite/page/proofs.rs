@@ -14,7 +14,7 @@ use crate::suite::support::{reaches, system};
 fn invariants_keep_their_order_and_hold_in_every_size() {
     let mut checked = 0;
     for (path, sizes) in
-        [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [7, 13])]
+        [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [8, 12])]
     {
         let model = example(path);
         let (system, first) =
