@@ -8,7 +8,7 @@ use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::advice::{Advice, Suggestion, advise};
-use paramcheck_verdict::{InvariantChoice, Options, Reason, Status, Unknown, decide};
+use paramcheck_verdict::{InvariantChoice, Reason, Status, Tuning, Unresolved, decide};
 
 use super::support::system;
 
@@ -26,11 +26,11 @@ const THIEF: &str = include_str!("../cases/classic/loose-mutex-thief.rs");
 
 /// An error of a text, which is open with these options, and what is said about it. It is asked without
 /// pairs, as MONA would be: they prove most of these small models.
-fn open(text: &str, error: &str, options: &Options) -> (System, NamedError, Unknown, Advice) {
+fn open(text: &str, error: &str, options: &Tuning) -> (System, NamedError, Unresolved, Advice) {
     let system = system(text);
     let error = system.error_named(error).unwrap();
     let invariants = InvariantChoice { exclusive: false, ..options.invariants.clone() };
-    let by_sets = Options { invariants, ..options.clone() };
+    let by_sets = Tuning { invariants, ..options.clone() };
     let Status::Unknown(unknown) = decide(&system, &error, &by_sets).unwrap().status else {
         panic!("{} is not open", error.name)
     };
@@ -39,8 +39,8 @@ fn open(text: &str, error: &str, options: &Options) -> (System, NamedError, Unkn
 }
 
 /// Few states: nothing here is found by searching long.
-fn quick() -> Options {
-    Options { max_states: 20_000, ..Options::default() }
+fn quick() -> Tuning {
+    Tuning { max_states: 20_000, ..Tuning::default() }
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn who_follows_the_advice_to_remember_has_a_proof() {
 }
 
 fn is_proved(system: &System, error: &NamedError) {
-    let status = decide(system, error, &Options::default()).unwrap().status;
+    let status = decide(system, error, &Tuning::default()).unwrap().status;
     let Status::Proved(proved) = status else { panic!("{}: {status:?}", error.name) };
     assert!(proved.certificate.is_some());
 }
@@ -100,10 +100,10 @@ fn advice_does_not_depend_on_time() {
     let mut cases = 0;
     for (text, error) in [(PIPE, "late"), (TWO_CELLS, "late"), (DETECTION, "early")] {
         let (system, error, unknown, advice) = open(text, error, &quick());
-        let again = advise(&system, &error, &unknown, &Options { budget: hour.clone(), ..quick() });
+        let again = advise(&system, &error, &unknown, &Tuning { budget: hour.clone(), ..quick() });
         assert_eq!(again.suggestions, advice.suggestions, "{}", error.name);
         let over = Budget::for_duration(Duration::ZERO);
-        let less = advise(&system, &error, &unknown, &Options { budget: over, ..quick() });
+        let less = advise(&system, &error, &unknown, &Tuning { budget: over, ..quick() });
         assert_eq!(less.suggestions, [], "{}", error.name);
         cases += 1;
     }
@@ -146,7 +146,7 @@ fn a_candidate_is_near_to_what_is_reached() {
 fn stronger_invariants_are_advised_only_if_they_were_not_tried() {
     // By default it is proved; with traps alone it is open.
     let invariants = InvariantChoice::only([InvariantKind::TRAP]);
-    let options = Options { invariants, ..quick() };
+    let options = Tuning { invariants, ..quick() };
     let (_, _, _, advice) = open(THIEF, "lost", &options);
     assert_eq!(advice.suggestions, [Suggestion::DefaultInvariants]);
     // No set of any kind excludes this one, so nobody is sent for larger bounds.
@@ -156,7 +156,7 @@ fn stronger_invariants_are_advised_only_if_they_were_not_tried() {
 
 #[test]
 fn what_is_too_large_wants_more_states() {
-    let options = Options { max_states: 5_000, sweep_states: Some(0), ..Options::default() };
+    let options = Tuning { max_states: 5_000, sweep_states: Some(0), ..Tuning::default() };
     let text = format!("{PIPE} error many = late & #empty >= 15; error stuck = deadlock & #empty >= 15;");
     let suggestions = |error| {
         let (_, _, unknown, advice) = open(&text, error, &options);
@@ -181,7 +181,7 @@ fn phases_of_one_port_are_told_apart() {
     assert!(found.phases.mixes(&found.never_fired.example.combination));
     assert_eq!(found.ports.len(), 4);
     let split = found.phases.split(&system);
-    let status = decide(&split, &error, &Options::default()).unwrap().status;
+    let status = decide(&split, &error, &Tuning::default()).unwrap().status;
     assert!(matches!(&status, Status::Proved(proved) if proved.certificate.is_some()), "{status:?}");
     // As a person follows it.
     let by_hand = super::support::system(TWO_PORTS);
@@ -201,7 +201,7 @@ fn ports_are_left_alone_where_nothing_is_to_be_gained() {
     }
     // Interactions that never fire are left out of account first.
     let invariants = InvariantChoice { dead_interactions: false, ..InvariantChoice::default() };
-    let (_, _, _, advice) = open(ONE_PORT, "late", &Options { invariants, ..quick() });
+    let (_, _, _, advice) = open(ONE_PORT, "late", &Tuning { invariants, ..quick() });
     assert!(!advice.suggestions.iter().any(|one| matches!(one, Suggestion::SplitPorts(_))), "{advice:?}");
 }
 
@@ -226,7 +226,7 @@ fn advice_about_invariants_is_not_circular() {
             let mut tried: Vec<InvariantChoice> = vec![first];
             loop {
                 let invariants = tried.last().unwrap().clone();
-                let options = Options { invariants, max_states: 2_000, ..Options::default() };
+                let options = Tuning { invariants, max_states: 2_000, ..Tuning::default() };
                 let Status::Unknown(unknown) = decide(&system, &error, &options).unwrap().status else {
                     break;
                 };
@@ -253,7 +253,7 @@ fn advice_about_invariants_is_not_circular() {
 /// Who counts votes, and not whose they were, is told so; who remembers it has a proof.
 #[test]
 fn who_counts_what_comes_from_several_is_told_to_remember_whose_it_was() {
-    let (system, _, _, advice) = open(VOTES, "mixed", &Options::default());
+    let (system, _, _, advice) = open(VOTES, "mixed", &Tuning::default());
     let found = advice.suggestions.iter().find_map(|one| match one {
         Suggestion::PortPerPartner(shared) => Some(shared),
         _ => None,

@@ -7,7 +7,7 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::explore::engine::End;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::count;
 use super::support::{self, NoScout, naive, random};
@@ -85,7 +85,7 @@ fn verdicts_survive_exploration() {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let options =
-                Options { max_states: 2_000, invariants: InvariantChoice::default(), ..Options::default() };
+                Tuning { max_states: 2_000, invariants: InvariantChoice::default(), ..Tuning::default() };
             let verdict = match decide(&system, &error, &options) {
                 Ok(verdict) => verdict,
                 Err(bug) => panic!("seed {seed}, {}: {bug}\n{text}", error.name),

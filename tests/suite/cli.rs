@@ -3,18 +3,16 @@
 //! Every test starts the built binary. Times are redacted; nothing depends on how long a run takes,
 //! except that a child that should end is waited for generously.
 
+mod advice;
 mod answers;
 #[cfg(unix)]
 mod backends;
-mod candidate;
-mod certify_live;
 mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;
 mod commands;
 mod draw;
 mod engines;
-mod evidence;
 mod figures;
 mod instances;
 mod json;
@@ -22,7 +20,6 @@ mod labs;
 mod labs_large;
 mod labs_ltl;
 mod limits;
-mod list;
 mod live;
 mod long_names;
 mod mistakes;
@@ -42,7 +39,6 @@ mod signals;
 mod supervisor;
 mod text;
 mod transcripts;
-mod warnings;
 mod watch;
 mod why;
 

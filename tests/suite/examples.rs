@@ -1,9 +1,5 @@
-//! The models under `examples/`: every one is listed with its right answers in the `expected.toml`
-//! beside it, every answer is that of the library, and together they show the whole language.
-//!
-//! The right answers do not come from the library: the sizes of violations were found by exploring all
-//! instances in order of size with a separate program, or by hand (`structure`, and live properties), and what is
-//! proved is argued in each model's header.
+//! The rewriting systems under `examples/`: they are tidy, and together they show the whole language. The conformance
+//! suite compares their verdicts with `expected.toml`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -13,24 +9,10 @@ use paramcheck_model::lower::lower;
 use paramcheck_model::syntax::parse;
 use paramcheck_model::syntax::print::format;
 use paramcheck_model::system::System;
-use paramcheck_verdict::live::{self, FairnessChoice};
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 mod constructs;
 mod index;
-
-/// The entry of one question in `expected.toml`.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Expected {
-    Proved,
-    Unknown,
-    /// With the number of components of the smallest instance that reaches the error.
-    Violated(usize),
-}
-
-/// Answers by error.
-type Answers = BTreeMap<String, Expected>;
 
 fn examples() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")
@@ -57,13 +39,6 @@ fn models(folder: &Path) -> BTreeSet<String> {
     names.map(|name| name.into_string().unwrap()).filter(|name| name.ends_with(".rs")).collect()
 }
 
-/// The answers of a folder's models.
-fn expected(folder: &Path) -> BTreeMap<String, Answers> {
-    let path = folder.join("expected.toml");
-    let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-    toml::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
-}
-
 /// All models with their text, by their path below `examples/`.
 fn texts() -> BTreeMap<String, String> {
     let mut texts = BTreeMap::new();
@@ -87,75 +62,11 @@ fn system(name: &str, text: &str) -> System {
     lowered.system.unwrap()
 }
 
-/// The library's answers. The smallest violations are small: a short search is enough to find them.
-fn answers(system: &System, invariants: InvariantChoice) -> Answers {
-    let options = Options { invariants, max_states: 10_000, ..Options::default() };
-    let mut errors = vec![System::deadlock()];
-    errors.extend(system.errors.iter().cloned());
-    let answer = |error| match decide(system, &error, &options).unwrap().status {
-        Status::Proved(_) => (error.name, Expected::Proved),
-        Status::Violated(violated) => (error.name, Expected::Violated(violated.tree.size())),
-        Status::Unknown(_) => (error.name, Expected::Unknown),
-    };
-    let lives = system.lives.iter().map(|one| {
-        let answer = match live::decide(system, one, FairnessChoice::default(), &options).unwrap().status {
-            Status::Proved(_) => Expected::Proved,
-            Status::Violated(violated) => Expected::Violated(violated.tree.size()),
-            Status::Unknown(_) => Expected::Unknown,
-        };
-        (one.name.clone(), answer)
-    });
-    errors.into_iter().map(answer).chain(lives).collect()
-}
-
-/// Checks the models of one family.
-fn check_family(family: &str) {
-    let folder = examples().join(family);
-    for (model, expected) in expected(&folder) {
-        let text = fs::read_to_string(folder.join(&model)).unwrap();
-        let system = system(&model, &text);
-        pretty_assertions::assert_eq!(
-            answers(&system, InvariantChoice::default()),
-            expected,
-            "{family}/{model}"
-        );
-    }
-}
-
 #[test]
-fn every_model_is_listed_and_every_listed_model_exists() {
-    for folder in folders() {
-        let listed: BTreeSet<_> = expected(&folder).into_keys().collect();
-        pretty_assertions::assert_eq!(models(&folder), listed, "{}", folder.display());
-    }
-}
-
-/// One test per family, so that they run side by side; this list must be complete.
-const FAMILIES: [&str; 11] = [
-    "",
-    "chains",
-    "classic",
-    "hierarchies",
-    "modelling",
-    "philosophers",
-    "rings",
-    "stars",
-    "structure",
-    "trees",
-    "unknown",
-];
-
-#[test]
-fn every_family_is_tested() {
-    let families: Vec<_> =
-        folders().iter().map(|folder| folder.strip_prefix(examples()).unwrap().to_owned()).collect();
-    assert_eq!(families, FAMILIES.map(PathBuf::from));
-}
-
-#[test]
-fn every_family_has_a_live_property() {
+fn every_family_has_a_liveness_property() {
     let texts = texts();
-    for family in FAMILIES {
+    for folder in folders() {
+        let family = folder.strip_prefix(examples()).unwrap().to_str().unwrap();
         assert!(
             texts.iter().any(|(name, text)| name.starts_with(family) && text.contains("\nlive ")),
             "{family}"
@@ -164,58 +75,10 @@ fn every_family_has_a_live_property() {
 }
 
 #[test]
-fn the_ring() {
-    check_family("");
-}
-
-#[test]
-fn chains() {
-    check_family("chains");
-}
-
-#[test]
-fn classic() {
-    check_family("classic");
-}
-
-#[test]
-fn hierarchies() {
-    check_family("hierarchies");
-}
-
-#[test]
-fn modelling() {
-    check_family("modelling");
-}
-
-#[test]
-fn unknown() {
-    check_family("unknown");
-}
-
-#[test]
-fn philosophers() {
-    check_family("philosophers");
-}
-
-#[test]
-fn rings() {
-    check_family("rings");
-}
-
-#[test]
-fn stars() {
-    check_family("stars");
-}
-
-#[test]
-fn structure() {
-    check_family("structure");
-}
-
-#[test]
-fn trees() {
-    check_family("trees");
+fn no_model_has_a_warning() {
+    for (name, text) in texts() {
+        system(&name, &text);
+    }
 }
 
 #[test]
@@ -223,10 +86,13 @@ fn the_car_park_needs_bounds_of_three_or_weights() {
     let text = fs::read_to_string(examples().join("stars/car-park.rs")).unwrap();
     let system = system("car-park.rs", &text);
     let counted = |k| InvariantChoice { last_resort: vec![], exclusive: false, ..InvariantChoice::up_to(k) };
-    let overfull = |invariants| answers(&system, invariants).remove("overfull");
-    assert_eq!(overfull(counted(2)), Some(Expected::Unknown));
-    assert_eq!(overfull(counted(3)), Some(Expected::Proved));
-    assert_eq!(overfull(InvariantChoice::default()), Some(Expected::Proved));
+    let overfull = |invariants| {
+        let tuning = Tuning { invariants, max_states: 10_000, ..Tuning::default() };
+        decide(&system, &system.error_named("overfull").unwrap(), &tuning).unwrap().status
+    };
+    assert!(matches!(overfull(counted(2)), Status::Unknown(_)));
+    assert!(matches!(overfull(counted(3)), Status::Proved(_)));
+    assert!(matches!(overfull(InvariantChoice::default()), Status::Proved(_)));
 }
 
 #[test]
@@ -239,15 +105,6 @@ fn models_are_in_canonical_form() {
             pretty_assertions::assert_eq!(text, canonical, "{name}");
         }
     }
-}
-
-#[test]
-fn every_answer_occurs() {
-    let all: Vec<_> = folders().iter().flat_map(|folder| expected(folder).into_values()).flatten().collect();
-    let count = |wanted: fn(&Expected) -> bool| all.iter().filter(|(_, answer)| wanted(answer)).count();
-    assert!(count(|answer| *answer == Expected::Proved) >= 50);
-    assert!(count(|answer| matches!(answer, Expected::Violated(_))) >= 10);
-    assert!(count(|answer| *answer == Expected::Unknown) >= 1);
 }
 
 #[test]

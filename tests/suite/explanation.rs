@@ -26,7 +26,7 @@ use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -49,7 +49,7 @@ const TERMINATION: &str = include_str!("../cases/found/termination-ring.rws");
 fn what_is_said_of_a_large_instance_is_enough_there() {
     let system = support::system(TERMINATION);
     let error = system.error_named("wrong").expect("it is defined");
-    let Status::Proved(proved) = decide(&system, &error, &Options::default()).expect("no bug").status else {
+    let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status else {
         panic!("it is proved")
     };
     let certificate = proved.certificate.expect("the direct engine gives one");
@@ -85,7 +85,7 @@ fn what_is_said_of_a_large_instance_is_enough_there() {
 fn sets_that_are_not_enough_in_a_large_instance_are_said_not_to_be() {
     let system = support::system(TERMINATION);
     let error = system.error_named("wrong").expect("it is defined");
-    let Status::Proved(proved) = decide(&system, &error, &Options::default()).expect("no bug").status else {
+    let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status else {
         panic!("it is proved")
     };
     let mut certificate = proved.certificate.expect("the direct engine gives one");
@@ -139,7 +139,7 @@ fn what_is_said_of_structure_is_true_and_enough() {
     for (model, name, large) in [("cluster-leaders", "rivals", 22), ("two-servers", "same", 22)] {
         let system = support::case(&format!("structure/{model}.rs"));
         let error = system.error_named(name).expect("it is defined");
-        let Status::Proved(proved) = decide(&system, &error, &Options::default()).expect("no bug").status
+        let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status
         else {
             panic!("{name} is proved")
         };
@@ -170,7 +170,7 @@ fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
 
 /// The explanation, if the error is proved.
 fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) -> Option<Explained> {
-    let options = Options { max_states: 2_000, invariants: invariants.clone(), ..Options::default() };
+    let options = Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
     let certificate = proved.certificate.expect("the direct engine gives one");
     Some(explain(system, error, &certificate, None, &Budget::unlimited()).expect("small enough"))
@@ -351,7 +351,7 @@ fn what_is_said_of_the_examples_is_true() {
             }
             // Bad input that is not even text is no model.
             let Ok(text) = std::fs::read_to_string(&path) else { continue };
-            let Some(system) = paramcheck::load(&text).system else { continue };
+            let Some(system) = paramcheck_model::lower::load(&text).system else { continue };
             if is_wide(&system) {
                 continue;
             }
@@ -380,7 +380,7 @@ fn is_wide(system: &System) -> bool {
 
 /// As [`explained`], but without the models whose instances are all too large.
 fn explained_within_reason(system: &System, error: &NamedError) -> Option<Explained> {
-    let options = Options { max_states: 2_000, ..Options::default() };
+    let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
     explain(system, error, &proved.certificate?, None, &Budget::unlimited()).ok()
 }

@@ -14,8 +14,8 @@ use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::crosscheck::live::{LiveContradiction, compare, sweep};
 use paramcheck_verdict::crosscheck::{Agreement, Plan};
-use paramcheck_verdict::live::{FairnessChoice, LiveVerdict, decide};
-use paramcheck_verdict::{Options, Status};
+use paramcheck_verdict::live::{LiveVerdict, decide};
+use paramcheck_verdict::{Status, Tuning};
 
 use super::support::random::{self, Random};
 use super::support::{case, seeds, system};
@@ -158,21 +158,21 @@ fn large_instances_are_searched_as_far_as_needed() {
 fn false_verdicts_are_contradicted() {
     let system = case("liveness/root-lock.rs");
     let live = system.live_named("settles").unwrap();
-    let verdict = |choice| decide(&system, &live, choice, &Options::default()).unwrap();
+    let verdict = |choice| decide(&system, &live, choice, &Tuning::default()).unwrap();
     let plan = Plan { max_size: 3, max_states: 10_000, threads: 1 };
     let compared = |verdict: &LiveVerdict| {
         compare(verdict, &sweep(&system, verdict, &plan, &Budget::unlimited()).unwrap())
     };
 
-    let mut proved = verdict(FairnessChoice::AsWritten);
+    let mut proved = verdict(None);
     assert_eq!(compared(&proved), Ok(Agreement::ProvedAndUnreached { up_to: 3 }));
     if let Status::Proved(proof) = &mut proved.status {
         proof.fairness = proof.fairness.at_most(Strength::Progress);
     }
     assert_eq!(compared(&proved), Err(LiveContradiction::ProvedButViolated(3)));
 
-    let violated = verdict(FairnessChoice::None);
+    let violated = verdict(Some(paramcheck::Fairness::None));
     assert!(matches!(compared(&violated), Ok(Agreement::ViolatedAndReached { size: 3, .. })));
-    let forged = LiveVerdict { choice: FairnessChoice::Strong, ..violated };
+    let forged = LiveVerdict { choice: Some(paramcheck::Fairness::Strong), ..violated };
     assert_eq!(compared(&forged), Err(LiveContradiction::ViolatedButHolds(3)));
 }

@@ -14,7 +14,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Options, Status, decide};
+use paramcheck_verdict::{Status, Tuning, decide};
 
 use super::support;
 use super::support::forge::{self, Edit, Need};
@@ -29,7 +29,7 @@ struct Safe {
 }
 
 fn prove(name: String, system: &System, error: NamedError) -> Option<Safe> {
-    let options = Options { max_states: 1, ..Options::default() };
+    let options = Tuning { max_states: 1, ..Tuning::default() };
     match decide(system, &error, &options).expect("no bug").status {
         Status::Proved(proved) => {
             let system = system.clone();

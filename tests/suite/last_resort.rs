@@ -1,7 +1,6 @@
 //! The last resort: sets with weights, against trying all weights on small nets; states that exclude each
 //! other.
 
-use paramcheck::report::{Answer, build};
 use paramcheck_certificate::check;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::{Direct, Outcome};
@@ -13,7 +12,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::{self, NoScout, naive::product, random, reaches};
 
@@ -116,7 +115,7 @@ fn the_last_resort_only_adds_proofs() {
         for error in support::errors(&system) {
             let [with, without] = [&with, &without].map(|invariants| {
                 let options =
-                    Options { max_states: 2_000, invariants: invariants.clone(), ..Options::default() };
+                    Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
                 let answer = decide(&system, &error, &options);
                 answer.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status
             });
@@ -148,7 +147,7 @@ fn what_no_set_of_places_says() {
     let system = support::case("classic/unknown-pairs.rs");
     for error in support::errors(&system) {
         let by = |invariants: InvariantChoice| {
-            let options = Options { max_states: 1_000, invariants, ..Options::default() };
+            let options = Tuning { max_states: 1_000, invariants, ..Tuning::default() };
             match decide(&system, &error, &options).expect("no bug").status {
                 Status::Proved(proved) => Some(proved.invariants),
                 _ => None,
@@ -170,7 +169,7 @@ fn what_no_set_of_places_says() {
 fn what_no_single_set_says() {
     let system = support::case("classic/abp-chain.rs");
     let error = system.error_named("forbidden").expect("the error is defined");
-    let options = Options { max_states: 1_000, ..Options::default() };
+    let options = Tuning { max_states: 1_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(&system, &error, &options).expect("no bug").status else {
         panic!("not proved");
     };
@@ -183,15 +182,12 @@ fn what_no_single_set_says() {
     // The same, selected by name; without the name it is not used, and `tried` shows the difference.
     let by = |kinds: &[InvariantKind], exclusive| {
         let invariants = InvariantChoice { exclusive, ..InvariantChoice::only(kinds.iter().copied()) };
-        let options = Options { max_states: 1_000, invariants, ..Options::default() };
-        let verdict = decide(&system, &error, &options).expect("no bug");
-        let question = build::question(&system, &verdict);
-        (question.verdict, question.exclusive_pairs > 0, question.tried)
+        let options = Tuning { max_states: 1_000, invariants, ..Tuning::default() };
+        decide(&system, &error, &options).expect("no bug").status
     };
     let kinds = if proved.invariants.is_empty() { vec![InvariantKind::TRAP] } else { proved.invariants };
-    assert_eq!(by(&kinds, true), (Answer::Proved, true, vec![]));
-    let names: Vec<String> = kinds.iter().map(InvariantKind::to_string).collect();
-    assert_eq!(by(&kinds, false), (Answer::Unknown, false, names));
+    assert!(matches!(by(&kinds, true), Status::Proved(proved) if proved.exclusive > 0));
+    assert!(matches!(by(&kinds, false), Status::Unknown(open) if open.tried == kinds && !open.exclusive));
     assert!(!is_accepted(&Certificate { pairs: None, ..certificate.clone() }));
     // Sender and receiver disagree: that this never happens can't be seen from this pair alone.
     pairs.exclusive.retain(|view| view.places.iter().map(|place| &place.state).eq(["s1", "r0"]));
@@ -216,26 +212,25 @@ fn exclusive_states_only_add_proofs() {
             let [with, without] = [true, false].map(|exclusive| {
                 let invariants =
                     InvariantChoice { exclusive, ..InvariantChoice::only([InvariantKind::Exactly(2)]) };
-                let options = Options { max_states: 2_000, invariants, ..Options::default() };
+                let options = Tuning { max_states: 2_000, invariants, ..Tuning::default() };
                 let verdict = decide(&system, &error, &options);
-                let verdict =
-                    verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name));
-                build::question(&system, &verdict)
+                verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status
             });
             let place = || format!("seed {seed}, {}\n{text}", error.name);
-            assert!(
-                !without.tried.contains(&"pairs".to_owned()) && without.exclusive_pairs == 0,
-                "{}",
-                place()
-            );
-            match (without.verdict, with.verdict) {
-                (Answer::Proved, _) => {
+            let has_used_pairs = match &without {
+                Status::Proved(proof) => proof.exclusive > 0,
+                Status::Unknown(open) => open.exclusive,
+                Status::Violated(_) => false,
+            };
+            assert!(!has_used_pairs, "{}", place());
+            match (without, with) {
+                (Status::Proved(_), with) => {
                     proved += 1;
-                    assert_eq!(with.verdict, Answer::Proved, "{}", place());
+                    assert!(matches!(with, Status::Proved(_)), "{}", place());
                 }
-                (_, Answer::Proved) => {
+                (_, Status::Proved(proof)) => {
                     more += 1;
-                    assert!(with.exclusive_pairs > 0, "{}", place());
+                    assert!(proof.exclusive > 0, "{}", place());
                     for net in
                         (1..=3).flat_map(|size| trees(&system, size)).map(|tree| unfold(&system, &tree))
                     {
@@ -244,10 +239,10 @@ fn exclusive_states_only_add_proofs() {
                         assert!(!found, "{}", place());
                     }
                 }
-                (_, Answer::Unknown) => {
-                    assert_eq!(with.tried, ["exactly:2", "pairs"], "{}", place());
+                (_, Status::Unknown(open)) => {
+                    assert!(open.exclusive && open.tried == [InvariantKind::Exactly(2)], "{}", place());
                 }
-                (_, Answer::Violated) => {}
+                (_, Status::Violated(_)) => {}
             }
         }
     }

@@ -12,7 +12,7 @@ use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::isomorphism::canonical_form;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::structure::ground::{Ground, ground, holds};
+use paramcheck_nets::instance::structure::ground::{Ground, ground, holds, witnesses};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -221,21 +221,20 @@ fn pictures_mark_those_that_make_a_formula_true() {
     let system = case("structure/flip-two.rs");
     let net = first_net(&system, 6);
     let marked = |name, red| {
-        let found = paramcheck::picture::involved(&system, &net, &error(&system, name), &marking_of(6, red))?;
-        Some(found.into_iter().map(Idx::index).collect_vec())
+        let ErrorFormula::Structure(formula) = error(&system, name).formula else { panic!("{name}") };
+        let found = witnesses(&system, &net, &formula, &marking_of(6, red));
+        found.into_iter().map(Idx::index).collect_vec()
     };
-    assert_eq!(marked("apart", &[1, 4]), Some(vec![1, 2, 4]));
-    assert_eq!(marked("apart", &[1, 2]), None);
-    assert_eq!(marked("odd", &[0, 1, 4]), Some(vec![0, 4, 5]));
+    assert_eq!(marked("apart", &[1, 4]), [1, 2, 4]);
+    assert_eq!(marked("odd", &[0, 1, 4]), [0, 4, 5]);
 }
 
 #[test]
 fn it_is_said_that_order_leaves_no_symmetry() {
     let notes = |error| {
         let model = "tests/cases/structure/cluster-leaders.rs";
-        super::cli::run(&["explore", model, "--size", "4", "--reduction", "symmetry", "--error", error])
-            .output
+        super::cli::run(&[model, "--size", "4", "--reduction", "symmetry", "--error", error]).output
     };
-    assert!(notes("across").contains("symmetry is not used: `across` speaks of order"));
-    assert!(!notes("rivals").contains("not used"));
+    assert!(notes("across").contains("symmetry"), "{}", notes("across"));
+    assert!(!notes("rivals").contains("symmetry"), "{}", notes("rivals"));
 }

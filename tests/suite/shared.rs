@@ -1,7 +1,7 @@
 //! Many questions about one system: what they share saves work, and changes no answer and no certificate.
 
 use paramcheck_model::system::System;
-use paramcheck_verdict::{Decider, Options, decide};
+use paramcheck_verdict::{Decider, Tuning, decide};
 
 use super::support::{case, errors, system};
 
@@ -31,7 +31,7 @@ fn lock() -> System {
 fn answers_are_those_of_one_question_alone_in_any_order() {
     let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rs"];
     for system in cases.map(case).into_iter().chain([lock()]) {
-        let (errors, options) = (errors(&system), Options::default());
+        let (errors, options) = (errors(&system), Tuning::default());
         let alone: Vec<_> =
             errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
         for stride in [1, errors.len() - 1] {

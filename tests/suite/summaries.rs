@@ -13,7 +13,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::{self, NoScout, random};
 
@@ -43,7 +43,7 @@ fn every_known_verdict_comes_out() {
     for (model, error, entry) in &expected {
         let system = support::case(model);
         let named = system.error_named(error).expect("it is defined");
-        match decide(&system, &named, &Options::default()).expect("no bug").status {
+        match decide(&system, &named, &Tuning::default()).expect("no bug").status {
             Status::Proved(_) => assert_eq!(entry["verdict"], "proved", "{model} {error}"),
             Status::Violated(reached) => {
                 assert_eq!(entry["smallest_size"], reached.tree.size(), "{model} {error}")
@@ -119,8 +119,7 @@ fn verdicts_agree_with_exploration() {
         let (text, system) = random::collective::system(seed);
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(50_000);
-            let verdict =
-                decide(&system, &error, &Options { max_states: 2_000, budget, ..Options::default() });
+            let verdict = decide(&system, &error, &Tuning { max_states: 2_000, budget, ..Tuning::default() });
             match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status {
                 Status::Proved(_) => {
                     assert!(

@@ -13,7 +13,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::{self, NoScout, random};
 
@@ -38,7 +38,7 @@ fn every_known_verdict_comes_out() {
     let expected = support::expected("structure");
     for (model, error, entry) in &expected {
         let system = support::case(model);
-        let mut options = Options::default();
+        let mut options = Tuning::default();
         if entry["verdict"] == "unknown" {
             options.budget = options.budget.with_work(5_000);
         }
@@ -81,9 +81,9 @@ fn pairs_alone_refute_errors_of_each_relation() {
     ];
     for (model, error) in cases {
         let system = support::case(&format!("structure/{model}.rs"));
-        let options = Options {
+        let options = Tuning {
             invariants: InvariantChoice { exclusive: true, ..InvariantChoice::only([]) },
-            ..Options::default()
+            ..Tuning::default()
         };
         let status = decide(&system, &system.error_named(error).expect("it is defined"), &options)
             .expect("no bug")
@@ -144,10 +144,10 @@ fn verdicts_agree_with_exploration() {
     for seed in support::seeds(60, 200) {
         let (text, system) = random::structure::system(seed);
         for error in &system.errors {
-            let options = Options {
+            let options = Tuning {
                 max_states: 2_000,
                 budget: Budget::unlimited().with_work(5_000),
-                ..Options::default()
+                ..Tuning::default()
             };
             let case = format!("seed {seed}, {}\n{text}", error.name);
             statuses.push(

@@ -9,7 +9,7 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_verdict::{Candidate, InvariantChoice, Options, Reach, Status, Verdict, decide};
+use paramcheck_verdict::{Candidate, InvariantChoice, Reach, Status, Tuning, Verdict, decide};
 use serde_json::Value;
 
 use super::support::ALONE;
@@ -49,10 +49,10 @@ impl Case {
     }
 
     fn decide(&self, invariants: InvariantChoice, max_states: usize) -> Verdict {
-        self.decide_as(Options { invariants, max_states, ..Options::default() })
+        self.decide_as(Tuning { invariants, max_states, ..Tuning::default() })
     }
 
-    fn decide_as(&self, options: Options) -> Verdict {
+    fn decide_as(&self, options: Tuning) -> Verdict {
         let (system, error) = self.load();
         decide(&system, &error, &options).unwrap_or_else(|bug| panic!("{}: {bug}", self.name()))
     }
@@ -164,7 +164,7 @@ const QUEUE: &str = "
     error overtaken_or_full = #gotb >= 1 | #Cell.a >= 1 & #Cell.b >= 1;";
 
 /// Without pairs, which see the order of the queue.
-fn ask_queue(error: &str, mut options: Options) -> Status {
+fn ask_queue(error: &str, mut options: Tuning) -> Status {
     options.invariants.exclusive = false;
     let system = load(QUEUE).system.unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
@@ -174,7 +174,7 @@ fn ask_queue(error: &str, mut options: Options) -> Status {
 #[test]
 fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
     // Small instances are not looked at, so the engine must say where to look.
-    let options = Options { max_size: Some(0), ..Options::default() };
+    let options = Tuning { max_size: Some(0), ..Tuning::default() };
     let Status::Violated(violated) = ask_queue("overtaken_or_full", options.clone()) else {
         panic!("not found");
     };
@@ -196,7 +196,7 @@ fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
 fn the_smallest_instances_are_explored_as_far_as_was_asked() {
     let explored = |max_size, sweep_states| match ask_queue(
         "overtaken",
-        Options { max_size, sweep_states, ..Options::default() },
+        Tuning { max_size, sweep_states, ..Tuning::default() },
     ) {
         Status::Unknown(unknown) => unknown.explored,
         _ => panic!("not unknown"),
@@ -258,34 +258,32 @@ const FAR: &str = "
 #[test]
 fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
     let system = load(FAR).system.unwrap();
-    let verdict = decide(&system, &System::deadlock(), &Options::default()).unwrap();
+    let verdict = decide(&system, &System::deadlock(), &Tuning::default()).unwrap();
     let Status::Violated(violated) = verdict.status else { panic!("{:?}", verdict.status) };
     assert_eq!(violated.trace.steps.len(), 18);
 }
 
 #[cfg(feature = "mona")]
 mod with_mona {
-    use paramcheck_verdict::{EngineChoice, EngineName, InternalBug, MonaSetup};
+    use paramcheck_verdict::{EngineChoice, InternalBug, MonaSetup, reconcile};
     use paramcheck_wsks::mona::Worker;
 
     use super::*;
 
-    fn both(program: impl Into<PathBuf>) -> Options {
+    fn by_mona(program: impl Into<PathBuf>) -> Tuning {
         let setup = MonaSetup { worker: Worker { program: program.into() }, memory: None };
-        Options { engine: EngineChoice::Both(setup), max_states: 20_000, ..Options::default() }
+        Tuning { engine: EngineChoice::Mona(setup), max_states: 20_000, ..Tuning::default() }
     }
 
-    /// Either engine gives the answer, from question to verdict, and neither contradicts the other.
+    /// Each engine gives the expected verdict, and neither contradicts the other.
     #[test]
     fn both_engines_give_every_answer_of_table_1() {
         for case in cases("table1") {
-            let verdict = case.decide_as(both(env!("CARGO_BIN_EXE_paramcheck")));
-            case.check(word(&verdict.status));
-            let engines: Vec<EngineName> = verdict.engines.iter().map(|run| run.engine).collect();
-            assert_eq!(engines, [EngineName::Direct, EngineName::Mona]);
-            for run in &verdict.engines {
-                case.check(&run.finding.to_string());
-            }
+            let direct = case.decide(InvariantChoice::default(), 20_000);
+            let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_paramcheck")));
+            case.check(word(&direct.status));
+            case.check(word(&mona.status));
+            reconcile(&direct, &mona).unwrap();
         }
     }
 
@@ -304,11 +302,12 @@ mod with_mona {
         };
         let case = cases("table1").into_iter().find(|case| case.expected["verdict"] == "violated").unwrap();
         let (system, error) = case.load();
-        let lie = both(liar("denies.sh", r#""Unsatisfiable""#));
-        let bug = decide(&system, &error, &lie).unwrap_err();
+        let lie = by_mona(liar("denies.sh", r#""Unsatisfiable""#));
+        let [direct, mona] = [Tuning::default(), lie].map(|tuning| decide(&system, &error, &tuning).unwrap());
+        let bug = reconcile(&direct, &mona).unwrap_err();
         assert!(matches!(bug, InternalBug::Disagreement { .. }), "{bug}");
         assert!(bug.to_string().contains("violated by `direct`, proved by `mona`"), "{bug}");
-        let lie = both(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));
+        let lie = by_mona(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));
         let bug = decide(&system, &error, &lie).unwrap_err();
         assert!(matches!(bug, InternalBug::Model { .. }), "{bug}");
     }

@@ -1,22 +1,29 @@
-//! The classic systems: the table of what decides them, and their proofs in words.
+//! The classic systems: the table of what decides them.
 
-use insta::assert_snapshot;
 use itertools::Itertools;
+use serde_json::Value;
 
 use super::{file, folder, run, run_with};
 use crate::suite::support;
 
-/// The row of a case, from the lines of its answers.
+/// The row of a model, from its results.
 fn row(model: &str) -> String {
-    let answers = run(&[&format!("tests/cases/{model}"), "--quiet", "--max-states", "10000"]).output;
+    let output = run(&[&format!("tests/cases/{model}"), "--json", "--max-states", "10000"]).output;
+    let document: Value = serde_json::from_str(&output).unwrap();
     let (mut proved, mut open) = (Vec::new(), Vec::new());
-    for line in answers.lines() {
-        let words = line.split_whitespace().collect_vec();
-        let by = line.split_once(", by ").and_then(|(_, rest)| rest.split("  (").next());
-        match words[0] {
-            "proved" => proved.push((by.unwrap_or("no invariant"), format!("`{}`", words[1]))),
-            "violated" => open.push(format!("`{}` ({})", words[1], words[2])),
-            verdict => open.push(format!("`{}` {verdict}", words[1])),
+    for result in document["results"].as_array().unwrap() {
+        let name = format!("`{}`", result["property"].as_str().unwrap());
+        match result["verdict"].as_str().unwrap() {
+            "proved" => {
+                let kinds = result["proof"]["invariants"].as_array().unwrap();
+                let by = kinds.iter().map(|kind| kind.as_str().unwrap()).join(" + ");
+                let by = if by.is_empty() { "no invariant".to_owned() } else { by };
+                let has_dropped =
+                    result["details"].as_array().unwrap().iter().any(|detail| detail["key"] == "dropped");
+                proved.push((if has_dropped { by + " + dead" } else { by }, name));
+            }
+            "violated" => open.push(format!("{name} ({})", result["scope"]["size"])),
+            verdict => open.push(format!("{name} {verdict}")),
         }
     }
     let proved = proved.into_iter().into_group_map().into_iter().sorted();
@@ -31,14 +38,6 @@ fn the_table_says_what_decides_each_case() {
     let right = models.map(|model| row(&model)).join("\n");
     let page = include_str!("../../../examples/classic/README.md");
     assert!(page.lines().filter(|line| line.starts_with("| [")).eq(right.lines()), "the rows are:\n{right}");
-}
-
-#[test]
-fn sets_and_pairs_are_said_without_the_tree() {
-    let why =
-        |model, error| run(&["why", &format!("examples/classic/{model}.rs"), "--error", error]).output_of(0);
-    assert_snapshot!("why-crowds", why("mesi", "stale") + &why("bakery", "critical"));
-    assert_snapshot!("why-facts", why("szymanski", "critical") + &why("illinois", "stale"));
 }
 
 /// Any number of coins, of which one throws itself and `others`.

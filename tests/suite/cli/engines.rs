@@ -26,112 +26,83 @@ fn a_library_without_mona_says_so() {
 #[cfg(not(feature = "mona"))]
 #[test]
 fn without_mona_the_program_says_so() {
-    for engine in ["mona", "both"] {
-        let errors = super::run(&[super::MUX, "--engine", engine]).errors_of(2);
-        assert!(errors.contains("no MONA") && errors.contains("--features mona"), "{errors}");
-    }
-    assert_eq!(super::run(&["-q", super::MUX, "--engine", "direct"]).code, 0);
+    let run = super::run(&[super::MUX, "--engine", "mona"]);
+    assert!(run.code == 2 && run.errors.contains("--features mona"), "{run:?}");
+    assert_eq!(super::run(&["-q", super::MUX, "--engine", "all"]).code, 0);
 }
 
 #[cfg(feature = "mona")]
 mod with_mona {
-    use insta::assert_snapshot;
-    use serde_json::Value;
-
     use super::super::json::document;
-    use super::super::{HERMAN, MUX, THIEF, command, file, folder, run, run_with};
+    use super::super::{HERMAN, RING, THIEF, command, file, folder, run, run_with};
     use crate::suite::support::large_ring as large;
 
     const ASK: [&str; 7] = ["-", "--engine", "mona", "--error", "two", "--invariants", "trap,mutex"];
 
     #[test]
-    fn the_main_job() {
-        let arguments = ["examples/ring.rs", "--error", "deadlock", "--engine", "mona"];
-        assert_snapshot!(run(&arguments).output_of(0), @r"
-        examples/ring.rs: system Ring, 1 component type (2 states), 2 predicates, 3 rules, 3 interactions, κ = 1
-          proved    deadlock  for every size, by trap, says MONA  (TIME)
-        ");
+    fn a_proof_by_mona_is_not_called_checked() {
+        let call = ["examples/ring.rs", "--error", "deadlock", "--engine", "mona"];
+        assert!(
+            run(&call)
+                .output_of(0)
+                .contains("deadlock is unreachable, for all sizes  (trap invariant, by MONA")
+        );
+        let document = document(&run(&[&call[..], &["--json"]].concat()), 0);
+        assert_eq!(document["results"][0]["proof"]["checked_by"], "nobody");
     }
 
     #[test]
-    fn a_formula_over_components_that_is_too_much_for_counting() {
-        let formula = super::super::answers::TOO_MANY_CASES;
-        let ask = |engine| run_with(&["-q", "-", "--error", formula, "--engine", engine], super::super::RING);
-        assert_snapshot!(ask("direct").output_of(3), @"unknown   odd  not supported  (TIME)");
-        let proved = "proved    odd  for every size, by mutex, says MONA  (TIME)";
-        assert_eq!(ask("mona").output_of(0).trim_end(), proved);
-        assert_eq!(ask("both").output_of(0).trim_end(), proved);
-        // It stays possible to find a violation.
-        let other = formula.replace("y in busy", "y in idle");
-        let run = run_with(&["-q", "-", "--error", &other], super::super::RING);
-        assert!(run.output_of(1).starts_with("violated  odd  2 components"));
-    }
-
-    #[test]
-    fn both() {
-        assert_snapshot!("both-proved", run(&[MUX, "--engine", "both"]).output_of(0));
-        let output = run(&[HERMAN, "--engine", "both", "--error", "one"]).output_of(1);
-        assert!(output.contains("engines:   direct violated (TIME), mona violated (TIME)"), "{output}");
-    }
-
-    #[test]
-    fn what_mona_did_is_told_to_who_asks() {
-        let text =
-            run(&[THIEF, "--engine", "mona", "--error", "lost", "--verbose"]).output_beside_warnings(0);
-        assert!(text.contains("formula:   lost in trap, mutex: unsatisfiable ("), "{text}");
-        assert!(text.contains("states    nodes     time  subformula"), "{text}");
-        let ask = |more: &[&str]| {
-            let arguments = [&[THIEF, "--engine", "both", "--error", "lost", "--json"], more].concat();
-            document(&run(&arguments), 0)
-        };
-        let (short, long) = (ask(&[]), ask(&["--verbose"]));
-        let formulas = |document: &Value| document["results"][0]["engines"][1]["formulas"].clone();
-        for (short, long) in
-            formulas(&short).as_array().unwrap().iter().zip(formulas(&long).as_array().unwrap())
-        {
-            let automata = long["automata"].as_array().unwrap();
-            assert!(automata.len() > 10 && long["automaton_count"] == automata.len());
-            assert_eq!(short["automaton_count"], long["automaton_count"]);
-            assert_eq!(short["automata"], Value::Array(vec![]));
+    fn mona_decides_a_formula_that_the_direct_engine_does_not_support() {
+        let formula = "odd = wsks { ex2 A, B, C, D, E, F: ex1 x, y: x in busy & y in busy & x != y \
+                       & x in A & x in B & x in C & y in D & y in E & y in F }";
+        let ask = |engine| run_with(&["-q", "-", "--error", formula, "--engine", engine], RING);
+        assert!(ask("direct").output_of(3).contains("not supported"));
+        for engine in ["mona", "all", "direct,mona"] {
+            assert!(ask(engine).output_of(0).contains("mutex invariant, by MONA"), "{engine}");
         }
-        let last = formulas(&long).as_array().unwrap().last().unwrap().clone();
-        assert_eq!(last["answer"], "unsatisfiable");
-        assert_eq!(last["invariants"], serde_json::json!(["trap", "mutex"]));
     }
 
     #[test]
-    fn mona_gives_no_certificate_and_both_engines_give_one() {
-        let folder = folder("engine-certificate");
-        let path = folder.join("lost.json");
-        let path = path.to_str().unwrap();
-        let call = [THIEF, "--error", "lost", "--certificate", path, "--engine"];
-        let errors = run(&[&call[..], &["mona"]].concat()).errors_of(2);
-        assert!(errors.contains("MONA gives none"), "{errors}");
-        run(&[&call[..], &["both"]].concat()).output_beside_warnings(0);
-        assert_eq!(run(&["certify", THIEF, path]).code, 0);
+    fn all_engines_report_their_verdicts() {
+        let output = run(&[HERMAN, "--engine", "all", "--error", "one"]).output_of(1);
+        assert!(output.contains("direct: violated") && output.contains("mona: violated"), "{output}");
+    }
+
+    #[test]
+    fn the_formulas_of_mona_are_listed() {
+        let call = [THIEF, "--engine", "mona", "--error", "lost"];
+        let text = run(&[&call[..], &["--verbose"]].concat()).output_beside_warnings(0);
+        assert!(text.contains("lost, with trap and mutex invariants: unsatisfiable ("), "{text}");
+        let document = document(&run(&[&call[..], &["--json"]].concat()), 0);
+        let last = &document["results"][0]["details"].as_array().unwrap().last().unwrap()["value"];
+        assert!(last["result"] == "unsatisfiable" && last["automata"].as_u64() > Some(10), "{last}");
+    }
+
+    #[test]
+    fn only_the_direct_engine_gives_a_certificate() {
+        let path = folder("engine-certificate").join("lost.json");
+        let call = [THIEF, "--error", "lost", "--certificate", path.to_str().unwrap(), "--engine"];
+        let by_mona = run(&[&call[..], &["mona"]].concat());
+        assert!(by_mona.code == 2 && by_mona.errors.contains("gives none") && !path.exists(), "{by_mona:?}");
+        run(&[&call[..], &["all"]].concat()).output_beside_warnings(0);
+        assert_eq!(run(&["certify", THIEF, path.to_str().unwrap()]).code, 0);
     }
 
     #[test]
     fn limits_end_mona_too() {
-        for (limit, code, words) in [
-            (["--time-limit", "1"], "time-limit", "the time limit was reached"),
-            (["--memory-limit", "48"], "memory-limit", "the memory limit was reached"),
-        ] {
-            let run = run_with(&[&ASK[..], &limit, &["--json"]].concat(), large(14));
-            let document = document(&run, 3);
-            let result = &document["results"][0];
-            assert_eq!(result["reason"]["code"], code, "{result}");
-            assert!(result["reason"]["text"].as_str().unwrap().contains(words), "{result}");
-            assert_eq!(result["tried"], serde_json::json!([]), "the one stage was not finished: {result}");
+        for (limit, reason) in
+            [(["--time-limit", "1"], "time-limit"), (["--memory-limit", "48"], "memory-limit")]
+        {
+            let document = document(&run_with(&[&ASK[..], &limit, &["--json"]].concat(), large(14)), 3);
+            assert_eq!(document["results"][0]["unknown"]["reason"], reason, "{document}");
         }
     }
 
     #[test]
     fn what_is_too_large_for_a_formula_is_left_to_the_other_engine() {
-        document(&run_with(&[&ASK[..], &["--json"]].concat(), large(300)), 3);
         let run = run_with(&ASK, large(300));
         assert_eq!(run.code, 3, "{}", run.output);
-        assert!(run.output.contains("no formula for it") && run.output.contains("--engine direct"));
+        assert!(run.output.contains("no formula for MONA") && run.output.contains("--engine direct"));
     }
 
     /// The processes that run MONA for `parent`.

@@ -16,9 +16,7 @@ fn mistakes_of_newcomers_are_met_with_messages_that_help() {
     assert_eq!(names.len(), 101);
     let mut text = String::new();
     for name in names {
-        let is_process = name.ends_with(".ccs") || name.ends_with(".chor");
-        let call = if is_process { vec!["verify", &name, "--quiet"] } else { vec![&name[..], "--quiet"] };
-        let mut command = command(&call);
+        let mut command = command(&[&name, "--quiet"]);
         command.current_dir(&folder);
         let run = finish(command);
         let _ = write!(text, "=== {name}: {}\n{}{}", run.code, run.errors, run.output);

@@ -4,7 +4,11 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use super::{Answers, Expected, examples, expected, folders};
+use itertools::Itertools;
+use paramcheck::cli::expected::{self, Case, Expectation};
+use paramcheck::{Fairness, SourceFile, Verdict};
+
+use super::{examples, folders};
 
 /// The errors and checks that the index lists as not proved, per model.
 fn listed(text: &str) -> BTreeMap<String, Vec<String>> {
@@ -19,54 +23,47 @@ fn listed(text: &str) -> BTreeMap<String, Vec<String>> {
     listed
 }
 
-/// The cell of a model: `none` if everything is proved.
-fn cell(open: Vec<String>) -> String {
-    if open.is_empty() { "none".to_owned() } else { open.join(", ") }
+/// The settings by which a later case differs from the first, if they are its fairness or schedule.
+fn variant(first: &Case, later: &Case) -> Option<String> {
+    let (usual, settings) = (&first.configuration.settings, &later.configuration.settings);
+    match settings.fairness {
+        _ if (&usual.parameters, &usual.options) != (&settings.parameters, &settings.options) => None,
+        Some(fairness @ (Fairness::Weak | Fairness::Strong)) => Some(format!("{} fairness", fairness.name())),
+        _ => (settings.schedule != usual.schedule).then(|| settings.schedule.name().to_owned()),
+    }
 }
 
-/// The errors of a rewriting system that are not proved, with the size of the smallest violation.
-fn open_errors(answers: Answers) -> Vec<String> {
-    let open = |(error, answer)| match answer {
-        Expected::Proved => None,
-        Expected::Unknown => Some(format!("`{error}` unknown")),
-        Expected::Violated(size) => Some(format!("`{error}` ({size})")),
-    };
-    answers.into_iter().filter_map(open).collect()
-}
-
-/// The checks of a process that are not proved in any order, with the schedules under which they are.
-fn open_checks(answers: &BTreeMap<String, BTreeMap<String, String>>) -> Vec<String> {
-    let is_proved = |schedule: &str, check: &String| {
-        answers.get(schedule).and_then(|checks| checks.get(check)).is_some_and(|answer| answer == "proved")
-    };
-    let open = |check: &String| {
-        let schedules =
-            ["fair", "fair-strong", "round-robin"].map(|schedule| (schedule, is_proved(schedule, check)));
-        let proved: Vec<_> =
-            schedules.into_iter().filter_map(|(schedule, proved)| proved.then_some(schedule)).collect();
-        match proved.as_slice() {
-            [] => format!("`{check}`"),
-            proved => format!("`{check}` (proved: {})", proved.join(", ")),
-        }
-    };
-    answers["any"].keys().filter(|check| !is_proved("any", check)).map(open).collect()
+/// The properties that the first case of a model does not prove, with the size of the smallest counterexample or
+/// the settings under which they are proved.
+fn cell(cases: &[&Case]) -> String {
+    let open = cases[0].results.iter().filter(|result| result.outcome.verdict != Verdict::Proved);
+    let open =
+        open.sorted_by_key(|result| &result.property).map(|Expectation { property, outcome, .. }| {
+            let is_proof = |result: &Expectation| {
+                result.property == *property && result.outcome.verdict == Verdict::Proved
+            };
+            let proofs = cases.iter().filter(|case| case.results.iter().any(is_proof));
+            match (outcome.size, proofs.filter_map(|case| variant(cases[0], case)).join(", ")) {
+                _ if outcome.verdict == Verdict::Unknown => format!("`{property}` unknown"),
+                (Some(size), _) => format!("`{property}` ({size})"),
+                (None, proofs) if proofs.is_empty() => format!("`{property}`"),
+                (None, proofs) => format!("`{property}` (proved: {proofs})"),
+            }
+        });
+    open.reduce(|list, item| format!("{list}, {item}")).unwrap_or_else(|| "none".to_owned())
 }
 
 #[test]
 fn the_index_names_each_model_once_with_what_is_not_proved() {
     let mut right = BTreeMap::new();
-    for folder in folders() {
-        let prefix = folder.strip_prefix(examples()).unwrap().to_path_buf();
-        for (model, answers) in expected(&folder) {
-            let name = prefix.join(model).to_str().unwrap().replace('\\', "/");
-            right.insert(name, vec![cell(open_errors(answers))]);
-        }
-    }
-    for folder in ["ccs", "chor", "labs", "rcheck"] {
-        let text = fs::read_to_string(examples().join(folder).join("expected.toml")).unwrap();
-        let processes: BTreeMap<String, _> = toml::from_str(&text).unwrap();
-        for (model, answers) in processes {
-            right.insert(format!("{folder}/{model}"), vec![cell(open_checks(&answers))]);
+    for folder in
+        folders().into_iter().chain(["ccs", "chor", "labs", "rcheck"].map(|name| examples().join(name)))
+    {
+        let text = fs::read_to_string(folder.join(expected::FILE_NAME)).unwrap();
+        let cases = expected::read(&SourceFile::new(expected::FILE_NAME, text)).unwrap().cases;
+        for (model, cases) in cases.iter().into_group_map_by(|case| &case.file) {
+            let name = folder.strip_prefix(examples()).unwrap().join(model);
+            right.insert(name.to_str().unwrap().replace('\\', "/"), vec![cell(&cases)]);
         }
     }
     let index = fs::read_to_string(examples().join("README.md")).unwrap();

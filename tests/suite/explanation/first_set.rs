@@ -8,7 +8,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Options, Status, decide};
+use paramcheck_verdict::{Status, Tuning, decide};
 
 use super::{explained_within_reason, is_wide, models};
 use crate::suite::support;
@@ -18,7 +18,7 @@ const ELECTION: &str = "tests/cases/found/tree-election.rs";
 
 fn system_of(path: &Path) -> System {
     let text = std::fs::read_to_string(path).expect("a model");
-    paramcheck::load(&text).system.expect("a system")
+    paramcheck_model::lower::load(&text).system.expect("a system")
 }
 
 /// What is said first is the argument: it has places in every instance that was looked at, or says where it has.
@@ -57,7 +57,7 @@ fn an_election_in_trees_is_explained_by_one_set_whatever_is_shown() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION);
     let system = system_of(&path);
     for error in support::errors(&system).iter().filter(|error| error.name != "deadlock") {
-        let options = Options { max_states: 2_000, ..Options::default() };
+        let options = Tuning { max_states: 2_000, ..Tuning::default() };
         let Status::Proved(proved) = decide(&system, error, &options).expect("no bug").status else {
             panic!("{} is proved", error.name)
         };

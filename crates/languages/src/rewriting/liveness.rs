@@ -73,9 +73,8 @@ pub(super) fn answer(core: &Core, property: &Property, verdict: &LiveVerdict) ->
             answer
         }
     };
-    if !matches!(verdict.status, Status::Violated(_)) {
-        answer.details.extend(weaker_levels(system, verdict));
-    }
+    let is_verbose = matches!(verdict.status, Status::Violated(_));
+    answer.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
     // The scope names the greatest strength, which the model may grant to some transitions only.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
@@ -117,7 +116,7 @@ fn weaker_levels(system: &System, verdict: &LiveVerdict) -> Option<Detail> {
     let text = itertools::join(text, ", and ");
     let value: serde_json::Map<_, _> =
         violated().map(|(strength, size)| (level(strength).name().to_owned(), size.into())).collect();
-    (!value.is_empty()).then(|| Detail::new("less-fairness", format!("violated {text}")).with_value(value))
+    (!value.is_empty()).then(|| Detail::new("violated", text).with_value(value))
 }
 
 fn more_fairness(system: &System, more: MoreFairness) -> String {
