@@ -221,7 +221,7 @@ fn pictures_mark_those_that_make_a_formula_true() {
     let system = case("structure/flip-two.rs");
     let net = first_net(&system, 6);
     let marked = |name, red| {
-        let ErrorFormula::Structure(formula) = error(&system, name).formula else { panic!("{name}") };
+        let ErrorFormula::Structure(formula) = error(&system, name) else { panic!("{name}") };
         let found = witnesses(&system, &net, &formula, &marking_of(6, red));
         found.into_iter().map(Idx::index).collect_vec()
     };

@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_nets::explore::fair::strength;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_temporal::check::{Answer, Tuning, check};
+use paramcheck_temporal::check::{Answer, Options, check};
 use paramcheck_temporal::formula::{Atom, Formula, Unary};
 use paramcheck_temporal::letter::set;
 use paramcheck_temporal::system::{self, Kind};
@@ -93,7 +93,7 @@ pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
     let finally = |atom| Formula::Unary(Unary::Finally, Box::new(Formula::Atom(atom)));
     let answered = Formula::Implies(Box::new(Formula::Atom(WAITS)), Box::new(finally(SERVED)));
     let response = Formula::Unary(Unary::Globally, Box::new(answered));
-    let options = Tuning { fairness: system::Fairness::Strong, ..Tuning::default() };
+    let options = Options { fairness: system::Fairness::Strong, ..Tuning::default() };
     let ask = |formula: &Formula<Atom>, waits: Condition<'_>, served: Condition<'_>| match check(
         &mut Runs { net, fairness, waits, served },
         formula,

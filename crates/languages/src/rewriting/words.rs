@@ -17,6 +17,9 @@ use serde_json::json;
 /// The maximum number of items that [`listed`] names.
 const MAX_LISTED: usize = 4;
 
+/// The maximum number of nodes of the tree that [`smallest`] prints.
+const MAX_NODES: usize = 1_000;
+
 /// `a, b and c`, or `a, b, c, d and 3 more`.
 pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
     let joined = |items: &[_]| items.iter().map(AsRef::as_ref).join(", ");
@@ -110,9 +113,9 @@ pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> 
         .with_value(json!({ "max_size": up_to_size, "instances": instances, "states": states }))
 }
 
-/// The smallest instance of a system.
+/// The smallest instance of a system. Its tree is left out if it is too long to read.
 pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
-    let term = print_term(system, tree);
-    Detail::verbose("smallest-instance", format!("{}, {term}", size(system, tree.size())))
-        .with_value(json!({ "instance": term, "size": tree.size() }))
+    let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
+    let text = [size(system, tree.size())].iter().chain(&term).join(", ");
+    Detail::verbose("smallest-instance", text).with_value(json!({ "instance": term, "size": tree.size() }))
 }
