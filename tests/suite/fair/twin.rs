@@ -93,7 +93,7 @@ pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
     let finally = |atom| Formula::Unary(Unary::Finally, Box::new(Formula::Atom(atom)));
     let answered = Formula::Implies(Box::new(Formula::Atom(WAITS)), Box::new(finally(SERVED)));
     let response = Formula::Unary(Unary::Globally, Box::new(answered));
-    let options = Options { fairness: system::Fairness::Strong, ..Tuning::default() };
+    let options = Options { fairness: system::Fairness::Strong, ..Options::default() };
     let ask = |formula: &Formula<Atom>, waits: Condition<'_>, served: Condition<'_>| match check(
         &mut Runs { net, fairness, waits, served },
         formula,
