@@ -85,12 +85,6 @@ impl Shape {
         let initial = i64::from(!is_relative(self.kind));
         Shape { initial, is_empty: false, ..self.emptied() }
     }
-
-    /// Whether a certificate says the same of both.
-    pub(crate) fn is_listed_as(&self, other: &Shape) -> bool {
-        let said = |one: &Shape| (one.kind, one.predicate, one.initial);
-        said(self) == said(other) && self.contents == other.contents && self.summary == other.summary
-    }
 }
 
 /// Whether no state is in the set.
@@ -132,8 +126,6 @@ impl Production {
 /// See the module's text.
 #[derive(Clone, Debug)]
 pub(crate) struct Grammar {
-    /// The shapes as the certificate lists them.
-    pub listed: Vec<Shape>,
     /// The shapes, by kind from cheap to dear, as the proof lists them.
     pub shapes: Vec<Shape>,
     /// The productions.
@@ -234,7 +226,7 @@ impl Grammar {
     /// The grammar that derives no set.
     pub(crate) fn empty(system: &System) -> Grammar {
         let of_rule = system.rules.iter().map(|_| Vec::new()).collect();
-        Grammar { listed: vec![], shapes: vec![], productions: vec![], of_rule, crowds: vec![] }
+        Grammar { shapes: vec![], productions: vec![], of_rule, crowds: vec![] }
     }
 
     /// Adds the sets of `other`, which has no crowds. Its shapes stay separate: combining the shapes of several
@@ -248,7 +240,6 @@ impl Grammar {
             self.productions.push(production);
         }
         self.shapes.extend(other.shapes);
-        self.listed.extend(other.listed);
     }
 
     /// The grammar of `proof`, in which the interactions of `dropped` never fire.
@@ -261,7 +252,7 @@ impl Grammar {
         dropped: &[Dropped],
         budget: &Budget,
     ) -> Result<Grammar, NotExplained> {
-        let (mut shapes, mut listed): (Vec<Shape>, Vec<Shape>) = (Vec::new(), Vec::new());
+        let mut shapes: Vec<Shape> = Vec::new();
         let mut collectives = Collectives::new(system, dropped, budget)?;
         for set in &proof.sets {
             let shape = (|| {
@@ -282,7 +273,6 @@ impl Grammar {
                 })
             })();
             let shape = shape.ok_or(NotExplained::Foreign)?;
-            listed.push(shape.clone());
             // What can't be seen from above, and may stand alone where the certificate has more beside it.
             let alone = (collectives.is_empty() && falls_into_parts(shape.kind))
                 .then(|| [shape.emptied(), shape.hidden()]);
@@ -310,7 +300,7 @@ impl Grammar {
         }
         also_of_like_types(system, &mut parts);
         also_nothing(system, &shapes, &mut parts);
-        let mut grammar = Grammar { listed, shapes, ..Grammar::empty(system) };
+        let mut grammar = Grammar { shapes, ..Grammar::empty(system) };
         let kinds: BTreeSet<InvariantKind> = grammar.shapes.iter().map(|shape| shape.kind).collect();
         let mut attempts = 0;
         for kind in kinds {

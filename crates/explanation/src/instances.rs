@@ -109,29 +109,6 @@ pub(crate) fn is_small(system: &System, tree: &RewritingTree) -> bool {
     unfold_within(system, tree, MAX_TRANSITIONS).is_some_and(|net| marking_count(&net) <= MAX_MARKINGS)
 }
 
-/// How many instances have at most `size` components; `None` where there are more than are counted.
-///
-/// # Errors
-/// The budget ended.
-pub(crate) fn count_up_to(
-    system: &System,
-    size: usize,
-    budget: &Budget,
-) -> Result<Option<usize>, NotExplained> {
-    let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
-    let mut count = 0;
-    for size in smallest..=size {
-        let mut trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
-        while trees.next_within(budget).map_err(NotExplained::Stopped)?.is_some() {
-            count += 1;
-            if count > MAX_TREES {
-                return Ok(None);
-            }
-        }
-    }
-    Ok(Some(count))
-}
-
 /// Up to how many components all instances are among `looked_at`, and how many these are.
 ///
 /// # Errors

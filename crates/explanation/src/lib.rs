@@ -3,7 +3,7 @@
 //! A system, an error and the certificate of a proof come in; an [`Explanation`] goes out: the sets of places
 //! that the proof rests on, each by rule and variable ([`pattern`]), in a sentence, and spelled out in one
 //! instance; what they say about the error there; and what never happens for reasons of its own. Everything
-//! is plain data with names, which can be serialised.
+//! is plain data with names.
 //!
 //! A certificate describes its sets by shapes, and lists more than it needs. Here its grammar is read
 //! (`grammar`), instances are made (`instances`, `telling`), and few families of sets are chosen that exclude every
@@ -44,7 +44,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Stop};
 
-pub use sentence::{letter, term};
+pub use sentence::term;
 pub use shown::{
     Elsewhere, Explanation, Move, NeverFires, Place, Reason, ShownPair, ShownSet, marked_weight,
 };
@@ -306,7 +306,6 @@ fn explained(
         writer.instances.iter().map(|(tree, _)| tree).chain(&covered).collect();
     let up_to_size = looked_at.iter().map(|tree| tree.size()).max().unwrap_or(0);
     let instances = looked_at.len();
-    let of_instances = instances::count_up_to(system, up_to_size, budget)?;
     let (all_up_to_size, all_instances) = instances::all_up_to(system, &looked_at, budget)?;
     let has_large = main.is_enough == Some(true);
     let large = writer.large.as_ref().filter(|_| has_large).map(|(tree, _)| tree);
@@ -323,16 +322,13 @@ fn explained(
         too_large,
         instances,
         up_to_size,
-        of_instances,
         all_up_to_size,
         all_instances,
         missing_rules: missing.iter().map(|rule| system.rules[*rule].label.clone()).collect(),
-        is_all_too_large: all.as_ref().is_some_and(|tree| !instances::is_small(system, tree)),
         no_error_up_to: (!has_error && !is_trivial).then_some(telling::MAX_FAR),
         smallest_with_all: all.map(|tree| print_term(system, &tree)),
         reason: main.renumbered(&order),
         never_fires,
-        dropped: certificate.dropped.len(),
         facts: sentence::facts(
             system,
             &views.filter_map(|view| View::resolve(system, view)).collect::<Vec<_>>(),

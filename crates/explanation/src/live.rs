@@ -9,8 +9,6 @@ mod argument;
 mod general;
 mod late;
 
-use serde::Serialize;
-
 use paramcheck_certificate::data::live::LiveCertificate;
 use paramcheck_model::live::{Fairness, Live, Strength};
 use paramcheck_model::system::System;
@@ -28,7 +26,7 @@ const MAX_NET: usize = 400;
 const MAX_TRIED: usize = 6;
 
 /// A proof of a live property, in sentences.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveExplanation {
     /// Why no run ends in violation; none for `terminates`.
     pub ending: Option<String>,
@@ -47,7 +45,7 @@ pub struct LiveExplanation {
 }
 
 /// A sentence of an argument.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sentence {
     /// Within how many suppositions it stands.
     pub depth: usize,

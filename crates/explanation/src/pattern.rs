@@ -10,8 +10,6 @@ mod simple;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::Serialize;
-
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -24,14 +22,14 @@ use crate::grammar::{Grammar, Weights};
 pub(crate) use simple::rules_of;
 
 /// See the module's text.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pattern {
     /// The roles; the root of a tree has the first.
     pub roles: Vec<Role>,
 }
 
 /// What a set contains at a node and below it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Role {
     /// The predicate that the node rewrites.
     pub predicate: String,
@@ -41,7 +39,7 @@ pub struct Role {
 }
 
 /// What a set contains at a node with some rule.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Way {
     /// The rule's label, as in `Chain.2`.
     pub rule: String,
@@ -54,7 +52,7 @@ pub struct Way {
 }
 
 /// Where the component that a rule creates for a variable must start.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Start {
     /// The variable.
     pub variable: String,
@@ -63,7 +61,7 @@ pub struct Start {
 }
 
 /// States of the component that a rule creates for a variable.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Places {
     /// The variable.
     pub variable: String,
@@ -74,7 +72,7 @@ pub struct Places {
 }
 
 /// A state, and how much it weighs in the sum of a weighted kind; 1 for others.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Weighted {
     /// The state.
     pub state: String,

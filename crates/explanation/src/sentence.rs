@@ -20,7 +20,6 @@ use crate::Move;
 use crate::pattern::Pattern;
 pub(crate) use view::view;
 
-pub use contradiction::letter;
 pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error, without_error};
 pub(crate) use crowd::as_crowd;
 pub(crate) use facts::facts;

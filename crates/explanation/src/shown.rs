@@ -1,11 +1,10 @@
-//! What an explanation consists of: plain data with names, which can be serialised.
+//! What an explanation consists of: plain data with names.
 //!
 //! Made by [`explain`](crate::explain); put into words for a terminal by who prints it. Nothing is found out here.
 
 use std::collections::BTreeSet;
 
 use paramcheck_certificate::data::pairs::{Relation, ViewPlace};
-use serde::Serialize;
 
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Marking, Net};
@@ -13,7 +12,7 @@ use paramcheck_nets::instance::net::{Marking, Net};
 use crate::pattern::Pattern;
 
 /// See the crate's text.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// The term of the instance that the sets are spelled out in.
     pub instance: String,
@@ -25,8 +24,6 @@ pub struct Explanation {
     pub instances: usize,
     /// The largest of them has so many components.
     pub up_to_size: usize,
-    /// How many instances of up to so many components there are, if not too many to count.
-    pub of_instances: Option<usize>,
     /// These are all instances of up to so many components; 0 where some of the smallest were left out.
     pub all_up_to_size: usize,
     /// So many.
@@ -35,18 +32,13 @@ pub struct Explanation {
     pub missing_rules: Vec<String>,
     /// If there are such rules: the term of the smallest instance that has all rules, where it was found.
     pub smallest_with_all: Option<String>,
-    /// Whether that has too many markings to hold them against the sets.
-    pub is_all_too_large: bool,
     /// Where no marking in the error was found, of whatever instance: up to how many components it was searched for.
     /// Then the sets are only what the proof says of the instance.
     pub no_error_up_to: Option<usize>,
     /// Why the error is not reached.
-    #[serde(flatten)]
     pub reason: Reason,
     /// The interactions that never fire and are needed for that, each with its own reason.
     pub never_fires: Vec<NeverFires>,
-    /// How many interactions the certificate shows never to fire, the needed ones included.
-    pub dropped: usize,
     /// Of a proof by pairs: all that is proved together, in sentences.
     pub facts: Vec<String>,
     /// Where this is not the proof that was found first, but one that is easier to follow: by which kinds of sets.
@@ -54,7 +46,7 @@ pub struct Explanation {
 }
 
 /// Why some markings are not reached.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
     /// The sets.
     pub sets: Vec<ShownSet>,
@@ -71,14 +63,10 @@ pub struct Reason {
     pub open: usize,
     /// Why they are not, in a sentence.
     pub contradiction: Vec<String>,
-    /// How many shapes of sets the certificate lists, and how many of them occur here.
-    pub shapes: usize,
-    /// See `shapes`.
-    pub used_shapes: usize,
 }
 
 /// A set of places, in every instance.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownSet {
     /// Its kind, as in `trap` or `exactly:2`.
     pub kind: String,
@@ -117,7 +105,7 @@ pub struct ShownSet {
 }
 
 /// Another instance in which a set is spelled out.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Elsewhere {
     /// Its term.
     pub instance: String,
@@ -128,28 +116,21 @@ pub struct Elsewhere {
 }
 
 /// A place of an instance.
-#[derive(Clone, Debug, PartialEq, Hash, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Hash, Eq, PartialOrd, Ord)]
 pub struct Place {
     /// The component.
     pub component: String,
     /// Its state.
     pub state: String,
     /// The state's position among those of the component's type.
-    #[serde(skip)]
     pub(crate) number: usize,
     /// How much it weighs; 1 unless the kind has weights.
     pub weight: i64,
 }
 
 /// An exclusive view: mostly two states that exclude each other, sometimes three, or one that is never reached.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownPair {
-    /// The rule of the first place.
-    pub rule: String,
-    /// A variable of it and a state of its component, as in `x in busy`.
-    pub first: String,
-    /// The same of the second place; empty if there is none.
-    pub second: String,
     /// How the components stand to each other.
     pub relation: Relation,
     /// All places, as the certificate has them.
@@ -161,7 +142,7 @@ pub struct ShownPair {
 }
 
 /// A participant of an interaction, and its transition.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Move {
     /// The variable of the rule.
     pub variable: String,
@@ -176,7 +157,7 @@ pub struct Move {
 }
 
 /// An interaction that never fires, in one combination of transitions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NeverFires {
     /// The rule.
     pub rule: String,
@@ -187,7 +168,6 @@ pub struct NeverFires {
     /// The same per participant, in the order of the interaction.
     pub moves: Vec<Move>,
     /// Why it never fires; its error markings are those in which it is enabled.
-    #[serde(flatten)]
     pub reason: Reason,
 }
 

@@ -17,7 +17,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use crate::choose::{Case, Choice, Chosen, Excluded, choose};
 use crate::family::{Set, weight};
 use crate::goal::{self, Goal};
-use crate::grammar::{self, Dropped, Grammar, Shape};
+use crate::grammar::{self, Dropped, Grammar};
 use crate::instances::Instance;
 use crate::large::{self, Subject};
 use crate::pattern::{Pattern, Weighted};
@@ -276,12 +276,6 @@ impl Writer<'_> {
             grammar: Rc::clone(&grammar),
             family: one.family.clone(),
         }));
-        let used: BTreeSet<usize> = (choice.families.iter())
-            .flat_map(|one| &one.family.productions)
-            .map(|id| grammar.productions[*id].shape)
-            .collect();
-        let is_used = |one: &&Shape| used.iter().any(|shape| grammar.shapes[*shape].is_listed_as(one));
-        let used_shapes = grammar.listed.iter().filter(is_used).count();
         let first = cases.first().ok_or(NotExplained::TooLarge)?;
         let is_counted = self.large.is_none() && !matches!(goal, Goal::Anything);
         let mut sets = self.sets(&grammar, &cases, choice.families);
@@ -304,8 +298,6 @@ impl Writer<'_> {
             is_enough,
             open: if matches!(goal, Goal::Anything) { 0 } else { choice.open },
             contradiction: Vec::new(),
-            shapes: grammar.listed.len(),
-            used_shapes,
         };
         let term = print_term(self.system, &first.tree);
         reason.contradiction = match self.large {

@@ -59,5 +59,6 @@ fn steps_beyond_counting_are_not_counted() {
 #[test]
 fn an_instance_with_too_many_ways_to_pick_is_not_made() {
     let model = coins("many-picks", &"some throw ".repeat(5));
-    assert!(run_with(&["step", &model, "--size", "1000"], "").errors_of(2).contains("transitions"));
+    let run = run_with(&["step", &model, "--size", "1000"], "");
+    assert!(run.code == 2 && run.errors.contains("transitions"), "{run:?}");
 }

@@ -47,8 +47,8 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
         let twice = if counted > count { " (some contradict several, and count with each)" } else { "" };
         let has_others = !reason.exclusive.is_empty() || !reason.enabled.is_empty();
         sentences.push(match has_others && count > 1 {
-            true => format!("of the {count} {what}, these contradict one of the sets{twice}:"),
-            false => format!("{} contradicts one of the sets{twice}:", subject(count, count, what)),
+            true => format!("of the {count} {what}, these contradict an invariant{twice}:"),
+            false => format!("{} contradicts an invariant{twice}:", subject(count, count, what)),
         });
     }
     for (position, (set, broken)) in reason.sets.iter().zip(broken).enumerate() {
@@ -56,8 +56,8 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
         let these = match (reason.sets.len() == 1, set.sets.len() + set.alike_sets.len() > 1) {
             (true, false) => "these places".to_owned(),
             (true, true) => "one of these sets".to_owned(),
-            (false, false) => format!("set {}", name(goal, position)),
-            (false, true) => format!("one of the sets like {}", name(goal, position)),
+            (false, false) => format!("the states of invariant {}", position + 1),
+            (false, true) => format!("a member of invariant {}", position + 1),
         };
         let is_singular = broken == 1 || is_alone && broken == count;
         let subject = if is_alone { subject(broken, count, what) } else { broken.to_string() };
@@ -114,22 +114,6 @@ pub(crate) fn in_large(term: &str, goal: Goal<'_>, is_enough: Option<bool>, size
     }
 }
 
-/// What a set is called: by its number, or by a letter among those by which an interaction never fires.
-fn name(goal: Goal<'_>, position: usize) -> String {
-    match goal {
-        Goal::Error(_) | Goal::Anything => (position + 1).to_string(),
-        Goal::Fires(_) => letter(position),
-    }
-}
-
-/// The name of a set by which an interaction never fires: `a`, `b` …
-pub fn letter(position: usize) -> String {
-    match u8::try_from(position) {
-        Ok(position @ 0..26) => char::from(b'a' + position).to_string(),
-        _ => format!("n{position}"),
-    }
-}
-
 fn subject(broken: usize, count: usize, what: &str) -> String {
     match (broken, count) {
         (_, 1) => what.to_owned(),
@@ -164,7 +148,7 @@ fn states(set: &ShownSet, values: &BTreeSet<i64>, these: &str, is_singular: bool
     };
     if is_sum {
         let would = if is_singular { "breaks" } else { "break" };
-        let these = if these == "these places" { "that" } else { these };
+        let these = if these == "these places" { "that" } else { these.trim_start_matches("the states of ") };
         let what = if sides.left && sides.right { "left − right" } else { "the sum" };
         format!("{would} {these}: {what} would be {amount}")
     } else {

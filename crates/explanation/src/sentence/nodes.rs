@@ -449,5 +449,8 @@ pub(super) fn ordinal(position: usize) -> String {
 
 /// The name of a node: `A`, `B` …
 fn letter(number: usize) -> String {
-    super::letter(number).to_uppercase()
+    match u8::try_from(number) {
+        Ok(number @ 0..26) => char::from(b'A' + number).to_string(),
+        _ => format!("N{number}"),
+    }
 }

@@ -139,7 +139,7 @@ fn more_fairness(system: &System, more: MoreFairness) -> String {
 fn unknown(system: &System, unresolved: &LiveUnknown) -> Unknown {
     let Unknown { reason, text } = match &unresolved.reason {
         LiveReason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
-        LiveReason::TooLarge => Unknown::new(Reason::StateLimit, "not proved"),
+        LiveReason::TooLarge => Unknown::new(Reason::StateLimit, "not proved within --max-states"),
         LiveReason::Effort => {
             Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
         }

@@ -152,19 +152,19 @@ impl Core {
             Some("ltl") => (text.replacen("ltl", "   ", 1), Some(Kind::Ltl)),
             _ => (text.to_owned(), kind),
         };
-        let kinds = kind.map_or(vec![Kind::Error, Kind::Liveness, Kind::Ltl], |kind| vec![kind]);
-        let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
-        let mut furthest = Vec::new();
+        // `terminates` is also well-formed as the name of an error condition.
+        let kinds = kind.map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
+        let mut failures = Vec::new();
         for kind in kinds {
             match self.lower_as(&text, kind) {
                 Ok(lowering) => return lowering,
-                Err(errors) if furthest.is_empty() || position(&errors) > position(&furthest) => {
-                    furthest = errors
-                }
-                Err(_) => {}
+                Err(errors) => failures.push((kind, errors)),
             }
         }
-        Err(furthest)
+        let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
+        let furthest =
+            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
+        Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
     }
 
     /// The meaning of a declaration of one kind, or its syntax errors.

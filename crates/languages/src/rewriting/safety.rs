@@ -167,7 +167,9 @@ fn remark(system: &System, net: &Net, remark: &Remark) -> String {
 fn unknown(system: &System, unresolved: &Unresolved) -> Unknown {
     let Unknown { reason, text } = match &unresolved.reason {
         verdict::Reason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
-        verdict::Reason::CandidateTooLarge => Unknown::new(Reason::StateLimit, "not proved"),
+        verdict::Reason::CandidateTooLarge => {
+            Unknown::new(Reason::StateLimit, "not proved within --max-states")
+        }
         verdict::Reason::Stopped(stop) => (*stop).into(),
         verdict::Reason::MonaFailed { what: MonaFailure::Time, .. } => Stop::Time.into(),
         verdict::Reason::MonaFailed { what: MonaFailure::Memory, .. } => Stop::Memory.into(),

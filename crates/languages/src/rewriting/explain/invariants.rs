@@ -59,6 +59,7 @@ impl Explainer<'_> {
         let families = families(&explained.explanation);
         let instance = chosen.unwrap_or_else(|| self.representative(explained, &families));
         let mut result = self.within(&instance.tree, argument(&explained.explanation, &families));
+        let mut absent = Vec::new();
         for (set, number) in families.into_iter().zip(1..) {
             self.budget.check()?;
             let members = members(self.system, explained, set, &instance);
@@ -67,10 +68,7 @@ impl Explainer<'_> {
                     result.remarks.push(format!("invariant {number} has too many members to list here"))
                 }
                 (Some(members), Some(other)) if members.is_empty() => {
-                    result.remarks.push(format!(
-                        "invariant {number} is for other instances, such as {}",
-                        other.instance
-                    ));
+                    absent.push(format!("invariant {number} is needed in {}", other.instance));
                 }
                 _ => {}
             }
@@ -94,6 +92,9 @@ impl Explainer<'_> {
                 members: members.collect(),
             });
         }
+        result
+            .remarks
+            .extend((!absent.is_empty()).then(|| with_list("some invariants have no member here", absent)));
         if result.invariants.is_empty() {
             result.pictures.extend(self.initial_picture(&instance));
         }
@@ -128,10 +129,10 @@ fn argument(explanation: &explanation::Explanation, families: &[&ShownSet]) -> V
         remarks.push(format!("each lemma holds because {}", first.because));
         remarks.extend((facts.len() > 1).then(|| with_list("these lemmas are inductive together", facts)));
     }
-    let dead = never_fires.iter().zip(1..).map(|(never, position)| {
+    let dead = never_fires.iter().map(|never| {
         let numbers = never.reason.sets.iter().filter_map(|set| number(families, set)).join(", ");
         let by = if numbers.is_empty() { numbers } else { format!(" (by invariant {numbers})") };
-        format!("({position}) in {}, {}{by}", never.rule, never.text)
+        format!("in {}, {}{by}", never.rule, never.text)
     });
     remarks.extend((!never_fires.is_empty()).then(|| with_list("these steps are never enabled", dead)));
     if let Some((head, cases)) = reason.contradiction.split_first() {
