@@ -7,13 +7,12 @@ use crate::measure;
 /// Prints the median time of each question of a folder of `tests/cases`.
 pub fn questions(folder: &str) {
     let folder = measure::root().join("tests/cases").join(folder);
-    let expected = fs::read_to_string(folder.join("expected.json")).expect("the cases are there");
-    let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
+    let expected = measure::expected(&folder);
     println!("{:<34} {:<10} {:>10} {:>9} {:>5}", "model", "error", "median ms", "peak KiB", "exit");
     let mut times = Vec::new();
-    for (model, errors) in expected.as_object().expect("an object") {
+    for (model, errors) in &expected {
         let text = fs::read_to_string(folder.join(model)).expect("a model");
-        for error in errors.as_object().expect("an object").keys() {
+        for error in errors {
             let run = || measure::run(&["-", "--property", error, "--quiet"], &text);
             let mut runs: Vec<_> = (0..15).map(|_| run()).collect();
             runs.sort_by_key(|run| run.time);

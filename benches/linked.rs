@@ -22,13 +22,12 @@ fn main() {
     let setup = MonaSetup { worker: Worker { program: measure::program() }, memory: None };
     let engines = [EngineChoice::Direct, EngineChoice::Mona(setup)];
     let cases = measure::root().join("tests/cases/table1");
-    let expected = fs::read_to_string(cases.join("expected.json")).expect("the cases are there");
-    let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
+    let expected = measure::expected(&cases);
     println!("| model | error | direct ms | MONA ms | ratio |\n| --- | --- | ---: | ---: | ---: |");
-    for (model, errors) in expected.as_object().expect("an object") {
+    for (model, errors) in &expected {
         let system =
             load(&fs::read_to_string(cases.join(model)).expect("a model")).system.expect("a meaning");
-        for name in errors.as_object().expect("an object").keys() {
+        for name in errors {
             let error = system.error_named(name).expect("the model has the error");
             let [direct, mona] = engines.clone().map(|engine| {
                 let tuning = Tuning { engine, ..Tuning::default() };

@@ -95,3 +95,13 @@ fn peak(process: u32) -> Option<u64> {
     let line = status.lines().find(|line| line.starts_with("VmHWM:"))?;
     line.split_whitespace().nth(1)?.parse().ok()
 }
+
+/// The files that the `expected.toml` of a folder lists, each with the names of its properties.
+pub fn expected(folder: &Path) -> Vec<(String, Vec<String>)> {
+    let text = fs::read_to_string(folder.join("expected.toml")).expect("the cases are there");
+    let document: toml_edit::DocumentMut = text.parse().expect("valid TOML");
+    let names = |item: &toml_edit::Item| {
+        item.as_table().expect("a table").iter().map(|(name, _)| name.to_owned()).collect()
+    };
+    document.iter().map(|(file, results)| (file.to_owned(), names(results))).collect()
+}

@@ -48,14 +48,13 @@ fn main() {
 
 fn table1(folder: &Path) {
     let cases = measure::root().join("tests/cases/table1");
-    let expected = fs::read_to_string(cases.join("expected.json")).expect("the cases are there");
-    let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
+    let expected = measure::expected(&cases);
     println!("| model | error | answer | direct ms | trap + mutex ms | ratio | same kinds ms | ratio |");
     println!("| --- | --- | --- | ---: | ---: | ---: | ---: | ---: |");
     let mut all = Vec::new();
-    for (model, errors) in expected.as_object().expect("an object") {
+    for (model, errors) in &expected {
         let text = fs::read_to_string(cases.join(model)).expect("a model");
-        for error in errors.as_object().expect("an object").keys() {
+        for error in errors {
             let measured = ask(folder, &text, error);
             let answer = if measured.is_proved { "proved" } else { "violated" };
             println!("| {} | {error} | {answer} {}", model.trim_end_matches(".rs"), columns(&measured));

@@ -75,12 +75,11 @@ fn task(name: String, system: &System, error: &str, kinds: &[InvariantKind]) -> 
 
 fn table1(kinds: &[InvariantKind]) -> Vec<Task> {
     let folder = cases("tests/cases/table1");
-    let expected = fs::read_to_string(folder.join("expected.json")).expect("the cases are there");
-    let expected: serde_json::Value = serde_json::from_str(&expected).expect("valid JSON");
+    let expected = measure::expected(&folder);
     let mut tasks = Vec::new();
-    for (model, errors) in expected.as_object().expect("an object") {
+    for (model, errors) in &expected {
         let system = system(&fs::read_to_string(folder.join(model)).expect("a model"));
-        for error in errors.as_object().expect("an object").keys() {
+        for error in errors {
             let name = format!("{} {error}", model.trim_end_matches(".rs"));
             tasks.push(task(name, &system, error, kinds));
         }

@@ -11,6 +11,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_EXPECTATIONS;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::{SourceFile, Span};
+use serde_json::Value as Json;
 use toml_edit::{Document, Item, Key, TableLike};
 
 /// The name of the file.
@@ -53,6 +54,8 @@ pub struct Configuration {
     pub max_states: Option<usize>,
     /// The value of `--invariants`.
     pub invariants: Option<String>,
+    /// Free-form data about the model. It is not compared.
+    pub notes: Json,
 }
 
 /// The expected result for one property.
@@ -64,6 +67,8 @@ pub struct Expectation {
     pub span: Span,
     /// The result.
     pub outcome: Outcome,
+    /// Free-form data about the result. It is not compared.
+    pub notes: Json,
 }
 
 /// The parts of a result that can be compared. In an expectation, those that are absent are not compared.
@@ -71,6 +76,8 @@ pub struct Expectation {
 pub struct Outcome {
     /// The verdict.
     pub verdict: Verdict,
+    /// In an expectation, another verdict that is acceptable.
+    pub or: Option<Verdict>,
     /// The number of components in the counterexample.
     pub size: Option<usize>,
     /// The number of steps of the counterexample.
@@ -83,7 +90,7 @@ pub struct Outcome {
 
 impl Outcome {
     fn new(verdict: Verdict) -> Self {
-        Outcome { verdict, size: None, steps: None, kinds: None, fairness: None }
+        Outcome { verdict, or: None, size: None, steps: None, kinds: None, fairness: None }
     }
 
     /// All parts of a result.
@@ -107,13 +114,14 @@ impl Outcome {
 
     /// Whether `found` meets this expectation.
     pub fn admits(&self, found: &Outcome) -> bool {
-        *self == found.restricted_to(self)
+        self.or == Some(found.verdict) || *self == Outcome { or: self.or, ..found.restricted_to(self) }
     }
 
     /// The parts of this outcome that `pattern` has.
     pub(super) fn restricted_to(&self, pattern: &Outcome) -> Self {
         Outcome {
             verdict: self.verdict,
+            or: None,
             size: pattern.size.and(self.size),
             steps: pattern.steps.and(self.steps),
             kinds: pattern.kinds.as_ref().and(self.kinds.clone()),
@@ -139,6 +147,7 @@ impl fmt::Display for Outcome {
             self.steps.map(|steps| format!("in {}", plural(steps, "step"))),
             self.kinds.as_ref().map(kinds),
             self.fairness.map(|fairness| format!("with fairness {}", fairness.name())),
+            self.or.map(|other| format!("or {}", other.name())),
         ];
         parts.iter().flatten().format(" ").fmt(formatter)
     }
@@ -259,7 +268,8 @@ impl Reader {
                 self.configuration(&entry, &mut case.configuration);
             } else if let Some(outcome) = self.keep(outcome(&entry)) {
                 let span = entry.span.map(|span| Span::new(span.start, span.end)).unwrap_or_default();
-                case.results.push(Expectation { property: entry.key.to_owned(), span, outcome });
+                let notes = entry.item.get("notes").map(json).unwrap_or_default();
+                case.results.push(Expectation { property: entry.key.to_owned(), span, outcome, notes });
             }
         }
     }
@@ -273,8 +283,8 @@ impl Reader {
 }
 
 fn configure(entry: &Entry<'_>, configuration: &mut Configuration) -> Result<(), Diagnostic> {
-    const KEYS: [&str; 7] =
-        ["parameters", "schedule", "fairness", "options", "time-limit", "max-states", "invariants"];
+    const KEYS: [&str; 8] =
+        ["parameters", "schedule", "fairness", "options", "time-limit", "max-states", "invariants", "notes"];
     let settings = &mut configuration.settings;
     match entry.key {
         "parameters" => {
@@ -302,9 +312,22 @@ fn configure(entry: &Entry<'_>, configuration: &mut Configuration) -> Result<(),
         }
         "max-states" => configuration.max_states = Some(entry.count()?),
         "invariants" => configuration.invariants = Some(entry.string(r#"invariants = "trap,mutex""#)?),
+        "notes" => configuration.notes = json(entry.item),
         _ => return Err(entry.unknown(&KEYS)),
     }
     Ok(())
+}
+
+/// Converts notes. The TOML parser bounds their depth.
+fn json(item: &Item) -> Json {
+    if let Some(table) = item.as_table_like() {
+        return table.iter().map(|(key, item)| (key, json(item))).collect();
+    }
+    if let Some(array) = item.as_array() {
+        return array.iter().map(|value| json(&Item::Value(value.clone()))).collect();
+    }
+    let scalar = item.as_bool().map(Json::from).or(item.as_integer().map(Json::from));
+    scalar.or(item.as_str().map(Json::from)).unwrap_or_else(|| item.to_string().trim().into())
 }
 
 fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
@@ -317,6 +340,8 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
         match part.key {
             "verdict" => verdict = Some(part.choice(VERDICTS, Verdict::name)?),
             "violated" => (verdict, outcome.size) = (Some(Verdict::Violated), Some(part.count()?)),
+            "or" => outcome.or = Some(part.choice(VERDICTS, Verdict::name)?),
+            "notes" => {}
             "size" => outcome.size = Some(part.count()?),
             "steps" => outcome.steps = Some(part.count()?),
             "fairness" => outcome.fairness = Some(part.choice(Fairness::ALL, Fairness::name)?),
@@ -327,7 +352,10 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
                 outcome.kinds =
                     Some(part.require(kinds, "a list of strings", r#"kinds = ["trap", "linear:4"]"#)?);
             }
-            _ => return Err(part.unknown(&["verdict", "violated", "size", "steps", "kinds", "fairness"])),
+            _ => {
+                return Err(part
+                    .unknown(&["verdict", "or", "violated", "size", "steps", "kinds", "fairness", "notes"]));
+            }
         }
     }
     outcome.verdict = entry.require(verdict, "a result with a verdict", EXAMPLE)?;

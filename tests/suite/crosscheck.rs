@@ -85,7 +85,7 @@ fn examples(folder: &str) {
     }
 }
 
-/// Checks a folder of cases, and that exploration found what their `expected.json` states.
+/// Checks a folder of cases, and that exploration found what their `expected.toml` states.
 fn cases(folder: &str, engine: &EngineChoice) {
     let folder_name = format!("tests/cases/{folder}");
     let expected = expected(folder);
@@ -100,15 +100,15 @@ fn cases(folder: &str, engine: &EngineChoice) {
             });
             let Some((_, _, entry)) = entry else { continue };
             let place = format!("{}: {}", checked.name, error.name);
-            let reached = sweep.smallest[position].as_ref().map(|reached| reached.tree.size() as u64);
+            let reached = sweep.smallest[position].as_ref().map(|reached| reached.tree.size());
             compared += 1;
-            if let Some(size) = entry["smallest_size"].as_u64() {
+            if let Some(size) = entry.outcome.size {
                 assert_eq!(reached, Some(size), "{place}");
-                assert_eq!(sweep.excluded_up_to(position) as u64, size - 1, "{place}");
+                assert_eq!(sweep.excluded_up_to(position), size - 1, "{place}");
             } else {
                 assert_eq!(reached, None, "{place}");
             }
-            if let Some(up_to) = entry["explored_up_to"].as_u64() {
+            if let Some(up_to) = entry.notes["explored-up-to"].as_u64() {
                 let sizes = sweep.sizes.iter().take_while(|seen| seen.size as u64 <= up_to);
                 for seen in sizes {
                     assert_eq!(seen.reached[position], Reach::Unreached, "{place}: {}", seen.size);
@@ -228,7 +228,7 @@ fn table1_by_mona() {
 fn every_cross_of_table_1_is_resolved() {
     let mut violated = 0;
     for (file, name, entry) in expected("table1") {
-        if entry["paper"] != "×" {
+        if entry.notes["paper"] != "×" {
             continue;
         }
         let (system, text) = (case(&file), case_text(&file));
@@ -237,11 +237,12 @@ fn every_cross_of_table_1_is_resolved() {
             Status::Violated(found) => {
                 let answer = check(&mut *model(&text, &Settings::default()), &name);
                 assert!(is_counterexample(&text, answer.trace().unwrap()), "{file} {name}");
-                assert_eq!(Some(found.tree.size() as u64), entry["smallest_size"].as_u64(), "{file} {name}");
+                assert_eq!(Some(found.tree.size()), entry.outcome.size, "{file} {name}");
                 violated += 1;
             }
             Status::Unknown(unknown) => {
-                let expected = entry["explored_up_to"].as_u64().expect("what is not violated was explored");
+                let expected =
+                    entry.notes["explored-up-to"].as_u64().expect("what is not violated was explored");
                 assert!(unknown.explored.up_to_size as u64 >= expected, "{file} {name}");
             }
             Status::Proved(_) => panic!("{file} {name} is proved"),

@@ -35,7 +35,7 @@ fn explore_folder(folder: &str) {
     for (model, error, entry) in expected(folder) {
         let system = case(&model);
         let formula = system.error_named(&error).expect("a known error").formula;
-        let smallest = entry["smallest_size"].as_u64().map(|size| size as usize);
+        let smallest = entry.outcome.size;
         let last = smallest.unwrap_or(SIZES);
         let mut sweep = Sweep::search(&system, &formula, 1..=last, 10_000_000);
         let found = sweep.find(&Budget::unlimited());

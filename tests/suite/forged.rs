@@ -43,7 +43,7 @@ fn prove(name: String, system: &System, error: NamedError) -> Option<Safe> {
 fn safe_cases(folder: &str) -> Vec<Safe> {
     let mut safe = Vec::new();
     for (model, error, entry) in support::expected(folder) {
-        if entry["verdict"] == "proved" {
+        if entry.outcome.verdict.name() == "proved" {
             let system = support::case(&model);
             let named = system.error_named(&error).expect("the error is defined");
             safe.extend(prove(format!("{model} {error}"), &system, named));

@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use paramcheck::cli::expected::Expectation;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -15,7 +16,6 @@ use paramcheck_wsks::formula::FormulaId;
 use paramcheck_wsks::normalize::normalize;
 use paramcheck_wsks::print;
 use paramcheck_wsks::question::{Goal, question};
-use serde_json::Value;
 
 use super::support::ALONE;
 use super::support::flow::Flow;
@@ -56,19 +56,14 @@ fn decide(name: &str, system: &System, error: &str, kinds: &[InvariantKind]) -> 
     true
 }
 
-/// Model, error and what is expected of it.
-fn expectations(folder: &str) -> Vec<(String, System, String, Value)> {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(folder);
-    let text = fs::read_to_string(folder.join("expected.json")).unwrap();
-    let document: serde_json::Map<String, Value> = serde_json::from_str(&text).unwrap();
-    let mut result = Vec::new();
-    for (file, errors) in document {
-        let system = load(&fs::read_to_string(folder.join(&file)).unwrap()).system.unwrap();
-        for (error, expected) in errors.as_object().unwrap() {
-            result.push((file.clone(), system.clone(), error.clone(), expected.clone()));
-        }
-    }
-    result
+/// The expected results of a folder, each with its file's name, its system and its error.
+fn expectations(folder: &str) -> impl Iterator<Item = (String, System, String, Expectation)> {
+    super::support::cases(folder).into_iter().flat_map(move |case| {
+        let system = super::support::case(&format!("{folder}/{}", case.file));
+        case.results
+            .into_iter()
+            .map(move |result| (case.file.clone(), system.clone(), result.property.clone(), result))
+    })
 }
 
 fn kinds(text: &str) -> Vec<InvariantKind> {
@@ -80,7 +75,7 @@ fn kinds(text: &str) -> Vec<InvariantKind> {
 fn the_published_questions_get_their_answers() {
     let all = InvariantKind::all_up_to(2);
     for (file, system, error, expected) in expectations("table1") {
-        let is_proved = expected["verdict"] == "proved";
+        let is_proved = expected.outcome.verdict.name() == "proved";
         assert_eq!(decide(&file, &system, &error, &all), !is_proved, "{file}: {error}");
         assert_eq!(decide_emitted(&file, &error), !is_proved, "{file}: {error} as the command writes it");
     }
@@ -92,7 +87,7 @@ fn sets_of_invariants_prove_what_they_should() {
     let mut decided = 0;
     for folder in ["table1", "more", "classic"] {
         for (file, system, error, expected) in expectations(folder) {
-            for (names, suffices) in expected["alone"].as_object().into_iter().flatten() {
+            for (names, suffices) in expected.notes["alone"].as_object().into_iter().flatten() {
                 let is_proved = !decide(&file, &system, &error, &kinds(names));
                 assert_eq!(is_proved, suffices.as_bool().unwrap(), "{file}: {error} by {names}");
                 decided += 1;

@@ -86,15 +86,15 @@ fn answers_of_the_corpus() {
                 answer
             };
             let by_both = ask(&PAPER);
-            match (by_both, entry["smallest_size"].as_u64()) {
+            match (by_both, entry.outcome.size) {
                 (NaiveAnswer::Fails { size }, Some(smallest)) => {
-                    assert!(size <= smallest as usize, "{about}")
+                    assert!(size <= smallest, "{about}")
                 }
                 (NaiveAnswer::Proved, smallest) => assert_eq!(smallest, None, "{about}"),
                 _ => {}
             }
             // Our mutexes prove more than those that "alone" speaks of; traps are the same.
-            let alone = &entry["alone"];
+            let alone = &entry.notes["alone"];
             if alone["trap+mutex"] == true {
                 assert!(!matches!(by_both, NaiveAnswer::Fails { .. }), "{about}: {by_both:?}");
             }

@@ -215,7 +215,7 @@ fn whom_a_collective_asks_is_not_private() {
 fn what_the_corpus_says_pairs_prove() {
     let mut proved = 0;
     for (model, error, entry) in support::expected("collectives") {
-        if entry["by"] == "pairs" || entry["alone"]["pairs"] == true {
+        if entry.notes["by"] == "pairs" || entry.notes["alone"]["pairs"] == true {
             let system = support::case(&model);
             let named = system.error_named(&error).expect("the error is defined");
             assert!(prove(&system, &named, &[]).is_some(), "{model} {error}");

@@ -10,9 +10,9 @@ pub(super) mod random;
 mod traces;
 mod triples;
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use paramcheck::cli::expected::{Case, Expectation};
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::bisimulation::classes;
 use paramcheck_process::semantics::check::{Outcome, Schedule, decide, replay};
@@ -42,16 +42,33 @@ fn system(name: &str) -> System {
     loaded.system.unwrap()
 }
 
-/// A file of right answers.
-fn expected(name: &str) -> BTreeMap<String, serde_json::Value> {
-    serde_json::from_str(&text(name)).unwrap()
+/// The cases of the corpus. A model has several, under different schedules.
+fn cases() -> Vec<Case> {
+    crate::suite::support::cases("emulation")
+}
+
+/// The name of each model of the corpus, with the notes about its size.
+fn models() -> impl Iterator<Item = (String, serde_json::Value)> {
+    cases().into_iter().filter(|case| case.position == 0).map(|case| (case.file, case.configuration.notes))
+}
+
+/// Compares the results of a case with the verdicts and counterexample lengths that `decide` returns.
+fn compare(case: &Case, system: &System, decide: impl Fn(&Check, Schedule) -> (&'static str, Option<usize>)) {
+    assert!(case.position > 0 || case.results.len() == system.checks.len(), "{}", case.file);
+    let schedule = paramcheck_verdict::process::schedule(&case.configuration.settings);
+    for Expectation { property, outcome, .. } in &case.results {
+        let (verdict, steps) = decide(system.check_named(property).unwrap(), schedule);
+        let about = format!("{}: {property}, {schedule:?}", case.file);
+        assert_eq!((verdict, outcome.steps.and(steps)), (outcome.verdict.name(), outcome.steps), "{about}");
+    }
 }
 
 #[test]
 fn the_corpus_has_the_right_sizes() {
-    for (name, answers) in expected("expected.json") {
+    for (name, answers) in models() {
         let space = explore(&system(&name), 1_000_000, &Budget::unlimited());
         let lts = &space.lts;
+        assert_eq!(answers["agents"], lts.agents.len(), "{name}");
         assert_eq!(lts.incomplete, None);
         let classes = classes(lts, &Budget::unlimited()).unwrap();
         let found = [
@@ -60,7 +77,7 @@ fn the_corpus_has_the_right_sizes() {
             classes.iter().max().map_or(0, |class| *class as usize + 1),
             class_transitions(lts, &classes),
         ];
-        let right = ["states", "transitions", "classes", "class_transitions"]
+        let right = ["states", "transitions", "classes", "class-transitions"]
             .map(|key| answers[key].as_u64().unwrap() as usize);
         assert_eq!(found, right, "{name}: states, transitions, classes, transitions between classes");
     }
@@ -96,7 +113,7 @@ fn verdict(system: &System, check: &Check, schedule: Schedule) -> (&'static str,
     .unwrap();
     let length = replayed.unwrap_or_else(|mismatch| panic!("{}: {mismatch}", check.name));
     match outcome {
-        Outcome::Holds => ("holds", None),
+        Outcome::Holds => ("proved", None),
         Outcome::Violated(run) => ("violated", Some(length).filter(|_| run.loop_start.is_none())),
         Outcome::Unknown(incomplete) => panic!("{}: {incomplete}", check.name),
     }
@@ -104,46 +121,21 @@ fn verdict(system: &System, check: &Check, schedule: Schedule) -> (&'static str,
 
 #[test]
 fn the_corpus_has_the_right_answers() {
-    for (name, answers) in expected("expected.json") {
-        let system = system(&name);
-        assert!(!system.checks.is_empty());
-        for check in &system.checks {
-            let (found, length) = verdict(&system, check, Schedule::Any);
-            assert_eq!(found, answers[&check.name], "{name}: {}", check.name);
-            if let Some(shortest) = answers["shortest"].get(&check.name) {
-                assert_eq!(length, shortest.as_u64().map(|steps| steps as usize), "{name}: {}", check.name);
-            }
+    let cases = cases();
+    assert!(cases.iter().map(|case| case.results.len()).sum::<usize>() >= 198);
+    for case in &cases {
+        let system = system(&case.file);
+        compare(case, &system, |check, schedule| {
+            let found = verdict(&system, check, schedule);
             // Fairness excludes no finite run.
-            if !matches!(check.goal, Goal::Eventually(_)) {
-                for schedule in [Schedule::WeaklyFair, Schedule::StronglyFair] {
-                    assert_eq!(verdict(&system, check, schedule).0, found, "{name}: {}", check.name);
+            if schedule == Schedule::Any && !matches!(check.goal, Goal::Eventually(_)) {
+                for fair in [Schedule::WeaklyFair, Schedule::StronglyFair] {
+                    assert_eq!(verdict(&system, check, fair).0, found.0, "{}: {}", case.file, check.name);
                 }
             }
-        }
+            found
+        });
     }
-}
-
-#[test]
-fn the_corpus_has_the_right_answers_under_schedulers() {
-    let schedules = [
-        ("fair", Schedule::WeaklyFair),
-        ("fair-strong", Schedule::StronglyFair),
-        ("round-robin", Schedule::RoundRobin),
-    ];
-    let mut count = 0;
-    for (name, answers) in expected("expected-schedulers.json") {
-        let system = system(&name);
-        let agents = explore(&system, 1, &Budget::unlimited()).lts.agents.len();
-        assert_eq!(answers["agents"], agents, "{name}");
-        for (key, schedule) in schedules {
-            for (check, right) in answers[key].as_object().unwrap() {
-                let check = system.check_named(check).unwrap();
-                assert_eq!(verdict(&system, check, schedule).0, right, "{name}: {} {key}", check.name);
-                count += 1;
-            }
-        }
-    }
-    assert!(count > 100);
 }
 
 /// Milner's scheduler with the given number of cells, as in `scheduler-4.ccs`.

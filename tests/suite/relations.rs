@@ -58,7 +58,7 @@ fn the_cases_are_violated_at_their_sizes() {
     let mut violated = 0;
     for (model, name, entry) in expected("structure") {
         let system = case(&model);
-        let smallest = entry["smallest_size"].as_u64().map(|size| size as usize);
+        let smallest = entry.outcome.size;
         let formula = error(&system, &name);
         let mut sweep =
             Sweep::search(&system, &formula, 1..=smallest.unwrap_or(5), usize::MAX).reduced(SYMMETRY);

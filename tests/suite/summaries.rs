@@ -44,9 +44,9 @@ fn every_known_verdict_comes_out() {
         let system = support::case(model);
         let named = system.error_named(error).expect("it is defined");
         match decide(&system, &named, &Tuning::default()).expect("no bug").status {
-            Status::Proved(_) => assert_eq!(entry["verdict"], "proved", "{model} {error}"),
+            Status::Proved(_) => assert_eq!(entry.outcome.verdict.name(), "proved", "{model} {error}"),
             Status::Violated(reached) => {
-                assert_eq!(entry["smallest_size"], reached.tree.size(), "{model} {error}")
+                assert_eq!(entry.outcome.size, Some(reached.tree.size()), "{model} {error}")
             }
             Status::Unknown(_) => panic!("{model} {error} is unknown"),
         }
@@ -60,7 +60,7 @@ fn traps_and_mutexes_prove_what_they_are_known_to() {
     for (model, error, entry) in support::expected("collectives") {
         let system = support::case(&model);
         for kinds in ["trap", "mutex", "trap+mutex"] {
-            let Some(suffices) = entry["alone"][kinds].as_bool() else { continue };
+            let Some(suffices) = entry.notes["alone"][kinds].as_bool() else { continue };
             let choice = InvariantChoice::only(kinds.split('+').map(|kind| kind.parse().expect("a kind")));
             assert_eq!(proof(&system, &error, &choice).is_some(), suffices, "{model} {error} by {kinds}");
             compared += 1;

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use paramcheck::cli::expected::{self, Case, Expectation};
 pub(super) use paramcheck_invariants::outcome::NoScout;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
@@ -11,7 +12,7 @@ use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Budget;
-use serde_json::Value;
+use paramcheck_text::source::SourceFile;
 
 pub(super) mod dialogue;
 pub(super) mod evaluate;
@@ -54,16 +55,20 @@ pub(super) fn case(name: &str) -> System {
     system(&read(name))
 }
 
-/// What is expected of the cases of a folder: model and error by name, and the entry.
-pub(super) fn expected(folder: &str) -> Vec<(String, String, Value)> {
-    let all: Value = serde_json::from_str(&read(&format!("{folder}/expected.json"))).expect("valid JSON");
-    let models = all.as_object().expect("an object").iter();
-    models
-        .flat_map(|(model, errors)| {
-            let errors = errors.as_object().expect("an object").iter();
-            errors.map(move |(error, entry)| (format!("{folder}/{model}"), error.clone(), entry.clone()))
-        })
-        .collect()
+/// The cases in the `expected.toml` of a folder of `tests/cases`.
+pub(super) fn cases(folder: &str) -> Vec<Case> {
+    let name = format!("{folder}/{}", expected::FILE_NAME);
+    let source = SourceFile::new(name.as_str(), read(&name));
+    expected::read(&source).unwrap_or_else(|problems| panic!("{name}: {problems:#?}")).cases
+}
+
+/// The expected results of a folder, each with the name of its model, as in `table1/star.rs`, and of its property.
+pub(super) fn expected(folder: &str) -> Vec<(String, String, Expectation)> {
+    let results = cases(folder).into_iter().flat_map(|case| {
+        let model = format!("{folder}/{}", case.file);
+        case.results.into_iter().map(move |result| (model.clone(), result.property.clone(), result))
+    });
+    results.collect()
 }
 
 /// The cases with collectives, then the random systems with collectives of `seeds`; each with what names it.

@@ -39,7 +39,7 @@ fn every_known_verdict_comes_out() {
     for (model, error, entry) in &expected {
         let system = support::case(model);
         let mut options = Tuning::default();
-        if entry["verdict"] == "unknown" {
+        if entry.outcome.verdict.name() == "unknown" {
             options.budget = options.budget.with_work(5_000);
         }
         match decide(&system, &system.error_named(error).expect("it is defined"), &options)
@@ -47,12 +47,16 @@ fn every_known_verdict_comes_out() {
             .status
         {
             Status::Proved(_) => {
-                assert!(entry["verdict"] == "proved" || entry["or"] == "proved", "{model} {error}")
+                assert!(
+                    entry.outcome.verdict.name() == "proved"
+                        || entry.outcome.or == Some(paramcheck::Verdict::Proved),
+                    "{model} {error}"
+                )
             }
             Status::Violated(reached) => {
-                assert_eq!(entry["smallest_size"], reached.tree.size(), "{model} {error}")
+                assert_eq!(entry.outcome.size, Some(reached.tree.size()), "{model} {error}")
             }
-            Status::Unknown(_) => assert_eq!(entry["verdict"], "unknown", "{model} {error}"),
+            Status::Unknown(_) => assert_eq!(entry.outcome.verdict.name(), "unknown", "{model} {error}"),
         }
     }
     assert!(expected.len() > 80);
@@ -63,7 +67,7 @@ fn traps_and_mutexes_prove_what_they_do_with_mona() {
     let mut compared = 0;
     for (model, error, entry) in support::expected("structure") {
         let system = support::case(&model);
-        for (kinds, suffices) in entry["alone"].as_object().into_iter().flatten() {
+        for (kinds, suffices) in entry.notes["alone"].as_object().into_iter().flatten() {
             assert_eq!(proof(&system, &error, kinds).is_some(), *suffices, "{model} {error} by {kinds}");
             compared += 1;
         }

@@ -2,50 +2,42 @@
 //! invariants suffice alone.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::{Path, PathBuf};
 
+use paramcheck::cli::expected::{Expectation, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_verdict::{Candidate, InvariantChoice, Reach, Status, Tuning, Verdict, decide};
-use serde_json::Value;
 
-use super::support::ALONE;
+use super::support::{self, ALONE};
 
 /// One expected answer.
 struct Case {
-    file: PathBuf,
+    file: String,
     error: String,
-    expected: Value,
+    expected: Expectation,
 }
 
 fn cases(folder: &str) -> Vec<Case> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(folder);
-    let text = fs::read_to_string(folder.join("expected.json")).unwrap();
-    let document: serde_json::Map<String, Value> = serde_json::from_str(&text).unwrap();
-    let mut cases = Vec::new();
-    for (file, errors) in document {
-        for (error, expected) in errors.as_object().unwrap() {
-            cases.push(Case { file: folder.join(&file), error: error.clone(), expected: expected.clone() });
-        }
-    }
+    let cases: Vec<Case> = support::expected(folder)
+        .into_iter()
+        .map(|(file, error, expected)| Case { file, error, expected })
+        .collect();
     assert!(!cases.is_empty());
     cases
 }
 
 impl Case {
     fn load(&self) -> (System, NamedError) {
-        let loaded = load(&fs::read_to_string(&self.file).unwrap());
-        let system = loaded.system.unwrap_or_else(|| panic!("{}: {:?}", self.name(), loaded.diagnostics));
+        let system = support::case(&self.file);
         let error =
             system.error_named(&self.error).unwrap_or_else(|| panic!("{}: no such error", self.name()));
         (system, error)
     }
 
     fn name(&self) -> String {
-        format!("{} {}", self.file.display(), self.error)
+        format!("{} {}", self.file, self.error)
     }
 
     fn decide(&self, invariants: InvariantChoice, max_states: usize) -> Verdict {
@@ -61,8 +53,8 @@ impl Case {
 impl Case {
     /// Whether this is an answer that is expected.
     fn check(&self, found: &str) {
-        let allowed = [self.expected.get("verdict"), self.expected.get("or")];
-        let is_allowed = allowed.iter().flatten().any(|allowed| *allowed == found);
+        let Outcome { verdict, or, .. } = self.expected.outcome;
+        let is_allowed = verdict.name() == found || or.is_some_and(|other| other.name() == found);
         assert!(is_allowed, "{}: {found}, expected {:?}", self.name(), self.expected);
     }
 }
@@ -80,8 +72,7 @@ fn check_verdicts(folder: &str) {
         let verdict = case.decide(InvariantChoice::default(), 20_000);
         case.check(word(&verdict.status));
         if let Status::Violated(violated) = &verdict.status {
-            let size = case.expected["smallest_size"].as_u64().unwrap();
-            assert_eq!(violated.tree.size() as u64, size, "{}", case.name());
+            assert_eq!(Some(violated.tree.size()), case.expected.outcome.size, "{}", case.name());
         }
     }
 }
@@ -94,8 +85,8 @@ fn violations_far_away_are_found() {
         case.check(word(&verdict.status));
         let Status::Violated(violated) = &verdict.status else { continue };
         violations += 1;
-        assert_eq!(case.expected["size"], violated.tree.size(), "{}", case.name());
-        let Some(shortest) = case.expected["steps"].as_u64() else { continue };
+        assert_eq!(case.expected.outcome.size, Some(violated.tree.size()), "{}", case.name());
+        let Some(shortest) = case.expected.notes["shortest"].as_u64() else { continue };
         let steps = violated.trace.steps.len() as u64;
         assert!(steps == shortest || steps > shortest && !violated.is_shortest, "{}: {steps}", case.name());
     }
@@ -122,7 +113,7 @@ fn classic_verdicts() {
 fn sufficient_invariants() {
     let mut decided = 0;
     for case in ["table1", "more", "classic"].into_iter().flat_map(cases) {
-        for (names, suffices) in case.expected["alone"].as_object().into_iter().flatten() {
+        for (names, suffices) in case.expected.notes["alone"].as_object().into_iter().flatten() {
             let kinds: Vec<InvariantKind> = names.split('+').map(|name| name.parse().unwrap()).collect();
             let verdict = case.decide(InvariantChoice::only(kinds), 1_000);
             let proved = matches!(verdict.status, Status::Proved(_));
@@ -270,7 +261,7 @@ mod with_mona {
 
     use super::*;
 
-    fn by_mona(program: impl Into<PathBuf>) -> Tuning {
+    fn by_mona(program: impl Into<std::path::PathBuf>) -> Tuning {
         let setup = MonaSetup { worker: Worker { program: program.into() }, memory: None };
         Tuning { engine: EngineChoice::Mona(setup), max_states: 20_000, ..Tuning::default() }
     }
@@ -292,7 +283,9 @@ mod with_mona {
     #[cfg(unix)]
     #[test]
     fn a_lie_is_found_out() {
+        use std::fs;
         use std::os::unix::fs::PermissionsExt;
+        use std::path::Path;
 
         let liar = |name: &str, answer: &str| {
             let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
@@ -300,7 +293,7 @@ mod with_mona {
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
             path
         };
-        let case = cases("table1").into_iter().find(|case| case.expected["verdict"] == "violated").unwrap();
+        let case = cases("table1").into_iter().find(|case| case.expected.outcome.size.is_some()).unwrap();
         let (system, error) = case.load();
         let lie = by_mona(liar("denies.sh", r#""Unsatisfiable""#));
         let [direct, mona] = [Tuning::default(), lie].map(|tuning| decide(&system, &error, &tuning).unwrap());

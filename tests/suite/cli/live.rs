@@ -1,8 +1,6 @@
 //! Liveness for all sizes, on the corpus. `tests/transcripts/liveness.md` has the output.
 
-use std::fs;
-
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::json::document;
 use super::run;
@@ -11,35 +9,30 @@ const CASES: &str = "tests/cases/liveness";
 
 #[test]
 fn the_cases_have_their_verdicts_fairness_and_sizes() {
-    let expected = fs::read_to_string(format!("{CASES}/expected.json")).unwrap();
-    let expected: Value = serde_json::from_str(&expected).unwrap();
-    let mut rows = 0;
-    for (name, lives) in expected.as_object().unwrap() {
-        for (live, row) in lives.as_object().unwrap() {
-            let is_violated = row["verdict"] == "violated";
-            let call = [&format!("{CASES}/{name}"), "-p", live, "--json"];
-            // The others that may be unknown are proved, and are to stay so.
-            if name == "dijkstra3.rs" {
-                assert!(matches!(run(&call).code, 0 | 3), "{live}");
-                continue;
-            }
-            let found = &document(&run(&call), is_violated.into())["results"][0];
-            let less = found["details"].as_array().unwrap().iter().find(|detail| detail["key"] == "violated");
-            let violated_at = less.map_or(json!({}), |detail| detail["value"].clone());
-            assert_eq!(
-                [&found["verdict"], &found["scope"]["fairness"], &found["scope"]["size"], &violated_at],
-                [
-                    &row["verdict"],
-                    &row["fairness"],
-                    &row["smallest_size"],
-                    row.get("violated_at").unwrap_or(&json!({}))
-                ],
-                "{name}: {live}"
-            );
-            rows += 1;
+    let expected = crate::suite::support::expected("liveness");
+    assert!(expected.len() >= 70);
+    for (model, property, entry) in expected {
+        let (outcome, notes) = (entry.outcome, entry.notes);
+        let call = [&format!("tests/cases/{model}"), "-p", &property, "--json"];
+        // The others that may be unknown are proved, and are to stay so.
+        if model.ends_with("dijkstra3.rs") {
+            assert!(matches!(run(&call).code, 0 | 3), "{property}");
+            continue;
         }
+        let found = &document(&run(&call), outcome.size.is_some().into())["results"][0];
+        let less = found["details"].as_array().unwrap().iter().find(|detail| detail["key"] == "violated");
+        let fairness = outcome.fairness.map(|fairness| fairness.name()).or(notes["granted"].as_str());
+        assert_eq!(
+            json!([
+                found["verdict"],
+                found["scope"]["fairness"],
+                found["scope"]["size"],
+                less.map(|it| &it["value"])
+            ]),
+            json!([outcome.verdict, fairness, outcome.size, notes["violated-at"]]),
+            "{model}: {property}"
+        );
     }
-    assert!(rows >= 68, "{rows}");
 }
 
 #[test]

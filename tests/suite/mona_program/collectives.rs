@@ -38,7 +38,7 @@ fn traps_and_mutexes_prove_what_they_should() {
         // Each has its turn.
         let names = ["trap", "mutex", "trap+mutex"][decided % 3];
         let suffices =
-            expected["alone"][names].as_bool().or((expected["verdict"] == "violated").then_some(false));
+            expected.notes["alone"][names].as_bool().or(expected.outcome.size.is_some().then_some(false));
         let Some(suffices) = suffices else { continue };
         assert_eq!(!decide(&file, &system, &error, &kinds(names)), suffices, "{file}: {error} by {names}");
         decided += 1;

@@ -22,7 +22,7 @@ fn traps_and_mutexes_prove_what_they_should() {
     for (file, system, error, expected) in expectations("structure") {
         // Each has its turn.
         let names = ["trap", "mutex", "trap+mutex"][decided % 3];
-        let suffices = expected["alone"][names] == true;
+        let suffices = expected.notes["alone"][names] == true;
         if error != "deadlock" {
             assert_eq!(
                 !decide(&file, &system, &error, &kinds(names)),

@@ -313,8 +313,7 @@ proptest! {
 
     #[test]
     fn damaged_models_are_read(file: Index, at: Index, end: Index, word in select(&WORDS[..])) {
-        let mut names: Vec<String> = super::expected("expected.json").into_keys().collect();
-        names.sort();
+        let names: Vec<String> = super::models().map(|(name, _)| name).collect();
         let name = file.get(&names);
         let text = text(name);
         let letters: Vec<char> = text.chars().collect();

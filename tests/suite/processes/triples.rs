@@ -161,14 +161,14 @@ fn agree(system: &System, most: usize, context: &str) -> bool {
 
 #[test]
 fn triples_of_the_corpus_are_bisimilar_and_of_the_right_size() {
-    for (name, answers) in super::expected("expected.json") {
+    for (name, answers) in super::models() {
         let system = super::system(&name);
         assert!(agree(&system, 20_000, &name), "{name}");
         let (own, _) = both(&system, 20_000, &name).unwrap();
         let classes = classes(&own, &Budget::unlimited()).unwrap();
         let found =
             [classes.iter().max().map_or(0, |class| *class as usize + 1), class_transitions(&own, &classes)];
-        let right = ["classes", "class_transitions"].map(|key| answers[key].as_u64().unwrap() as usize);
+        let right = ["classes", "class-transitions"].map(|key| answers[key].as_u64().unwrap() as usize);
         assert_eq!(found, right, "{name}: classes, transitions between them");
     }
 }
@@ -196,37 +196,16 @@ fn triples_of_the_examples_are_bisimilar() {
 fn checks_of_the_corpus_are_answered_from_triples() {
     let budget = Budget::unlimited();
     let answer = |own: &Lts, check: &Check, schedule| match find(own, &check.goal, schedule, &budget) {
-        Ok(Finding::Holds) => ("holds", None),
+        Ok(Finding::Holds) => ("proved", None),
         Ok(Finding::Violated(path)) => {
             ("violated", Some(path.steps.len()).filter(|_| path.loop_start.is_none()))
         }
         other => panic!("{}: {other:?}", check.name),
     };
-    for (name, answers) in super::expected("expected.json") {
-        let system = super::system(&name);
+    for case in super::cases() {
+        let system = super::system(&case.file);
         let own = lts(&structure(&system), 1_000_000);
-        for check in &system.checks {
-            let (found, length) = answer(&own, check, Schedule::Any);
-            assert_eq!(found, answers[&check.name], "{name}: {}", check.name);
-            if let Some(shortest) = answers["shortest"].get(&check.name) {
-                assert_eq!(length, shortest.as_u64().map(|steps| steps as usize), "{name}: {}", check.name);
-            }
-        }
-    }
-    let schedules = [
-        ("fair", Schedule::WeaklyFair),
-        ("fair-strong", Schedule::StronglyFair),
-        ("round-robin", Schedule::RoundRobin),
-    ];
-    for (name, answers) in super::expected("expected-schedulers.json") {
-        let system = super::system(&name);
-        let own = lts(&structure(&system), 1_000_000);
-        for (key, schedule) in schedules {
-            for (check, right) in answers[key].as_object().unwrap() {
-                let check = system.check_named(check).unwrap();
-                assert_eq!(answer(&own, check, schedule).0, right, "{name}: {} {key}", check.name);
-            }
-        }
+        super::compare(&case, &system, |check, schedule| answer(&own, check, schedule));
     }
 }
 
@@ -287,7 +266,7 @@ fn the_engine_answers_as_the_interpreter_does() {
             }
         }
     };
-    for name in super::expected("expected.json").into_keys() {
+    for (name, _) in super::models() {
         let system = super::system(&name);
         check(&name, &system, &explore(&system, usize::MAX, &budget).lts);
     }

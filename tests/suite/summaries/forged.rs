@@ -120,7 +120,7 @@ fn no_mutation_proves_a_broken_system() {
     let (mut refused, mut random) = (0, Random::new(1));
     for (model, error, entry) in support::expected("collectives") {
         let system = support::case(&model);
-        if entry["alone"]["trap"] != true || system.types.iter().any(|one| one.states.len() > 4) {
+        if entry.notes["alone"]["trap"] != true || system.types.iter().any(|one| one.states.len() > 4) {
             continue;
         }
         let (honest, error) = (by_traps(&system, &error), system.error_named(&error).expect("it is defined"));
