@@ -13,7 +13,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Options, Status, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::{self, NoScout, random};
 
@@ -38,8 +38,8 @@ fn every_known_verdict_comes_out() {
     let expected = support::expected("structure");
     for (model, error, entry) in &expected {
         let system = support::case(model);
-        let mut options = Options::default();
-        if entry["verdict"] == "unknown" {
+        let mut options = Tuning::default();
+        if entry.outcome.verdict.name() == "unknown" {
             options.budget = options.budget.with_work(5_000);
         }
         match decide(&system, &system.error_named(error).expect("it is defined"), &options)
@@ -47,12 +47,16 @@ fn every_known_verdict_comes_out() {
             .status
         {
             Status::Proved(_) => {
-                assert!(entry["verdict"] == "proved" || entry["or"] == "proved", "{model} {error}")
+                assert!(
+                    entry.outcome.verdict.name() == "proved"
+                        || entry.outcome.or == Some(paramcheck::Verdict::Proved),
+                    "{model} {error}"
+                )
             }
             Status::Violated(reached) => {
-                assert_eq!(entry["smallest_size"], reached.tree.size(), "{model} {error}")
+                assert_eq!(entry.outcome.size, Some(reached.tree.size()), "{model} {error}")
             }
-            Status::Unknown(_) => assert_eq!(entry["verdict"], "unknown", "{model} {error}"),
+            Status::Unknown(_) => assert_eq!(entry.outcome.verdict.name(), "unknown", "{model} {error}"),
         }
     }
     assert!(expected.len() > 80);
@@ -63,7 +67,7 @@ fn traps_and_mutexes_prove_what_they_do_with_mona() {
     let mut compared = 0;
     for (model, error, entry) in support::expected("structure") {
         let system = support::case(&model);
-        for (kinds, suffices) in entry["alone"].as_object().into_iter().flatten() {
+        for (kinds, suffices) in entry.notes["alone"].as_object().into_iter().flatten() {
             assert_eq!(proof(&system, &error, kinds).is_some(), *suffices, "{model} {error} by {kinds}");
             compared += 1;
         }
@@ -81,9 +85,9 @@ fn pairs_alone_refute_errors_of_each_relation() {
     ];
     for (model, error) in cases {
         let system = support::case(&format!("structure/{model}.rs"));
-        let options = Options {
+        let options = Tuning {
             invariants: InvariantChoice { exclusive: true, ..InvariantChoice::only([]) },
-            ..Options::default()
+            ..Tuning::default()
         };
         let status = decide(&system, &system.error_named(error).expect("it is defined"), &options)
             .expect("no bug")
@@ -144,10 +148,10 @@ fn verdicts_agree_with_exploration() {
     for seed in support::seeds(60, 200) {
         let (text, system) = random::structure::system(seed);
         for error in &system.errors {
-            let options = Options {
+            let options = Tuning {
                 max_states: 2_000,
                 budget: Budget::unlimited().with_work(5_000),
-                ..Options::default()
+                ..Tuning::default()
             };
             let case = format!("seed {seed}, {}\n{text}", error.name);
             statuses.push(

@@ -2,57 +2,49 @@
 //! invariants suffice alone.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::{Path, PathBuf};
 
+use paramcheck::cli::expected::{Expectation, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_verdict::{Candidate, InvariantChoice, Options, Reach, Status, Verdict, decide};
-use serde_json::Value;
+use paramcheck_verdict::{Candidate, InvariantChoice, Reach, Status, Tuning, Verdict, decide};
 
-use super::support::ALONE;
+use super::support::{self, ALONE};
 
 /// One expected answer.
 struct Case {
-    file: PathBuf,
+    file: String,
     error: String,
-    expected: Value,
+    expected: Expectation,
 }
 
 fn cases(folder: &str) -> Vec<Case> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(folder);
-    let text = fs::read_to_string(folder.join("expected.json")).unwrap();
-    let document: serde_json::Map<String, Value> = serde_json::from_str(&text).unwrap();
-    let mut cases = Vec::new();
-    for (file, errors) in document {
-        for (error, expected) in errors.as_object().unwrap() {
-            cases.push(Case { file: folder.join(&file), error: error.clone(), expected: expected.clone() });
-        }
-    }
+    let cases: Vec<Case> = support::expected(folder)
+        .into_iter()
+        .map(|(file, error, expected)| Case { file, error, expected })
+        .collect();
     assert!(!cases.is_empty());
     cases
 }
 
 impl Case {
     fn load(&self) -> (System, NamedError) {
-        let loaded = load(&fs::read_to_string(&self.file).unwrap());
-        let system = loaded.system.unwrap_or_else(|| panic!("{}: {:?}", self.name(), loaded.diagnostics));
+        let system = support::case(&self.file);
         let error =
             system.error_named(&self.error).unwrap_or_else(|| panic!("{}: no such error", self.name()));
         (system, error)
     }
 
     fn name(&self) -> String {
-        format!("{} {}", self.file.display(), self.error)
+        format!("{} {}", self.file, self.error)
     }
 
     fn decide(&self, invariants: InvariantChoice, max_states: usize) -> Verdict {
-        self.decide_as(Options { invariants, max_states, ..Options::default() })
+        self.decide_as(Tuning { invariants, max_states, ..Tuning::default() })
     }
 
-    fn decide_as(&self, options: Options) -> Verdict {
+    fn decide_as(&self, options: Tuning) -> Verdict {
         let (system, error) = self.load();
         decide(&system, &error, &options).unwrap_or_else(|bug| panic!("{}: {bug}", self.name()))
     }
@@ -61,8 +53,8 @@ impl Case {
 impl Case {
     /// Whether this is an answer that is expected.
     fn check(&self, found: &str) {
-        let allowed = [self.expected.get("verdict"), self.expected.get("or")];
-        let is_allowed = allowed.iter().flatten().any(|allowed| *allowed == found);
+        let Outcome { verdict, or, .. } = self.expected.outcome;
+        let is_allowed = verdict.name() == found || or.is_some_and(|other| other.name() == found);
         assert!(is_allowed, "{}: {found}, expected {:?}", self.name(), self.expected);
     }
 }
@@ -80,8 +72,7 @@ fn check_verdicts(folder: &str) {
         let verdict = case.decide(InvariantChoice::default(), 20_000);
         case.check(word(&verdict.status));
         if let Status::Violated(violated) = &verdict.status {
-            let size = case.expected["smallest_size"].as_u64().unwrap();
-            assert_eq!(violated.tree.size() as u64, size, "{}", case.name());
+            assert_eq!(Some(violated.tree.size()), case.expected.outcome.size, "{}", case.name());
         }
     }
 }
@@ -94,8 +85,8 @@ fn violations_far_away_are_found() {
         case.check(word(&verdict.status));
         let Status::Violated(violated) = &verdict.status else { continue };
         violations += 1;
-        assert_eq!(case.expected["size"], violated.tree.size(), "{}", case.name());
-        let Some(shortest) = case.expected["steps"].as_u64() else { continue };
+        assert_eq!(case.expected.outcome.size, Some(violated.tree.size()), "{}", case.name());
+        let Some(shortest) = case.expected.notes["shortest"].as_u64() else { continue };
         let steps = violated.trace.steps.len() as u64;
         assert!(steps == shortest || steps > shortest && !violated.is_shortest, "{}: {steps}", case.name());
     }
@@ -122,7 +113,7 @@ fn classic_verdicts() {
 fn sufficient_invariants() {
     let mut decided = 0;
     for case in ["table1", "more", "classic"].into_iter().flat_map(cases) {
-        for (names, suffices) in case.expected["alone"].as_object().into_iter().flatten() {
+        for (names, suffices) in case.expected.notes["alone"].as_object().into_iter().flatten() {
             let kinds: Vec<InvariantKind> = names.split('+').map(|name| name.parse().unwrap()).collect();
             let verdict = case.decide(InvariantChoice::only(kinds), 1_000);
             let proved = matches!(verdict.status, Status::Proved(_));
@@ -164,7 +155,7 @@ const QUEUE: &str = "
     error overtaken_or_full = #gotb >= 1 | #Cell.a >= 1 & #Cell.b >= 1;";
 
 /// Without pairs, which see the order of the queue.
-fn ask_queue(error: &str, mut options: Options) -> Status {
+fn ask_queue(error: &str, mut options: Tuning) -> Status {
     options.invariants.exclusive = false;
     let system = load(QUEUE).system.unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
@@ -174,7 +165,7 @@ fn ask_queue(error: &str, mut options: Options) -> Status {
 #[test]
 fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
     // Small instances are not looked at, so the engine must say where to look.
-    let options = Options { max_size: Some(0), ..Options::default() };
+    let options = Tuning { max_size: Some(0), ..Tuning::default() };
     let Status::Violated(violated) = ask_queue("overtaken_or_full", options.clone()) else {
         panic!("not found");
     };
@@ -196,7 +187,7 @@ fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
 fn the_smallest_instances_are_explored_as_far_as_was_asked() {
     let explored = |max_size, sweep_states| match ask_queue(
         "overtaken",
-        Options { max_size, sweep_states, ..Options::default() },
+        Tuning { max_size, sweep_states, ..Tuning::default() },
     ) {
         Status::Unknown(unknown) => unknown.explored,
         _ => panic!("not unknown"),
@@ -258,34 +249,32 @@ const FAR: &str = "
 #[test]
 fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
     let system = load(FAR).system.unwrap();
-    let verdict = decide(&system, &System::deadlock(), &Options::default()).unwrap();
+    let verdict = decide(&system, &System::deadlock(), &Tuning::default()).unwrap();
     let Status::Violated(violated) = verdict.status else { panic!("{:?}", verdict.status) };
     assert_eq!(violated.trace.steps.len(), 18);
 }
 
 #[cfg(feature = "mona")]
 mod with_mona {
-    use paramcheck_verdict::{EngineChoice, EngineName, InternalBug, MonaSetup};
+    use paramcheck_verdict::{EngineChoice, InternalBug, MonaSetup, reconcile};
     use paramcheck_wsks::mona::Worker;
 
     use super::*;
 
-    fn both(program: impl Into<PathBuf>) -> Options {
+    fn by_mona(program: impl Into<std::path::PathBuf>) -> Tuning {
         let setup = MonaSetup { worker: Worker { program: program.into() }, memory: None };
-        Options { engine: EngineChoice::Both(setup), max_states: 20_000, ..Options::default() }
+        Tuning { engine: EngineChoice::Mona(setup), max_states: 20_000, ..Tuning::default() }
     }
 
-    /// Either engine gives the answer, from question to verdict, and neither contradicts the other.
+    /// Each engine gives the expected verdict, and neither contradicts the other.
     #[test]
     fn both_engines_give_every_answer_of_table_1() {
         for case in cases("table1") {
-            let verdict = case.decide_as(both(env!("CARGO_BIN_EXE_paramcheck")));
-            case.check(word(&verdict.status));
-            let engines: Vec<EngineName> = verdict.engines.iter().map(|run| run.engine).collect();
-            assert_eq!(engines, [EngineName::Direct, EngineName::Mona]);
-            for run in &verdict.engines {
-                case.check(&run.finding.to_string());
-            }
+            let direct = case.decide(InvariantChoice::default(), 20_000);
+            let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_paramcheck")));
+            case.check(word(&direct.status));
+            case.check(word(&mona.status));
+            reconcile(&direct, &mona).unwrap();
         }
     }
 
@@ -294,7 +283,9 @@ mod with_mona {
     #[cfg(unix)]
     #[test]
     fn a_lie_is_found_out() {
+        use std::fs;
         use std::os::unix::fs::PermissionsExt;
+        use std::path::Path;
 
         let liar = |name: &str, answer: &str| {
             let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
@@ -302,13 +293,14 @@ mod with_mona {
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
             path
         };
-        let case = cases("table1").into_iter().find(|case| case.expected["verdict"] == "violated").unwrap();
+        let case = cases("table1").into_iter().find(|case| case.expected.outcome.size.is_some()).unwrap();
         let (system, error) = case.load();
-        let lie = both(liar("denies.sh", r#""Unsatisfiable""#));
-        let bug = decide(&system, &error, &lie).unwrap_err();
+        let lie = by_mona(liar("denies.sh", r#""Unsatisfiable""#));
+        let [direct, mona] = [Tuning::default(), lie].map(|tuning| decide(&system, &error, &tuning).unwrap());
+        let bug = reconcile(&direct, &mona).unwrap_err();
         assert!(matches!(bug, InternalBug::Disagreement { .. }), "{bug}");
         assert!(bug.to_string().contains("violated by `direct`, proved by `mona`"), "{bug}");
-        let lie = both(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));
+        let lie = by_mona(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));
         let bug = decide(&system, &error, &lie).unwrap_err();
         assert!(matches!(bug, InternalBug::Model { .. }), "{bug}");
     }

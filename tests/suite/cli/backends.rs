@@ -272,14 +272,14 @@ fn a_missing_engine_is_reported() {
         let text = |bytes| redact(&String::from_utf8(bytes).unwrap());
         Run { output: text(output.stdout), errors: text(output.stderr), code: output.status.code().unwrap() }
     };
-    let errors = with(&["check", TWO_PHASE, "--engine", "spin"]).errors_of(2);
+    let errors = with(&["check", TWO_PHASE, "--engine", "spin", "-q"]).errors_of(2);
     assert!(errors.contains("error[E0507]: the engine spin is not installed"), "{errors}");
     assert!(errors.contains("needs spin: Debian package spin"), "{errors}");
     let all = with(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
     let document = document_of("check", &all, 0);
     assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 1);
-    let errors = with(&["check", TWO_PHASE, "--engine", "spinn"]).errors_of(2);
-    assert!(errors.contains("did you mean `spin`?"), "{errors}");
+    let errors = with(&["check", TWO_PHASE, "--engine", "spinn", "-q"]).errors_of(2);
+    assert!(errors.contains("explicit, spin, nusmv"), "{errors}");
 }
 
 /// The program with the tools that tests use.
