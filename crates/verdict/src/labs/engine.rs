@@ -5,12 +5,12 @@ use std::time::{Duration, Instant};
 use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::{self, Counts, Engine, Evidence, Outcome};
 use paramcheck_emulation::labs::reduce::Reductions;
-use paramcheck_interface::cluster::Job;
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::deadlock::{self, Found};

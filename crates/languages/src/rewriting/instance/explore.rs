@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use itertools::Itertools;
-use paramcheck_interface::cluster::Job;
 use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
+use paramcheck_nets::explore::cluster::Job;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net_on};
 use paramcheck_nets::instance::net::Net;
