@@ -102,7 +102,7 @@ pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
     };
     let exit = match result {
         Ok(exit) => exit,
-        // The reader has seen enough, as `head` does.
+        // The reader of the help has seen enough.
         Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::Success,
         Err(Error::Output(error)) => {
             Console::new(color)
@@ -123,8 +123,13 @@ fn execute(call: &Call, matches: &clap::ArgMatches) -> Result<Exit, Error> {
     let mut session = Session::new(call.languages, call.command.name, Console::new(color), deny);
     session.arguments = matches.clone();
     let result = (call.command.run)(matches, &mut session);
-    session.recover(result)?;
-    session.finish()
+    let result = session.recover(result);
+    let so_far = session.exit();
+    match result.and_then(|()| session.finish()) {
+        // The reader has seen enough, as `head` does. A violation that was found must still fail the call.
+        Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Ok(so_far),
+        other => other,
+    }
 }
 
 /// Prints a usage error, or the help or version, which the argument parser also delivers as errors.

@@ -77,7 +77,7 @@ struct Escaping(BufWriter<StdoutLock<'static>>);
 
 impl Write for Escaping {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        const MAX_LATE_BYTES: usize = 1000;
+        const MAX_LATE_BYTES: usize = 300;
         if bytes.len() > MAX_LATE_BYTES && supervisor::overrun().is_some() {
             // A character that is cut in two becomes U+FFFD.
             self.write_all(&bytes[..MAX_LATE_BYTES])?;

@@ -58,6 +58,10 @@ impl SettingOptions {
         if used.is_empty() {
             return Err(Error::usage("name a model, as in `paramcheck FILE n=3`"));
         }
+        if combinations.len() > 1 && combinations.len() * used.len() > MAX_COMBINATIONS {
+            let message = format!("there are more than {MAX_COMBINATIONS} combinations of files and values");
+            return Err(Error::usage(message));
+        }
         let infos = used.iter().map(|language| language.info()).unique_by(|info| info.name).collect_vec();
         let mut inputs = Vec::new();
         for (path, &language) in paths.into_iter().zip(&used) {

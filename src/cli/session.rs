@@ -277,6 +277,11 @@ impl Session {
         }
     }
 
+    /// The exit code for the results so far.
+    pub(super) fn exit(&self) -> Exit {
+        self.record().exit
+    }
+
     /// Makes the exit code at least `exit`.
     pub(super) fn raise(&self, exit: Exit) {
         let mut record = self.record();

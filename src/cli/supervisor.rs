@@ -215,9 +215,12 @@ pub(super) fn overrun() -> Option<Stop> {
 
 /// All of `items`; or, once the supervisor is ending the process, as many as there is time to print.
 pub(super) fn while_printable<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    until_late(items, || OVERRUN.get().is_some_and(|overrun| Instant::now() >= overrun.print_until))
+}
+
+fn until_late<T>(items: impl IntoIterator<Item = T>, is_late: impl Fn() -> bool) -> impl Iterator<Item = T> {
     /// The number of items that are printed however late it is.
-    const MIN_ITEMS: usize = 200;
-    let is_late = || OVERRUN.get().is_some_and(|overrun| Instant::now() >= overrun.print_until);
+    const MIN_ITEMS: usize = 40;
     items
         .into_iter()
         .enumerate()

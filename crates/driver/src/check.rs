@@ -23,6 +23,9 @@ pub const ALL_ENGINES: &str = "all";
 /// The time slices of [`Order::FastestFirst`], in milliseconds.
 const TURNS: [u64; 3] = [40, 400, 2_000];
 
+/// The maximum number of properties of one search. Its results are all in memory at once, whatever the limit.
+const MAX_GROUP: usize = 500;
+
 /// The choices of the caller of [`check`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Plan<'a> {
@@ -137,7 +140,7 @@ fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Fa
             groups[position].push(id);
         }
     }
-    Ok(groups)
+    Ok(groups.iter().flat_map(|group| group.chunks(MAX_GROUP)).map(<[_]>::to_vec).collect())
 }
 
 /// A call of [`check`] in progress.

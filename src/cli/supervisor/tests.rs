@@ -73,8 +73,8 @@ fn there_is_a_default_memory_limit() {
 
 #[test]
 fn a_long_list_is_cut_short_to_leave_time_for_naming_the_limit() {
-    let overrun = Overrun { stop: Stop::Time, print_until: Instant::now() };
-    assert_eq!(overrun.while_printable(0..20_000).count(), 200);
+    assert_eq!(until_late(0..20_000, || true).count(), 40);
+    assert_eq!(until_late(0..20_000, || false).count(), 20_000);
 }
 
 #[test]

@@ -93,6 +93,22 @@ fn a_closed_pipe_is_no_error() {
 }
 
 #[test]
+fn a_closed_pipe_does_not_hide_a_violation() {
+    for form in ["--quiet", "--json"] {
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        let status = command(&[HERMAN, "--error", "one", form]).stdout(writer).status().unwrap();
+        assert_eq!(status.code(), Some(1), "{form}");
+    }
+}
+
+#[test]
+fn files_times_parameter_values_are_bounded() {
+    let model = "examples/labs/ants.labs";
+    assert!(run(&[model, model, "n=1..6000"]).errors_of(2).contains("combinations of files and values"));
+}
+
+#[test]
 fn the_simulator_survives_any_input() {
     for input in
         [&b""[..], b"\n\n\n", b"\xff\xfe\x00\n1\n", &b"x".repeat(1 << 20), b"r 5\nb 5\r\nl", b"\x1b[31m"]

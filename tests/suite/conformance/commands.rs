@@ -136,7 +136,7 @@ fn rcheck() {
 #[test]
 fn toy() {
     let toy = program().with_file_name("examples").join(format!("toy{}", std::env::consts::EXE_SUFFIX));
-    assert!(toy.exists(), "plain `cargo test` builds the toy; with `--test suite`, add `--example toy`");
+    assert!(toy.exists(), "plain `cargo test` builds the toy; otherwise run `cargo build --example toy`");
     every_command_works(&toy, "tests/cases/toy/lock.toy", &[]);
     assert!(include_str!("../../toy.rs").lines().count() <= 300);
 }
