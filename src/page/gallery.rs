@@ -95,14 +95,14 @@ mod tests {
     #[test]
     fn the_index_comes_first_and_the_others_describe_themselves() {
         let models =
-            [("a/x.rs", "// One ring,\n// twice. More.\n"), ("z.rs", ""), ("b.labs", "# Ants.\n#\n# No")];
+            [("a/x.rs", "// One ring,\n// twice. More.\n"), ("z.rs", ""), ("b.toy", "# Ants.\n#\n# No")];
         let index =
             "## First\n| model | shows |\n| [`z.rs`](z.rs) | a `trap` | none |\n| [y](gone.rs) | no |\n";
         let gallery =
             Gallery::new("All", models.map(|(name, text)| ModelText::new(name, text)).into(), index);
         let found = gallery.models.iter().map(|one| [&*one.topic, &*one.model.name, &*one.description]);
         let expected =
-            [["First", "z.rs", "a trap"], ["Models", "b.labs", "Ants"], ["a", "x.rs", "One ring, twice"]];
+            [["First", "z.rs", "a trap"], ["Models", "b.toy", "Ants"], ["a", "x.rs", "One ring, twice"]];
         assert_eq!(found.collect_vec(), expected);
     }
 }

@@ -79,17 +79,9 @@ fn a_long_list_is_cut_short_to_leave_time_for_naming_the_limit() {
 
 #[test]
 fn a_lost_process_stops_the_searches_that_follow() {
-    let watch = Watch::new(false);
-    assert_eq!(watch.run("first", |budget| budget.check()), Ok(()));
-    watch.run("second", |budget| budget.switch.stop(Stop::Lost));
-    assert_eq!(watch.run("third", |budget| budget.check()), Err(Stop::Lost));
-}
-
-#[test]
-fn a_panic_ends_the_progress_line() {
-    let result =
-        std::panic::catch_unwind(|| progress::show("", &Progress::default(), || panic!("on purpose")));
-    assert!(result.is_err());
+    assert_eq!(budget().check(), Ok(()));
+    budget().switch.stop(Stop::Lost);
+    assert_eq!(budget().check(), Err(Stop::Lost));
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     fs::write(&file, format!("[{model:?}]\n{name:?} = \"proved\"\n")).unwrap();
     desk.run(&["test", "."], "", 1);
     assert!(!desk.run(&["fmt", model], "", 0).is_empty());
-    assert!(desk.run(&["report", model, "--as", "markdown"], "", 0).contains(name));
+    assert!(desk.run(&["report", model, "--as", "markdown"], "", 0).replace('\\', "").contains(name));
 
     let request = json!({ "model": { "name": model, "text": text } }).to_string();
     let events: Vec<Value> = desk

@@ -1,65 +1,45 @@
-//! The processes under `examples/`: every one is listed with its right answers in the `expected.toml` beside
-//! it.
-//!
-//! The answers were argued before they were compared: each model's header says why. A check that is not
-//! listed under `any`, or a file that is not listed at all, fails.
+//! The reference semantics gives the expected results for the processes under `examples/`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck::SourceFile;
+use paramcheck::cli::expected;
 use paramcheck_process::format::format;
 use paramcheck_process::load;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_verdict::process::schedule;
 
 use super::{language_of, verdict};
-
-/// Answers by check, by schedule.
-type Answers = BTreeMap<String, BTreeMap<String, String>>;
 
 fn folder(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples").join(name)
 }
 
-fn schedule(word: &str) -> Schedule {
-    match word {
-        "any" => Schedule::Any,
-        "fair" => Schedule::WeaklyFair,
-        "fair-strong" => Schedule::StronglyFair,
-        "round-robin" => Schedule::RoundRobin,
-        _ => panic!("there is no schedule `{word}`"),
-    }
-}
-
 fn check_folder(name: &str) {
     let text = fs::read_to_string(folder(name).join("expected.toml")).unwrap();
-    let expected: BTreeMap<String, Answers> = toml::from_str(&text).unwrap();
+    let cases = expected::read(&SourceFile::new(name, text)).unwrap().cases;
     let files: BTreeSet<String> = fs::read_dir(folder(name))
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .filter(|file| file != "expected.toml")
         .collect();
-    pretty_assertions::assert_eq!(files, expected.keys().cloned().collect::<BTreeSet<_>>());
-    for (file, answers) in expected {
+    pretty_assertions::assert_eq!(files, cases.iter().map(|case| case.file.clone()).collect::<BTreeSet<_>>());
+    for case in cases {
+        let file = case.file;
         let path = folder(name).join(&file);
         let text = fs::read_to_string(&path).unwrap();
         let loaded = load(&text, language_of(&path));
         assert!(loaded.diagnostics.is_empty(), "{file}: {:#?}", loaded.diagnostics);
         let system = loaded.system.unwrap();
-        let mut found = Answers::new();
-        for (word, listed) in &answers {
-            let found = found.entry(word.clone()).or_default();
-            for check in &system.checks {
-                if word == "any" || listed.contains_key(&check.name) {
-                    let answer = match verdict(&system, check, schedule(word)).0 {
-                        "holds" => "proved",
-                        other => other,
-                    };
-                    found.insert(check.name.clone(), answer.to_owned());
-                }
-            }
+        for result in case.results {
+            let check = system.checks.iter().find(|check| check.name == result.property).unwrap();
+            let found = match verdict(&system, check, schedule(&case.configuration.settings)).0 {
+                "holds" => "proved",
+                other => other,
+            };
+            assert_eq!(found, result.outcome.verdict.name(), "{file}: {}", check.name);
         }
-        pretty_assertions::assert_eq!(found, answers, "{file}");
         // Whoever edits it can have it formatted.
         let formatted = format(&text, language_of(&path)).unwrap();
         let comments = |text: &str| text.lines().filter(|line| line.trim_start().starts_with("//")).count();

@@ -43,9 +43,9 @@ pub fn circle(graph: &Graph, hints: &[Point], gap: f64) -> Option<Circle> {
         hub_width += distance;
     }
     let step = TAU / rim.len() as f64;
-    let chords = adjacent().map(|(node, next)| (diagonal(node) + diagonal(next)) / 2.0 + gap * 0.7);
+    let sides = adjacent().map(|(node, next)| (diagonal(node) + diagonal(next)) / 2.0 + gap * 0.7);
     let min_radius = if hubs.is_empty() { 0.0 } else { hub_width / 2.0 + gap + diagonal(rim[0]) / 2.0 };
-    let radius = (chords.fold(0.0, f64::max) / (2.0 * (step / 2.0).sin())).max(min_radius);
+    let radius = (sides.fold(0.0, f64::max) / (2.0 * (step / 2.0).sin())).max(min_radius);
     for (index, &node) in rim.iter().enumerate() {
         positions[node] = Point::at_angle(step * index as f64 - FRAC_PI_2) * radius;
     }
