@@ -157,6 +157,7 @@ impl Session {
     }
 
     /// Edits the document.
+    #[cfg_attr(not(feature = "distributed"), allow(dead_code))]
     pub(super) fn edit_document(&self, edit: impl FnOnce(&mut Document)) {
         edit(&mut self.record().document);
     }
