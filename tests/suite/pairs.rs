@@ -7,11 +7,11 @@ mod rounds;
 use std::collections::BTreeSet;
 
 use paramcheck_certificate::check::{Rejection, check};
+use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::pairs::{Pairs, Piece};
-use paramcheck_certificate::data::{Certificate, ExclusivePair, PrivatePlace};
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Class, Layout, Relation, View};
+use paramcheck_invariants::pairs::view::{Layout, Relation, View};
 use paramcheck_invariants::pairs::{self, Precision};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -152,63 +152,6 @@ fn proofs_and_exploration_agree() {
         }
     }
     assert!(proved > 5, "{proved}: too few to mean much");
-}
-
-/// The longest list of private pairs that the checker accepts as `exclusive`, as views.
-fn private_pairs(system: &System) -> Vec<View> {
-    let mut views = Vec::new();
-    for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
-        let classes = rule.instance_atoms().map(|atom| Class::of(id, atom)).sorted();
-        let places = classes.flat_map(|class| {
-            system.types[class.component].states.indices().map(move |state| (class, state))
-        });
-        views.extend(places.combinations(2).map(|places| View { relation: Relation::Bound, places }));
-    }
-    let named = |view: &View| {
-        let places = view.named(system, true).places;
-        let place = |at: usize| PrivatePlace {
-            variable: places[at].variable.clone(),
-            state: places[at].state.clone(),
-        };
-        ExclusivePair { rule: places[0].rule.clone(), first: place(0), second: place(1) }
-    };
-    loop {
-        match judge(system, |it| (it.version, it.exclusive) = (1, views.iter().map(named).collect())) {
-            Ok(()) => return views,
-            Err(Rejection::Exclusive { index, .. }) => views.remove(index),
-            Err(other) => panic!("{other}"),
-        };
-    }
-}
-
-/// With collectives too: so what the checker takes for private is right.
-#[test]
-fn pairs_agree_with_all_that_version_1_can_call_exclusive() {
-    let mut found = 0;
-    for (name, system) in
-        random_systems(30).chain([("abp".to_owned(), support::case("classic/abp-chain.rs"))])
-    {
-        let private = private_pairs(&system);
-        if !private.is_empty()
-            && let Some(views) = exclusive(&system, Precision::Relations, 20_000_000)
-        {
-            assert!(private.iter().all(|pair| views.contains(pair)), "{name}");
-            found += private.len();
-        }
-    }
-    assert!(found > 30, "{found}: too few to mean much");
-}
-
-#[test]
-fn whom_a_collective_asks_is_not_private() {
-    let with = |interaction: &str| {
-        private_pairs(&support::system(&format!(
-            "component A {{ states a, b; init a; a -go-> b; }} component H {{ states h; init h; h -call-> h; }}
-             S() <- new h . <{interaction}> (H(h), Two());
-             Two() <- new x, y . <go(x) go(y)> (A(x), A(y));"
-        )))
-    };
-    assert_eq!([with("call(h)").len(), with("call(h) some go").len()], [2, 0]);
 }
 
 #[test]

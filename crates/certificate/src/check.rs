@@ -12,7 +12,6 @@
 mod cases;
 mod closure;
 mod collective;
-mod exclusive;
 mod formula;
 mod intern;
 mod kind;
@@ -29,7 +28,8 @@ mod unobserved;
 use rustc_hash::FxHashSet;
 
 use self::formula::Formula;
-use self::question::{Combination, Exclusive, Followed, Move, Question};
+use self::pairs::Used;
+use self::question::{Combination, Followed, Move, Question};
 use self::rejection::Section;
 use self::resolve::Names;
 use crate::data::{self, Certificate, Proof};
@@ -62,10 +62,7 @@ pub fn check(
     premises::check(system)?;
     let names = Names::of(system);
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
-    let exclusive = Exclusive {
-        private: exclusive::check(system, &names, &certificate.exclusive, budget)?,
-        views: pairs::check(system, &names, certificate.pairs.as_ref(), &dropped, budget)?.used(),
-    };
+    let exclusive = pairs::check(system, &names, certificate.pairs.as_ref(), &dropped, budget)?.used();
     let checker = Checker { system, names, offers: question::offers(system), budget };
     let mut table = pairs::Table::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
@@ -75,13 +72,12 @@ pub fn check(
             table = pairs::check(system, &checker.names, claim.pairs.as_ref(), before, budget)?;
         }
         let views = table.only(&claim.views).map_err(|problem| Rejection::Dropped { index, problem })?;
-        let known = Exclusive { views, ..Exclusive::default() };
         let section = Section::Dropped(index);
         checker.check(
             section,
             Formula::single_pattern(),
             Some(combination),
-            (before, &known),
+            (before, &views),
             &claim.proof,
         )?;
     }
@@ -96,7 +92,7 @@ pub fn check(
 fn check_header(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
     compare([
         ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", certificate.version.to_string(), certificate.version.clamp(1, data::VERSION).to_string()),
+        ("version", certificate.version.to_string(), data::VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("error", certificate.error.clone(), error.name.clone()),
         ("formula", certificate.formula.clone(), print_formula(system, &error.formula)),
@@ -203,9 +199,9 @@ impl Checker<'_> {
         certificate: &Certificate,
         dropped: &[Combination],
     ) -> Result<(), Rejection> {
-        let Certificate { exclusive, pairs, proof, cases, .. } = certificate;
-        if !exclusive.is_empty() || pairs.is_some() || *proof != Proof::default() {
-            let problem = "`exclusive`, `pairs` and `proof` must be empty in a proof by cases".to_owned();
+        let Certificate { pairs, proof, cases, .. } = certificate;
+        if pairs.is_some() || *proof != Proof::default() {
+            let problem = "`pairs` and `proof` must be empty in a proof by cases".to_owned();
             return Err(Rejection::Case { index: 0, problem });
         }
         let formulas = cases::formulas(self.system, &error.formula, cases, self.budget)?;
@@ -218,7 +214,7 @@ impl Checker<'_> {
             if case.pairs.is_some() {
                 table = pairs::check(self.system, &self.names, case.pairs.as_ref(), gone, self.budget)?;
             }
-            let known = Exclusive { views: table.only(&case.views).map_err(reject)?, ..Exclusive::default() };
+            let known = table.only(&case.views).map_err(reject)?;
             self.check(Section::Case(index), Formula::new(formula)?, None, (gone, &known), &case.proof)?;
         }
         Ok(())
@@ -226,13 +222,13 @@ impl Checker<'_> {
 
     /// Checks one proof: of the error `formula` or, where there is a `suspect`, that its pre-places are
     /// never all marked; with the transitions of the dropped interactions gone, and for markings without the
-    /// exclusive pairs.
+    /// exclusive views.
     fn check(
         &self,
         section: Section,
         formula: Formula,
         suspect: Option<&Combination>,
-        (dropped, exclusive): (&[Combination], &Exclusive),
+        (dropped, exclusive): (&[Combination], &Used),
         proof: &Proof,
     ) -> Result<(), Rejection> {
         self.budget.check()?;

@@ -18,7 +18,7 @@ pub mod terms;
 
 use serde::{Deserialize, Serialize};
 
-/// The version of the document described here. Version 1 had no collectives and no pairs; it is read for ever.
+/// The version of the document described here.
 pub const VERSION: u32 = 2;
 
 /// Among the [`Values`] of a linear sum: a change of any size.
@@ -44,17 +44,13 @@ pub struct Certificate {
     pub formula: String,
     /// Interactions that never fire, each proved with those before it already dropped.
     pub dropped: Vec<DroppedInteraction>,
-    /// Pairs of states of components that are never in them at once; together they are closed. What version 1
-    /// has in place of `pairs`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub exclusive: Vec<ExclusivePair>,
     /// Views that no reachable marking has, proved with all these interactions dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pairs: Option<pairs::Pairs>,
-    /// The proof for the error itself, the dropped interactions gone, for markings without exclusive pairs.
+    /// The proof for the error itself, the dropped interactions gone, for markings without exclusive views.
     /// Empty in a proof by cases.
     pub proof: Proof,
-    /// The cases of the error, if it is proved by cases. Then `exclusive`, `pairs` and `proof` are empty.
+    /// The cases of the error, if it is proved by cases. Then `pairs` and `proof` are empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cases: Vec<Case>,
 }
@@ -94,29 +90,6 @@ pub struct Case {
     pub views: Vec<usize>,
     /// The proof. Its error states are those of the disjunct.
     pub proof: Proof,
-}
-
-/// At no node with this rule are the two components in these states at once. Both are private to the rule:
-/// instantiated by it, no argument of anything, and without a port that an `all` or a `some` asks for.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ExclusivePair {
-    /// The rule's label.
-    pub rule: String,
-    /// One component and its state.
-    pub first: PrivatePlace,
-    /// The other.
-    pub second: PrivatePlace,
-}
-
-/// A component that a rule instantiates, and a state.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct PrivatePlace {
-    /// The variable of the rule.
-    pub variable: String,
-    /// The state.
-    pub state: String,
 }
 
 /// One interaction of a rule, in one combination of component types and transitions: in no instance

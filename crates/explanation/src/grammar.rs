@@ -214,7 +214,7 @@ pub(crate) fn falls_into_parts(kind: InvariantKind) -> bool {
 }
 
 /// The rule with this label.
-pub(crate) fn rule_named(system: &System, label: &str) -> Option<RuleId> {
+fn rule_named(system: &System, label: &str) -> Option<RuleId> {
     system.rules.enumerate().find(|(_, rule)| rule.label == label).map(|(id, _)| id)
 }
 

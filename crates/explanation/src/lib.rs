@@ -235,7 +235,7 @@ fn explained(
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
         pairs: used_views(system, certificate).ok_or(NotExplained::Foreign)?,
-        all_pairs: certificate.exclusive.len() + tables.map(|all| all.exclusive.len()).sum::<usize>(),
+        all_pairs: tables.map(|all| all.exclusive.len()).sum(),
         instances,
         checked,
         budget,

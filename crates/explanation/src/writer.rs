@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use paramcheck_certificate::data::{Certificate, ExclusivePair, PrivatePlace, Proof};
+use paramcheck_certificate::data::{Certificate, Proof};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Class, Relation, View};
+use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_nets::instance::term::print_term;
@@ -98,19 +98,7 @@ pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<V
             }
         }
     }
-    let private = certificate.exclusive.iter().map(|pair| private_pair(system, pair));
-    used.into_iter().map(|view| View::resolve(system, view)).chain(private).collect()
-}
-
-/// A pair of a certificate of version 1, as a view.
-fn private_pair(system: &System, pair: &ExclusivePair) -> Option<View> {
-    let id = grammar::rule_named(system, &pair.rule)?;
-    let rule = &system.rules[id];
-    let resolve = |place: &PrivatePlace| {
-        let atom = rule.instance_atoms().find(|atom| rule.variables[atom.variable].name == place.variable)?;
-        Some((Class::of(id, atom), system.types[atom.component].state_named(&place.state)?))
-    };
-    Some(View { relation: Relation::Bound, places: vec![resolve(&pair.first)?, resolve(&pair.second)?] })
+    used.into_iter().map(|view| View::resolve(system, view)).collect()
 }
 
 impl Writer<'_> {

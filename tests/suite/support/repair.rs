@@ -63,7 +63,6 @@ pub(crate) fn repair(
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
         dropped,
-        exclusive: Vec::new(),
         pairs: None,
         proof: start.clone(),
         cases: Vec::new(),

@@ -178,7 +178,7 @@ impl<'a> Closure<'a> {
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
         for (shown, entry_sets) in result.rows {
             let ready = shown.ready;
-            let Some(seen) = self.question.exclusive.views.of_node(rule.head, &shown.seen) else { continue };
+            let Some(seen) = self.question.exclusive.of_node(rule.head, &shown.seen) else { continue };
             let key = (rule.head, Shown::bare(shown.places, shown.error));
             let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
             if let Some(followed) = self.followed {
@@ -311,7 +311,7 @@ impl<'a> Closure<'a> {
             }
             result = self.join(rule_id, &result, &table, &plan)?;
             self.close_gap(&mut result, positions.remove(chosen), &positions)?;
-            let views = &self.question.exclusive.views;
+            let views = self.question.exclusive;
             if views.has_pieces() {
                 // More atoms take no view away.
                 result.rows.retain(|shown, _| views.of_node(rule.head, &shown.seen).is_some());
@@ -406,7 +406,7 @@ impl<'a> Closure<'a> {
                     kind.is_useful(initial, marked).then_some(entry)
                 });
                 let entries = self.store.entry_set(entries);
-                let seen = self.question.exclusive.views.of_component(rule, instance, state).at(at);
+                let seen = self.question.exclusive.of_component(rule, instance, state).at(at);
                 let shown = Shown {
                     places: smallvec![self.resolved.unobserved.shown(component, state)],
                     error,

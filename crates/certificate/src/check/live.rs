@@ -33,9 +33,6 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// The first version of certificates that had live properties.
-const FIRST_VERSION: u32 = 2;
-
 /// How much work a document may cause, in comparisons. A short one can ask for exponentially much.
 const MAX_WORK: usize = 2_000_000_000;
 
@@ -59,10 +56,9 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     budget.check()?;
-    let version = certificate.version;
     compare([
         ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", version.to_string(), version.clamp(FIRST_VERSION, VERSION).to_string()),
+        ("version", certificate.version.to_string(), VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("live property", certificate.live.clone(), live.name.clone()),
         ("definition", certificate.property.clone(), live.text.clone()),

@@ -4,13 +4,10 @@
 //! enabled, or one that was dropped (then the marking is not reachable). For a set of places: whether
 //! every transition that is left keeps the invariant. Both are answered here, from the model alone.
 
-use std::collections::BTreeMap;
-
 use rustc_hash::FxHashSet;
 use smallvec::{SmallVec, smallvec};
 
 use super::collective::{Collectives, Variant};
-use super::exclusive::ByRule;
 use super::formula::Formula;
 use super::kind::Kind;
 use super::pairs::Used;
@@ -71,15 +68,6 @@ impl<'a> Followed<'a> {
     }
 }
 
-/// What no reachable marking has.
-#[derive(Default)]
-pub(super) struct Exclusive {
-    /// Pairs of private places.
-    pub(super) private: ByRule,
-    /// Views.
-    pub(super) views: Used,
-}
-
 /// An error and what was dropped.
 pub(super) struct Question<'a> {
     /// The model.
@@ -90,8 +78,8 @@ pub(super) struct Question<'a> {
     pub(super) suspect: Option<&'a Combination>,
     /// The dropped interactions, each once.
     pub(super) dropped: &'a [Combination],
-    /// Places that exclude each other.
-    pub(super) exclusive: &'a Exclusive,
+    /// The views that no reachable marking has.
+    pub(super) exclusive: &'a Used,
     /// Which places offer which ports.
     pub(super) offers: &'a FxHashSet<(TypeId, StateId, PortId)>,
 }
@@ -125,11 +113,6 @@ pub(super) enum Item {
     Tie {
         /// Their ports and variables.
         named: Vec<(PortId, VariableId)>,
-    },
-    /// Be where two components never are at once.
-    Exclusive {
-        /// The states that exclude each other.
-        states: FxHashSet<(StateId, StateId)>,
     },
     /// Have a `bound` view.
     Bound {
@@ -179,16 +162,7 @@ impl Question<'_> {
             let named = rule.interactions.iter().map(|interaction| interaction.participants.clone());
             items.extend(named.map(|named| (named.iter().map(|one| one.1).collect(), Item::Tie { named })));
         }
-        let mut exclusive: BTreeMap<[VariableId; 2], FxHashSet<(StateId, StateId)>> = BTreeMap::new();
-        for ((one, state), (other, at)) in self.exclusive.private.get(&rule_id).into_iter().flatten() {
-            // Each is there in both orders.
-            if one < other {
-                exclusive.entry([*one, *other]).or_default().insert((*state, *at));
-            }
-        }
-        items.extend(self.exclusive.views.items(rule_id));
-        let exclusive = exclusive.into_iter();
-        items.extend(exclusive.map(|(variables, states)| (variables.to_vec(), Item::Exclusive { states })));
+        items.extend(self.exclusive.items(rule_id));
         match self.suspect {
             Some(suspect)
                 if suspect.rule == rule_id && !rule.interactions[suspect.interaction].is_collective() =>
@@ -234,10 +208,6 @@ impl Question<'_> {
             }
             Item::Bound { places: listed } if listed.contains(places) => Effect::Impossible,
             Item::Bound { .. } | Item::Tie { .. } => Effect::Nothing,
-            Item::Exclusive { states } => match places {
-                [(_, one), (_, other)] if states.contains(&(*one, *other)) => Effect::Impossible,
-                _ => Effect::Nothing,
-            },
             Item::Pattern { bit, matches } => {
                 let all = places.iter().zip(matches).all(|(place, matching)| matching.contains(place));
                 if all { Effect::Pattern(*bit) } else { Effect::Nothing }

@@ -56,14 +56,6 @@ pub enum Rejection {
         /// The reason.
         problem: String,
     },
-    /// Two states are claimed to exclude each other, and don't, or the claim makes no sense.
-    #[error("exclusive pair {index}: {problem}")]
-    Exclusive {
-        /// Its position in the certificate.
-        index: usize,
-        /// What is wrong.
-        problem: String,
-    },
     /// A view is claimed to be exclusive and that does not follow, or the claim makes no sense.
     #[error("exclusive view {index}: {problem}")]
     View {

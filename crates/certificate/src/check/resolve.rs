@@ -228,7 +228,7 @@ pub(super) fn resolve(
     proof: &Proof,
 ) -> Result<Resolved, Box<Fault>> {
     let Question { system, formula, exclusive, .. } = question;
-    let resolver = Resolver { system, names, formula, views: &exclusive.views, followed };
+    let resolver = Resolver { system, names, formula, views: exclusive, followed };
     let mut resolved = Resolved {
         unobserved: Unobserved::of(question, proof),
         parts: Interner::default(),

@@ -31,7 +31,7 @@ impl Unobserved {
             match item {
                 Item::Pattern { matches, .. } => observed.extend(matches.into_iter().flatten()),
                 Item::Interaction { .. } | Item::Tie { .. } => {}
-                Item::Exclusive { .. } | Item::Bound { .. } => return Self::default(),
+                Item::Bound { .. } => return Self::default(),
             }
         }
         let first = question.system.types.enumerate().filter_map(|(component, definition)| {

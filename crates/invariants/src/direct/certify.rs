@@ -38,7 +38,6 @@ pub(crate) fn certificate(
         system: system.name().to_owned(),
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
-        exclusive: Vec::new(),
         pairs,
         dropped,
         proof,

@@ -105,7 +105,7 @@ fn read(file: &SourceFile) -> Result<Document, Failure> {
 fn proof(certificate: &Certificate) -> Proof {
     let sets = certificate.proofs().flat_map(|proof| &proof.sets);
     let kinds = InvariantChoice::only(sets.filter_map(|set| set.kind.parse().ok())).kinds();
-    let has_pairs = !certificate.exclusive.is_empty() || certificate.tables().next().is_some();
+    let has_pairs = certificate.tables().next().is_some();
     let invariants = safety::kind_names(&kinds, has_pairs);
     let method = safety::invariants_phrase(&invariants).unwrap_or_else(|| "certificate".to_owned());
     Proof { method, invariants, checked_by: CheckedBy::Certificate }

@@ -93,7 +93,7 @@ pub(super) fn proof(certificate: &LiveCertificate) -> Proof {
         safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
     let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    let has_pairs = safety().any(|one| !one.exclusive.is_empty() || one.tables().next().is_some());
+    let has_pairs = safety().any(|one| one.tables().next().is_some());
     let invariants = kind_names(&kinds, has_pairs);
     let ranking = names.contains(RANK).then(|| "ranking".to_owned());
     let method = ranking.into_iter().chain(invariants_phrase(&invariants)).reduce(|a, b| format!("{a}, {b}"));

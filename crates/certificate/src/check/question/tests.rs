@@ -1,6 +1,6 @@
 //! The condition on transitions against listing them all.
 
-use super::{Combination, Exclusive, Question, offers};
+use super::{Combination, Question, Used, offers};
 use crate::check::formula::Formula;
 use crate::check::kind::Kind;
 use crate::check::resolve::Part;
@@ -86,7 +86,7 @@ fn counting_transitions_is_like_listing_them() {
             formula,
             suspect: None,
             dropped,
-            exclusive: &Exclusive::default(),
+            exclusive: &Used::default(),
             offers: &offers,
         };
         for first in [parts(&system, a), parts(&system, b)].concat() {
@@ -128,7 +128,7 @@ fn a_type_without_the_port_has_no_transition() {
         formula,
         suspect: None,
         dropped: &[],
-        exclusive: &Exclusive::default(),
+        exclusive: &Used::default(),
         offers: &offers,
     };
     let from = |component, states: &[usize]| Part {
@@ -164,7 +164,7 @@ fn large_interactions_are_not_listed() {
         formula,
         suspect: None,
         dropped: &dropped,
-        exclusive: &Exclusive::default(),
+        exclusive: &Used::default(),
         offers: &offers,
     };
     let part = |states: &[usize]| Part {
