@@ -31,8 +31,12 @@ fn main() {
             let error = system.error_named(name).expect("the model has the error");
             let [direct, mona] = engines.clone().map(|engine| {
                 let tuning = Tuning { engine, ..Tuning::default() };
-                let runs = (0..RUNS).flat_map(|_| decide(&system, &error, &tuning).expect("no bug").engines);
-                runs.map(|run| run.elapsed).min().expect("the engine ran").as_secs_f64() * 1e3
+                let runs = (0..RUNS).map(|_| {
+                    let start = std::time::Instant::now();
+                    decide(&system, &error, &tuning).expect("no bug");
+                    start.elapsed()
+                });
+                runs.min().expect("the engine ran").as_secs_f64() * 1e3
             });
             println!("| {model} | {name} | {direct:.2} | {mona:.1} | {:.0} |", mona / direct);
         }

@@ -8,7 +8,7 @@ use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::advice::{Advice, Suggestion, advise};
-use paramcheck_verdict::{InvariantChoice, Reason, Status, Tuning, Unresolved, decide};
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, Unresolved, decide};
 
 use super::support::system;
 
@@ -160,7 +160,7 @@ fn what_is_too_large_wants_more_states() {
     let text = format!("{PIPE} error many = late & #empty >= 15; error stuck = deadlock & #empty >= 15;");
     let suggestions = |error| {
         let (_, _, unknown, advice) = open(&text, error, &options);
-        assert_eq!(unknown.reason, Reason::CandidateTooLarge);
+        assert_eq!(unknown.why.reason, paramcheck_interface::Reason::StateLimit);
         assert!(advice.nearest.is_some_and(|nearest| !nearest.is_of_all));
         advice.suggestions
     };

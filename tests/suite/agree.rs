@@ -88,7 +88,7 @@ fn verdicts_survive_exploration() {
                 Tuning { max_states: 2_000, invariants: InvariantChoice::default(), ..Tuning::default() };
             let verdict = match decide(&system, &error, &options) {
                 Ok(verdict) => verdict,
-                Err(bug) => panic!("seed {seed}, {}: {bug}\n{text}", error.name),
+                Err(bug) => panic!("seed {seed}, {}: {bug:?}\n{text}", error.name),
             };
             let mut sweep = Sweep::search(&system, &error.formula, 1..=5, 20_000);
             let found = sweep.find(&Budget::unlimited());

@@ -9,7 +9,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Reach;
-use paramcheck_verdict::crosscheck::{Agreement, Observation, Plan, compare, sweep};
+use paramcheck_verdict::crosscheck::{Observation, Plan, Seen, compare, sweep};
 use paramcheck_verdict::{EngineChoice, Status, Tuning, Verdict, decide};
 
 use super::replay::{case_text, check, is_counterexample, model};
@@ -27,7 +27,7 @@ struct Checked {
     name: String,
     errors: Vec<NamedError>,
     sweep: Observation,
-    agreements: Vec<Agreement>,
+    agreements: Vec<Seen>,
     verdicts: Vec<Verdict>,
 }
 
@@ -44,7 +44,7 @@ impl Checked {
             errors.iter().map(|error| decide(&model, error, &options).unwrap()).collect();
         let compare = |(position, verdict): (usize, &Verdict)| {
             compare(&model, verdict, &sweep, position, &PLAN, &Budget::unlimited())
-                .unwrap_or_else(|contradiction| panic!("{name}: {contradiction}"))
+                .unwrap_or_else(|contradiction| panic!("{name}: {contradiction:?}"))
         };
         let agreements = verdicts.iter().enumerate().map(compare).collect();
         Checked { name, errors, sweep, agreements, verdicts }
@@ -57,10 +57,9 @@ impl Checked {
         let explored: usize = sweep.sizes.iter().map(|seen| seen.instances).sum();
         assert!(explored > 0, "{name}: {:?}", sweep.end);
         for (error, (agreement, verdict)) in errors.iter().zip(agreements.iter().zip(verdicts)) {
-            match (&verdict.status, agreement) {
-                (Status::Proved(_), Agreement::ProvedAndUnreached { .. })
-                | (Status::Unknown(_), Agreement::UnknownAndUnreached { .. })
-                | (Status::Violated(_), Agreement::ViolatedAndReached { .. }) => {}
+            match (&verdict.status, agreement.smallest) {
+                (Status::Proved(_) | Status::Unknown(_), None) => {}
+                (Status::Violated(violated), Some((size, _))) if violated.tree.size() == size => {}
                 // The smallest violations are small, and exploration would have found others.
                 other => panic!("{name}: {}: {other:?}", error.name),
             }
@@ -104,7 +103,7 @@ fn cases(folder: &str, engine: &EngineChoice) {
             compared += 1;
             if let Some(size) = entry.outcome.size {
                 assert_eq!(reached, Some(size), "{place}");
-                assert_eq!(sweep.excluded_up_to(position), size - 1, "{place}");
+                assert_eq!(sweep.seen(position).holds_up_to, size - 1, "{place}");
             } else {
                 assert_eq!(reached, None, "{place}");
             }
@@ -259,7 +258,7 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
     let faulty = model(&text, &Settings::default());
     let found = faulty.family().unwrap().crosscheck(&[proof], 4, &Default::default(), &Budget::unlimited());
     let comparison = &found.comparisons[0];
-    assert!(!comparison.agrees && comparison.text.contains("but one of 3 components does"), "{comparison:?}");
+    assert!(!comparison.agrees && comparison.text.contains("a counterexample of size 3"), "{comparison:?}");
 }
 
 /// Exploration alone exposes a wrong proof by MONA.
@@ -268,8 +267,7 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
 fn a_lying_engine_is_found_out() {
     use std::os::unix::fs::PermissionsExt;
 
-    use paramcheck_verdict::crosscheck::Contradiction;
-    use paramcheck_verdict::{EngineName, MonaSetup};
+    use paramcheck_verdict::MonaSetup;
     use paramcheck_wsks::mona::Worker;
 
     let liar = Path::new(env!("CARGO_TARGET_TMPDIR")).join("crosscheck-denies.sh");
@@ -284,9 +282,10 @@ fn a_lying_engine_is_found_out() {
     let plan = Plan { max_size: 6, ..PLAN };
     let seen = sweep(&model, std::slice::from_ref(&error), &plan, &Budget::unlimited());
     let found = compare(&model, &verdict, &seen, 0, &plan, &Budget::unlimited());
-    let engine = EngineName::Mona;
-    let lie = Contradiction::ProvedButReached { error: "deadlock".to_owned(), engine, size: 6, steps: 3 };
-    assert_eq!(found, Err(lie));
+    assert_eq!(
+        found.unwrap_err().message,
+        "`deadlock` is proved, but exploration finds a counterexample of size 6"
+    );
 }
 
 /// Whether a file is a rewriting system.

@@ -12,8 +12,8 @@ use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::crosscheck::live::{LiveContradiction, compare, sweep};
-use paramcheck_verdict::crosscheck::{Agreement, Plan};
+
+use paramcheck_verdict::crosscheck::{Plan, Seen, compare_liveness};
 use paramcheck_verdict::live::{LiveVerdict, decide};
 use paramcheck_verdict::{Status, Tuning};
 
@@ -160,19 +160,17 @@ fn false_verdicts_are_contradicted() {
     let live = system.live_named("settles").unwrap();
     let verdict = |choice| decide(&system, &live, choice, &Tuning::default()).unwrap();
     let plan = Plan { max_size: 3, max_states: 10_000, threads: 1 };
-    let compared = |verdict: &LiveVerdict| {
-        compare(verdict, &sweep(&system, verdict, &plan, &Budget::unlimited()).unwrap())
-    };
+    let compared = |verdict: &LiveVerdict| compare_liveness(&system, verdict, &plan, &Budget::unlimited());
 
     let mut proved = verdict(None);
-    assert_eq!(compared(&proved), Ok(Agreement::ProvedAndUnreached { up_to: 3 }));
+    assert_eq!(compared(&proved), Ok(Seen { holds_up_to: 3, smallest: None }));
     if let Status::Proved(proof) = &mut proved.status {
         proof.fairness = proof.fairness.at_most(Strength::Progress);
     }
-    assert_eq!(compared(&proved), Err(LiveContradiction::ProvedButViolated(3)));
+    assert!(compared(&proved).unwrap_err().message.ends_with("finds a counterexample of size 3"));
 
     let violated = verdict(Some(paramcheck::Fairness::None));
-    assert!(matches!(compared(&violated), Ok(Agreement::ViolatedAndReached { size: 3, .. })));
+    assert!(matches!(compared(&violated), Ok(Seen { smallest: Some((3, _)), .. })));
     let forged = LiveVerdict { choice: Some(paramcheck::Fairness::Strong), ..violated };
-    assert_eq!(compared(&forged), Err(LiveContradiction::ViolatedButHolds(3)));
+    assert!(compared(&forged).unwrap_err().message.ends_with("finds no such counterexample"));
 }

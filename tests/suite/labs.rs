@@ -10,11 +10,9 @@ use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::simulate::{Simulation, simulate};
-use paramcheck_verdict::labs::{
-    self as verdict, ClosedSet, Finding, Findings, Goal, NoStart, Proof, Violation,
-};
+use paramcheck_verdict::labs::simulate::simulate;
+use paramcheck_verdict::labs::{self as verdict, ClosedSet, Findings, Goal, NoStart, Violation};
+use paramcheck_verdict::{Finding, Proof, Status};
 
 mod deadlock;
 mod forged;
@@ -42,11 +40,11 @@ fn decide(system: &System, rules: Rules, options: &Options<'_>) -> Result<Findin
 
 /// The verdict of a result whose evidence has passed the recheck.
 #[track_caller]
-fn checked(finding: &Finding) -> &Status<Proof, Violation, Unknown> {
+fn checked(finding: &Finding<Violation>) -> &Status<Proof, Violation, Unknown> {
     finding.status.as_ref().unwrap()
 }
 
-fn reason(finding: &Finding) -> Option<Reason> {
+fn reason(finding: &Finding<Violation>) -> Option<Reason> {
     match checked(finding) {
         Status::Unknown(unknown) => Some(unknown.reason),
         Status::Proved(_) | Status::Violated(_) => None,
@@ -307,22 +305,22 @@ fn proofs_are_rechecked_where_states_are_few() {
     };
     let few = "x < 3 -> x <- x + 1; Behavior";
     for property in ["finally x of 0 = 2", "fairly x of 0 = 3", "fairly_inf x of 0 = 3"] {
-        assert!(matches!(proof(few, property), Proof::Rechecked(_)), "{property}");
+        assert!(matches!(proof(few, property), Proof::Rechecked), "{property}");
     }
-    assert!(matches!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored(_)));
-    assert!(matches!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked(_)));
+    assert!(matches!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored));
+    assert!(matches!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked));
     let (values, related) = ("always x of 0 <= 400 and y of 0 < 300", "always x of 0 != 401 or y of 0 = 7");
     assert_eq!(proof(LONG, values), Proof::Values);
     assert_eq!(proof(LONG, related), Proof::Values);
     let together = "x, y <- 1 - x, 1 - y; Behavior";
-    assert!(matches!(proof(together, "always x of 0 = y of 0"), Proof::Rechecked(_)));
+    assert!(matches!(proof(together, "always x of 0 = y of 0"), Proof::Rechecked));
 }
 
 #[test]
 fn values_prove_no_system_that_may_leave_the_language() {
     // Of the values of `x` alone the step might divide by 0.
     let safe = "(x = 0 -> (x, y <- 1, 1; Behavior)) ++ (x = 1 -> (x <- x / y; y <- 1; Behavior))";
-    assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked(_))));
+    assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked)));
     let faulty = "x <- 1; x <- x / y";
     assert!(matches!(
         status(faulty, "always x of 0 < 2"),
@@ -486,8 +484,9 @@ fn simulations_are_as_their_seed() {
         check { Ones = finally forall A a, x of a = 1  Small = always forall A a, x of a < 3 }",
     );
     let runs = |seed, threads| {
-        let simulation = Simulation { runs: 200, steps: 5, seed, threads, keeps_runs: true };
-        simulate(&system, &system.properties, Rules::default(), simulation, &Budget::unlimited()).unwrap()
+        let options = Options { simulate: Some(200), seed, threads, ..Options::default() };
+        simulate(&system, &system.properties, Rules::default(), 5, true, &options, &Budget::unlimited())
+            .unwrap()
     };
     let (one, again, other) = (runs(1, 1), runs(1, 3), runs(2, 1));
     let stores = |simulated: &paramcheck_verdict::labs::simulate::Simulated| {
@@ -499,7 +498,10 @@ fn simulations_are_as_their_seed() {
     // One of four, on the average.
     let held = one.properties[0].held.iter().filter(|held| **held).count();
     assert!((20..=80).contains(&held), "{held}");
-    assert!(matches!((&one.properties[0].violation, &one.properties[1].violation), (Ok(Ok(_)), Ok(Err(_)))));
+    assert!(matches!(
+        (&one.properties[0].status, &one.properties[1].status),
+        (Ok(Status::Violated(_)), Ok(Status::Unknown(_)))
+    ));
 }
 
 #[test]

@@ -117,7 +117,7 @@ fn the_last_resort_only_adds_proofs() {
                 let options =
                     Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
                 let answer = decide(&system, &error, &options);
-                answer.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status
+                answer.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug:?}\n{text}", error.name)).status
             });
             let is_proved = |status: &Status| matches!(status, Status::Proved(_));
             if is_proved(&without) {
@@ -214,7 +214,7 @@ fn exclusive_states_only_add_proofs() {
                     InvariantChoice { exclusive, ..InvariantChoice::only([InvariantKind::Exactly(2)]) };
                 let options = Tuning { max_states: 2_000, invariants, ..Tuning::default() };
                 let verdict = decide(&system, &error, &options);
-                verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status
+                verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug:?}\n{text}", error.name)).status
             });
             let place = || format!("seed {seed}, {}\n{text}", error.name);
             let has_used_pairs = match &without {

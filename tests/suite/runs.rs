@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_interface::{Fairness, Options};
+use paramcheck_interface::{Fairness, Options, Truth};
 use paramcheck_model::lower::{load, lower_property};
 use paramcheck_model::property::Property;
 use paramcheck_model::syntax::parser::parse_property;
@@ -14,7 +14,7 @@ use paramcheck_nets::instance::net::{Net, NetTransitionId};
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::instance::{InstanceRun, RunRefusal, check_ltl, violates};
+use paramcheck_verdict::instance::{InstanceRun, check_ltl, judge};
 
 use super::support::{random, seeds};
 
@@ -179,16 +179,25 @@ fn a_forged_run_is_refused() {
     let judged = |property: &Property, change: &dyn Fn(&mut InstanceRun)| {
         let mut run = run.clone();
         change(&mut run);
-        violates(&system, &net, property, &run, Fairness::Strong)
+        judge(&system, &net, property, &run, Fairness::Strong)
     };
-    assert_eq!(judged(&wanted, &|_| {}), Ok(()));
-    assert_eq!(judged(&property(&system, "it = F Node#1.busy"), &|_| {}), Err(RunRefusal::Satisfies));
+    assert_eq!(judged(&wanted, &|_| {}), Truth::Violated);
+    assert_eq!(
+        judged(&property(&system, "it = F Node#1.busy"), &|_| {}),
+        not_violated("satisfies the property")
+    );
     // It could go on, and so has not lost the property.
-    assert_eq!(judged(&wanted, &|run| run.loop_start = None), Err(RunRefusal::Satisfies));
-    assert_eq!(judged(&wanted, &|run| run.loop_start = Some(1)), Err(RunRefusal::Open(1)));
-    assert_eq!(judged(&wanted, &|run| run.loop_start = Some(3)), Err(RunRefusal::Open(3)));
+    assert_eq!(judged(&wanted, &|run| run.loop_start = None), not_violated("satisfies the property"));
+    assert_eq!(
+        judged(&wanted, &|run| run.loop_start = Some(1)),
+        not_violated("does not return to the state after step 1")
+    );
+    assert_eq!(
+        judged(&wanted, &|run| run.loop_start = Some(3)),
+        not_violated("does not return to the state after step 3")
+    );
     let refused = judged(&wanted, &|run| run.trace.steps.reverse());
-    assert!(matches!(refused, Err(RunRefusal::Replay(_))), "{refused:?}");
+    assert!(matches!(&refused, Truth::NotViolated(why) if why.contains("does not replay:")), "{refused:?}");
 }
 
 #[test]
@@ -200,6 +209,10 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
     let net = unfold(&system, &trees(&system, 2).next().unwrap());
     let wanted = property(&system, "it = F Cell#2.on");
     let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
-    assert_eq!(violates(&system, &net, &wanted, &run, Fairness::Weak), Err(RunRefusal::Unfair));
+    assert_eq!(judge(&system, &net, &wanted, &run, Fairness::Weak), not_violated("is not fair"));
     assert_eq!(violation(&system, &net, &wanted, Fairness::Weak), None);
+}
+
+fn not_violated(why: &str) -> Truth {
+    Truth::NotViolated(format!("the run {why}"))
 }

@@ -120,7 +120,8 @@ fn verdicts_agree_with_exploration() {
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(50_000);
             let verdict = decide(&system, &error, &Tuning { max_states: 2_000, budget, ..Tuning::default() });
-            match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug}\n{text}", error.name)).status {
+            match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug:?}\n{text}", error.name)).status
+            {
                 Status::Proved(_) => {
                     assert!(
                         !is_reached(&system, &error),

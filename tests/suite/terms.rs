@@ -155,7 +155,8 @@ fn verdicts_agree_with_exploration() {
             };
             let case = format!("seed {seed}, {}\n{text}", error.name);
             statuses.push(
-                match decide(&system, error, &options).unwrap_or_else(|bug| panic!("{bug}: {case}")).status {
+                match decide(&system, error, &options).unwrap_or_else(|bug| panic!("{bug:?}: {case}")).status
+                {
                     Status::Proved(_) => {
                         let reached =
                             Sweep::search(&system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited());

@@ -46,7 +46,7 @@ impl Case {
 
     fn decide_as(&self, options: Tuning) -> Verdict {
         let (system, error) = self.load();
-        decide(&system, &error, &options).unwrap_or_else(|bug| panic!("{}: {bug}", self.name()))
+        decide(&system, &error, &options).unwrap_or_else(|bug| panic!("{}: {bug:?}", self.name()))
     }
 }
 
@@ -256,7 +256,7 @@ fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
 
 #[cfg(feature = "mona")]
 mod with_mona {
-    use paramcheck_verdict::{EngineChoice, InternalBug, MonaSetup, reconcile};
+    use paramcheck_verdict::{EngineChoice, MonaSetup, reconcile};
     use paramcheck_wsks::mona::Worker;
 
     use super::*;
@@ -298,10 +298,10 @@ mod with_mona {
         let lie = by_mona(liar("denies.sh", r#""Unsatisfiable""#));
         let [direct, mona] = [Tuning::default(), lie].map(|tuning| decide(&system, &error, &tuning).unwrap());
         let bug = reconcile(&direct, &mona).unwrap_err();
-        assert!(matches!(bug, InternalBug::Disagreement { .. }), "{bug}");
-        assert!(bug.to_string().contains("violated by `direct`, proved by `mona`"), "{bug}");
+
+        assert!(bug.message.starts_with("`mona` proves"), "{bug:?}");
         let lie = by_mona(liar("invents.sh", r#"{"Satisfiable":{"nodes":[null],"tracks":[]}}"#));
         let bug = decide(&system, &error, &lie).unwrap_err();
-        assert!(matches!(bug, InternalBug::Model { .. }), "{bug}");
+        assert!(bug.message.starts_with("MONA's model"), "{bug:?}");
     }
 }

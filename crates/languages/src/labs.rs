@@ -21,9 +21,8 @@ use paramcheck_driver::text::decimal;
 use paramcheck_emulation::labs::triples::Texts;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
-    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, LanguageOption,
-    Loaded, Model, Options, Property, PropertyId, Schedule, Scope, Settings, StateSpace, Summary, Template,
-    WithSimulator,
+    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, Loaded, Model,
+    Options, Property, PropertyId, Schedule, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_labs::model::{self, System};
 use paramcheck_labs::semantics::step::Rules;
@@ -31,17 +30,15 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::labs::verifiers::Translation;
 use paramcheck_verdict::labs::{self as verdict, Explored};
 use paramcheck_verdict::verifiers::{ENGINES, engine_names};
 
+use crate::option;
 use semantics::Reference;
 
 /// The language.
 pub(crate) struct Labs;
-
-const fn option(name: &'static str, values: &'static [&'static str], help: &'static str) -> LanguageOption {
-    LanguageOption { name, help, values, is_for_formatting: false }
-}
 
 static INFO: Info = Info {
     name: "labs",
@@ -64,12 +61,7 @@ static INFO: Info = Info {
     has_bounded_runs: true,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
-    templates: &[Template {
-        name: "agents",
-        help: "Workers that take tasks and share their progress",
-        text: include_str!("../../../templates/agents.labs"),
-        parameters: &[],
-    }],
+    templates: &[template!("agents", "agents.labs", "Workers that take tasks and share their progress")],
     examples: &[Choice {
         name: "leader.labs n=2..4",
         help: "Check a LAbS model for three values of a parameter",
@@ -129,6 +121,10 @@ impl LabsModel {
 
     fn scope(&self, max_steps: Option<usize>) -> Scope {
         Scope { max_steps, ..Scope::new(Extent::System, &self.settings) }
+    }
+
+    fn translation(&self, max_steps: Option<usize>) -> Translation<'_> {
+        Translation { source: &self.source, system: &self.system, rules: self.rules, max_steps }
     }
 
     fn texts(&self) -> Texts<'_> {

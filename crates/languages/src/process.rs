@@ -12,7 +12,7 @@ mod semantics;
 use std::sync::Arc;
 
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings, Template};
+use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -36,12 +36,7 @@ pub(crate) static CCS: Processes = Processes {
         extensions: &["ccs"],
         formats: emit::FORMATS.split_at(emit::FORMATS.len() - 1).0,
         pictures: pictures::PICTURES,
-        templates: &[Template {
-            name: "process",
-            help: "CCS processes that synchronize",
-            text: include_str!("../../../templates/process.ccs"),
-            parameters: &[],
-        }],
+        templates: &[template!("process", "process.ccs", "CCS processes that synchronize")],
         examples: &[Choice {
             name: "2pc.ccs --fairness weak",
             help: "Check a CCS model under weak fairness",
@@ -59,12 +54,7 @@ pub(crate) static CHOREOGRAPHY: Processes = Processes {
         extensions: &["chor"],
         formats: emit::FORMATS,
         pictures: pictures::PICTURES,
-        templates: &[Template {
-            name: "choreography",
-            help: "A choreography of several peers",
-            text: include_str!("../../../templates/choreography.chor"),
-            parameters: &[],
-        }],
+        templates: &[template!("choreography", "choreography.chor", "A choreography of several peers")],
         ..COMMON
     },
 };

@@ -11,7 +11,7 @@ mod semantics;
 use std::sync::Arc;
 
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{Choice, Info, Language, LanguageOption, Loaded, Settings, Template};
+use paramcheck_interface::{Choice, Info, Language, LanguageOption, Loaded, Settings};
 use paramcheck_rcheck::format::{format, format_to_today};
 use paramcheck_rcheck::vocabulary::Syntax;
 use paramcheck_rcheck::{parser, published};
@@ -28,12 +28,7 @@ static INFO: Info = Info {
     title: "R-CHECK",
     extensions: &["rcp"],
     options: &[
-        LanguageOption {
-            name: "as-rcheck",
-            help: "Use the precedence and semantics of the published R-CHECK tool",
-            values: &[],
-            is_for_formatting: false,
-        },
+        crate::option("as-rcheck", &[], "Use the precedence and semantics of the published R-CHECK tool"),
         LanguageOption {
             name: "to",
             help: "Convert the article's syntax to that of the current tool",
@@ -44,12 +39,7 @@ static INFO: Info = Info {
     engines: &ENGINES,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
-    templates: &[Template {
-        name: "team",
-        help: "R-CHECK agents that communicate on channels",
-        text: include_str!("../../../templates/agents.rcp"),
-        parameters: &[],
-    }],
+    templates: &[template!("team", "agents.rcp", "R-CHECK agents that communicate on channels")],
     examples: &[Choice { name: "lock.rcp -p 2", help: "Check the second SPEC of an R-CHECK model" }],
     ..Info::EMPTY
 };

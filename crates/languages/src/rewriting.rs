@@ -17,7 +17,7 @@ mod words;
 use std::sync::Arc;
 
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{Answer, Choice, Info, Language, Loaded, Model, Settings, Template};
+use paramcheck_interface::{Answer, Choice, Info, Language, Loaded, Model, Settings};
 use paramcheck_model::syntax::print;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
@@ -35,7 +35,7 @@ pub(crate) struct Rewriting;
 /// The engine's own result for all sizes, as stored in [`Answer::evidence`].
 #[derive(Debug)]
 enum Evidence {
-    Safety(Box<Verdict>),
+    Safety(Arc<Verdict>),
     Liveness(Box<LiveVerdict>),
 }
 
@@ -44,17 +44,6 @@ impl Evidence {
     fn of(answer: &Answer) -> Option<&Evidence> {
         answer.evidence.as_ref()?.downcast_ref()
     }
-}
-
-macro_rules! template {
-    ($name:literal, $help:literal) => {
-        Template {
-            name: $name,
-            help: $help,
-            text: include_str!(concat!("../../../templates/", $name, ".rws")),
-            parameters: &[],
-        }
-    };
 }
 
 /// The engines for all sizes.
@@ -78,34 +67,20 @@ static INFO: Info = Info {
     extensions: &paramcheck_model::ENDINGS,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: instance::REDUCTIONS,
-    invariants: &[
-        Choice { name: "trap", help: "At least one of a set of local states is occupied" },
-        Choice { name: "mutex", help: "Exactly one is occupied" },
-        Choice { name: "siphon", help: "None is occupied" },
-        Choice { name: "at-most-one", help: "At most one is occupied" },
-        Choice { name: "parity", help: "The number of occupied states stays even, or odd" },
-        Choice { name: "at-least:C", help: "At least C are occupied" },
-        Choice { name: "exactly:C", help: "Exactly C are occupied" },
-        Choice { name: "at-most:C", help: "At most C are occupied" },
-        Choice { name: "all:C", help: "All of the above, with bounds up to C (default 2)" },
-        Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
-        Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
-        Choice { name: "pairs", help: "Lemmas about pairs of mutually exclusive states" },
-        Choice { name: "dead", help: "Drop interactions that provably never fire" },
-    ],
+    invariants: paramcheck_verdict::INVARIANTS,
     formats: &concat::<_, { formula::FORMATS.len() + instance::FORMATS.len() }>(
         &formula::FORMATS,
         &instance::FORMATS,
     ),
     pictures: pictures::PICTURES,
     templates: &[
-        template!("ring", "A token ring"),
-        template!("chain", "A chain along which a wave travels back and forth"),
-        template!("star", "One server and any number of clients"),
-        template!("tree", "A binary tree whose root sends requests down"),
-        template!("ring-of-stars", "A ring of hubs with members"),
-        template!("pipeline", "Stages with buffers between them"),
-        template!("hierarchy", "Managers and workers, of any depth and width"),
+        template!("ring", "ring.rws", "A token ring"),
+        template!("chain", "chain.rws", "A chain along which a wave travels back and forth"),
+        template!("star", "star.rws", "One server and any number of clients"),
+        template!("tree", "tree.rws", "A binary tree whose root sends requests down"),
+        template!("ring-of-stars", "ring-of-stars.rws", "A ring of hubs with members"),
+        template!("pipeline", "pipeline.rws", "Stages with buffers between them"),
+        template!("hierarchy", "hierarchy.rws", "Managers and workers, of any depth and width"),
     ],
     examples: &[
         Choice { name: "ring.rws", help: "Check every property, for all sizes" },

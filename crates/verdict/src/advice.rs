@@ -28,7 +28,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::explore::goal::implies_dead;
 use paramcheck_text::limits::Stop;
 
-use super::{Candidate, Reach, Reason, Tuning, Unresolved};
+use super::{Candidate, Reach, Tuning, Unresolved};
 
 /// A limit of states is suggested to be raised by this factor.
 const MORE_STATES: usize = 10;
@@ -82,7 +82,7 @@ pub enum Suggestion {
 pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options: &Tuning) -> Advice {
     let mut advice = Advice::default();
     let Some(candidate) = &unknown.candidate else { return advice };
-    if !matches!(unknown.reason, Reason::Spurious | Reason::CandidateTooLarge) {
+    if !unknown.is_beyond_invariants() {
         return advice;
     }
     advice.nearest = nearest(candidate, &options.budget);
@@ -106,16 +106,11 @@ impl Question<'_> {
         if is_open {
             advice.suggestions.extend(self.more_states(candidate));
         }
-        let stronger = self.stronger()?;
-        let is_beyond_sets = stronger == Stronger::None;
-        match stronger {
-            // What is tried by default comes before anything that is done to the model.
-            Stronger::ByDefault => {
-                advice.suggestions.push(Suggestion::DefaultInvariants);
-                return Ok(());
-            }
-            Stronger::With(kinds) => advice.suggestions.push(Suggestion::Invariants(kinds)),
-            Stronger::None | Stronger::NotFound => {}
+        let (stronger, is_beyond_sets) = self.stronger()?;
+        advice.suggestions.extend(stronger);
+        // What is tried by default comes before anything that is done to the model.
+        if advice.suggestions.contains(&Suggestion::DefaultInvariants) {
+            return Ok(());
         }
         let types = self.types(candidate, advice.nearest.as_ref());
         if let Some(found) = history::settling(system, error, &types, &options.budget) {
@@ -159,8 +154,9 @@ impl Question<'_> {
         found
     }
 
-    /// Which invariants could do more than those that were tried.
-    fn stronger(&self) -> Result<Stronger, Stop> {
+    /// The invariants that could do more than those that were tried. If there are none, the flag is whether some
+    /// potential counterexample is known to be excluded by no set of any kind.
+    fn stronger(&self) -> Result<(Option<Suggestion>, bool), Stop> {
         let Question { unknown, options, .. } = *self;
         let mut found = Vec::new();
         let mut is_beyond_sets = false;
@@ -175,11 +171,11 @@ impl Question<'_> {
             }
         }
         let (given, default) = (&options.invariants, InvariantChoice::default());
-        let beyond = if is_beyond_sets { Stronger::None } else { Stronger::NotFound };
+
         let in_use = with_last_resort(given);
         let lacks_means = !given.dead_interactions || !given.exclusive && !unknown.exclusive;
         if !lacks_means && found.len() <= unknown.others.len() {
-            return Ok(beyond);
+            return Ok((None, is_beyond_sets));
         }
         // What is tried by default, if it is more than what is in use.
         let by_default = with_last_resort(&default);
@@ -188,13 +184,13 @@ impl Question<'_> {
             || default.exclusive && !given.exclusive;
         let kinds = || unknown.tried.iter().chain(&given.last_resort).chain(&found).copied();
         if is_more && kinds().all(|kind| by_default.contains(&kind)) {
-            return Ok(Stronger::ByDefault);
+            return Ok((Some(Suggestion::DefaultInvariants), false));
         }
         // Never what is in use.
         if !lacks_means && kinds().all(|kind| in_use.contains(&kind) && unknown.tried.contains(&kind)) {
-            return Ok(beyond);
+            return Ok((None, is_beyond_sets));
         }
-        Ok(Stronger::With(InvariantChoice::only(kinds()).kinds()))
+        Ok((Some(Suggestion::Invariants(InvariantChoice::only(kinds()).kinds())), false))
     }
 
     /// The component types, those first that differ between the candidate and what is reachable.
@@ -214,17 +210,4 @@ impl Question<'_> {
 /// All kinds of a choice.
 fn with_last_resort(choice: &InvariantChoice) -> Vec<InvariantKind> {
     InvariantChoice::only(choice.kinds().into_iter().chain(choice.last_resort.iter().copied())).kinds()
-}
-
-/// Which invariants could do more than those that were tried.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Stronger {
-    /// Those tried by default.
-    ByDefault,
-    /// These, with dead interactions and exclusive states.
-    With(Vec<InvariantKind>),
-    /// None: no set of any kind excludes some candidate.
-    None,
-    /// None that was looked at.
-    NotFound,
 }

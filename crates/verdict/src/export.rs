@@ -7,8 +7,7 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
-use paramcheck_emulation::{Structure, dot, table};
-use paramcheck_interface::{About, Failure, Inclusion, Needs, Output, Property, PropertyId};
+use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};
 use paramcheck_process::semantics::bisimulation::quotient;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
@@ -17,7 +16,8 @@ use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
+/// A format of a single system.
+pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
     Output { name, help, extensions, needs: Needs::Instance }
 }
 
@@ -112,7 +112,7 @@ pub fn program(
         }
         "promela" => promela::promela(program, budget),
         "smv" => smv::smv(program, budget),
-        _ => return Err(no_such_format(format)),
+        _ => return Err(Bug::new(format!("`{format}` is no format of programs")).into()),
     };
     text.map_err(|reason| match reason {
         NotWritable::Stopped(stop) => stop.into(),
@@ -137,18 +137,6 @@ fn c_target(engine: Option<&str>) -> Result<Target, Failure> {
     }))
 }
 
-/// Writes the triples of the model `name` as [`TRIPLES`] or [`TRIPLES_DOT`].
-///
-/// # Errors
-/// A limit is reached.
-pub fn triples(format: &str, structure: &Structure, name: &str, budget: &Budget) -> Result<String, Failure> {
-    match format {
-        "triples" => Ok(table::table(structure, budget)?),
-        "triples-dot" => Ok(dot::dot(structure, name, budget)?),
-        _ => Err(no_such_format(format)),
-    }
-}
-
 /// Writes a transition system in a format for which [`is_lts`] holds.
 ///
 /// # Errors
@@ -157,13 +145,9 @@ pub fn lts(format: &str, lts: &Lts, budget: &Budget) -> Result<String, Failure> 
     if let Some(why) = lts.incomplete {
         return Err(incomplete(why));
     }
-    Ok(match format {
-        "lts" => lts.to_aut(budget)?,
-        "lts-dot" => lts.to_dot(budget)?,
-        "lts-reduced" => quotient(lts, budget)?.to_aut(budget)?,
-        "lts-reduced-dot" => quotient(lts, budget)?.to_dot(budget)?,
-        _ => return Err(no_such_format(format)),
-    })
+    let reduced = format.starts_with(LTS_REDUCED.name).then(|| quotient(lts, budget)).transpose()?;
+    let lts = reduced.as_ref().unwrap_or(lts);
+    Ok(if format.ends_with("-dot") { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
 }
 
 /// The failure for a model or property that has no program.
@@ -190,8 +174,4 @@ pub fn incomplete(reason: Incomplete) -> Failure {
         Incomplete::Agents | Incomplete::Formula => "make the model smaller",
     };
     Failure::input(&TOO_LARGE, format!("the state space is incomplete: {reason}"), help)
-}
-
-fn no_such_format(format: &str) -> Failure {
-    Failure::unsupported(format!("there is no format `{format}`"), "`emit FILE` lists the formats")
 }

@@ -8,15 +8,14 @@
 use std::collections::BTreeSet;
 
 use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_model::system::System;
-use paramcheck_text::limits::Budget;
 
+use super::rewriting::Question;
 use super::scout::Explorer;
-use super::{Candidate, Reach};
+use super::{Candidate, Reach, Unresolved};
 
 /// How many candidates are searched for beside the first.
 const MAX_CANDIDATES: usize = 4;
@@ -25,52 +24,45 @@ const MAX_QUESTIONS: usize = 12;
 /// How many joins of the engine each of these may take.
 const EFFORT: u64 = 100_000;
 
-/// What the first candidate came from.
-pub(super) struct Origin<'a> {
-    pub(super) system: &'a System,
-    pub(super) error: &'a NamedError,
-    /// The kinds of invariants that it is in.
-    pub(super) kinds: &'a [InvariantKind],
-    /// Whether interactions were dropped on the way.
-    pub(super) is_dropped: bool,
-    pub(super) budget: &'a Budget,
-}
-
 /// Which states occur in a marking.
 type Kind = BTreeSet<(TypeId, StateId)>;
 
-/// Candidates of other kinds than `first`, each explored up to `max_states`. Ends when one is reached, or
-/// with the budget.
-pub(super) fn further_candidates(
-    origin: &Origin<'_>,
-    first: &Candidate,
-    explorer: &mut Explorer<'_>,
-    max_states: usize,
-) -> Vec<Candidate> {
-    let Origin { system, error, kinds, is_dropped, budget } = *origin;
-    let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
-    let engine = engine.with_effort(EFFORT);
-    let invariants =
-        InvariantChoice { dead_interactions: is_dropped, ..InvariantChoice::only(kinds.iter().copied()) };
-    let mut seen = BTreeSet::from([kind(first)]);
-    let mut found = Vec::new();
-    for place in differences(system, first).take(MAX_QUESTIONS) {
-        if found.len() == MAX_CANDIDATES || explorer.reached.is_some() || budget.check().is_err() {
-            break;
+impl Question<'_, '_> {
+    /// Potential counterexamples of other kinds than `first`, under the invariants that `unknown` has tried. Each is
+    /// explored. The search ends when one is reachable, or with the budget.
+    pub(super) fn further_candidates(
+        &self,
+        first: &Candidate,
+        unknown: &Unresolved,
+        explorer: &mut Explorer<'_>,
+    ) -> Vec<Candidate> {
+        let Question { system, error, options, .. } = *self;
+        let (budget, max_states) = (&options.budget, options.sweep_states());
+        let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
+        let engine = engine.with_effort(EFFORT);
+        let mut invariants = InvariantChoice::only(unknown.tried.iter().copied());
+        invariants.dead_interactions = !unknown.dropped.is_empty();
+        let mut seen = BTreeSet::from([kind(first)]);
+        let mut found = Vec::new();
+        for place in differences(system, first).take(MAX_QUESTIONS) {
+            if found.len() == MAX_CANDIDATES || explorer.reached.is_some() || budget.check().is_err() {
+                break;
+            }
+            let other =
+                NamedError { name: error.name.clone(), formula: with(&error.formula, place, &kind(first)) };
+            let outcome = engine.decide(&other, &invariants, explorer, budget);
+            let Outcome::Candidate { tree, marking, .. } = outcome else { continue };
+            let Ok(Some(mut candidate)) = explorer.candidate(tree, &marking) else { continue };
+            if seen.insert(kind(&candidate)) {
+                // Where the run must end, nothing is known of this one, and the loop ends.
+                candidate.reach = explorer
+                    .reach(&candidate.tree, &candidate.marking, max_states)
+                    .unwrap_or(Reach::Undecided);
+                found.push(candidate);
+            }
         }
-        let other =
-            NamedError { name: error.name.clone(), formula: with(&error.formula, place, &kind(first)) };
-        let outcome = engine.decide(&other, &invariants, explorer, budget);
-        let Outcome::Candidate { tree, marking, .. } = outcome else { continue };
-        let Ok(Some(mut candidate)) = explorer.candidate(tree, &marking) else { continue };
-        if seen.insert(kind(&candidate)) {
-            // Where the run must end, nothing is known of this one, and the loop ends.
-            candidate.reach =
-                explorer.reach(&candidate.tree, &candidate.marking, max_states).unwrap_or(Reach::Undecided);
-            found.push(candidate);
-        }
+        found
     }
-    found
 }
 
 fn kind(candidate: &Candidate) -> Kind {

@@ -5,23 +5,23 @@ use std::borrow::Cow;
 use paramcheck_emulation::instance::{decode, encode};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
-use paramcheck_interface::{Bug, Fairness, Options, Reason, Unknown};
+use paramcheck_interface::{Bug, Fairness, Options, Reason, Truth, Unknown};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::runs::{MAX_STEPS, Runs, TooManySteps};
-use paramcheck_nets::explore::trace::{ReplayError, Trace, replay};
+use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_temporal::check::{self, Answer};
-use paramcheck_temporal::replay::Refusal;
+use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::{End, RunOf};
 use paramcheck_text::limits::Budget;
 
 use crate::process::{not_encoded, unknown};
-use crate::verifiers::{Reply, Unconfirmed, Verifier};
-use crate::{Status, recheck, temporal_fairness};
+use crate::verifiers::Verifier;
+use crate::{Finding, Status, recheck, temporal_fairness};
 
 /// A run of an instance, from its initial marking.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,44 +33,12 @@ pub struct InstanceRun {
     pub loop_start: Option<usize>,
 }
 
-/// Why a run is no violation of a property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RunRefusal {
-    /// It is no firing sequence of the instance.
-    #[error("does not replay: {0}")]
-    Replay(#[from] ReplayError),
-    /// It is no run that counts.
-    #[error("does not replay at step {0}")]
-    Step(usize),
-    /// It does not come back to where it is said to go on.
-    #[error("does not come back to the marking after step {0}")]
-    Open(usize),
-    /// It goes round for ever, and that is not fair.
-    #[error("is not fair")]
-    Unfair,
-    /// The property names a component that the instance does not have.
-    #[error("has no such component as the property names")]
-    Component,
-    /// It satisfies the property.
-    #[error("satisfies the property")]
-    Satisfies,
-    /// It is too much work to decide an atom of it.
-    #[error("replays, but it is too much work to decide whether it violates the property")]
-    Undecided,
-}
-
 impl InstanceRun {
-    fn of(net: &Net, run: &RunOf<Runs<'_>>) -> InstanceRun {
+    fn of(run: &RunOf<Runs<'_>>) -> InstanceRun {
         let steps: Vec<_> = run.positions.iter().filter_map(|(_, step)| step.as_deref().cloned()).collect();
         let mut markings: Vec<_> = run.positions.iter().map(|(marking, _)| marking.clone()).collect();
-        let loop_start = match run.end {
-            End::Loop(begin) => {
-                let again = markings.get(begin).cloned();
-                markings.push(again.unwrap_or_else(|| net.initial()));
-                Some(begin)
-            }
-            End::Stops | End::Open => None,
-        };
+        let loop_start = if let End::Loop(begin) = run.end { Some(begin) } else { None };
+        markings.extend(loop_start.and_then(|begin| markings.get(begin)).cloned());
         InstanceRun { trace: Trace { steps, markings }, loop_start }
     }
 
@@ -91,42 +59,36 @@ impl InstanceRun {
     }
 }
 
-/// That a run of `net` violates `property`: it is replayed by the plain semantics, and judged by the definition of
-/// formulas.
-///
-/// # Errors
-/// It does not.
-pub fn violates(
+/// The truth of `property` on a run of `net`. The run is replayed on the reference semantics, and judged by the
+/// definition of formulas.
+pub fn judge(
     system: &System,
     net: &Net,
     property: &Property,
     run: &InstanceRun,
     fairness: Fairness,
-) -> Result<(), RunRefusal> {
-    let last = replay(net, &run.trace)?;
+) -> Truth {
+    let not_violated = |why: &str| Truth::NotViolated(format!("the run {why}"));
+    let last = match replay(net, &run.trace) {
+        Ok(last) => last,
+        Err(why) => return not_violated(&format!("does not replay: {why}")),
+    };
     if let Some(begin) = run.loop_start
         && (begin >= run.trace.steps.len() || run.trace.markings.get(begin) != Some(&last))
     {
-        return Err(RunRefusal::Open(begin));
+        return not_violated(&format!("does not return to the state after step {begin}"));
     }
-    let mut runs = Runs::new(system, net, property).map_err(|_| RunRefusal::Component)?;
-    let formula = runs.formula().clone();
-    let run = run.positions(net);
-    let judged = paramcheck_temporal::replay::violates(
-        &mut runs,
-        &formula,
-        &run,
-        temporal_fairness(fairness),
-        &Budget::unlimited(),
-    );
-    if runs.is_undecided() {
-        return Err(RunRefusal::Undecided);
+    let Ok(mut runs) = Runs::new(system, net, property) else {
+        return not_violated("lacks a component that the property names");
+    };
+    let (formula, fairness) = (runs.formula().clone(), temporal_fairness(fairness));
+    match violates(&mut runs, &formula, &run.positions(net), fairness, &Budget::unlimited()) {
+        _ if runs.is_undecided() => Truth::Undecided("the property is too expensive to evaluate".to_owned()),
+        Ok(()) => Truth::Violated,
+        Err(Refusal::NoRun(at)) => not_violated(&format!("does not replay at step {}", at + 1)),
+        Err(Refusal::Unfair) => not_violated("is not fair"),
+        Err(Refusal::Satisfies | Refusal::Stopped(_)) => not_violated("satisfies the property"),
     }
-    judged.map_err(|refusal| match refusal {
-        Refusal::NoRun(at) => RunRefusal::Step(at + 1),
-        Refusal::Unfair => RunRefusal::Unfair,
-        Refusal::Satisfies | Refusal::Stopped(_) => RunRefusal::Satisfies,
-    })
 }
 
 /// Decides an LTL property. A proof carries the number of states; it is not rechecked.
@@ -154,9 +116,15 @@ pub fn check_ltl(
         }
         Answer::Holds => return Ok(Status::Proved(report.states)),
         Answer::Violated(run) => {
-            let run = InstanceRun::of(net, &run);
-            violates(system, net, property, &run, fairness)
-                .map_err(|why| Bug::new(format!("the run that was found for `{}` {why}", property.name)))?;
+            let run = InstanceRun::of(&run);
+            if let Truth::NotViolated(why) | Truth::Undecided(why) =
+                judge(system, net, property, &run, fairness)
+            {
+                return Err(Bug::new(format!(
+                    "the counterexample to `{}` is rejected: {why}",
+                    property.name
+                )));
+            }
             return Ok(Status::Violated(run));
         }
         Answer::Unknown(check::Reason::States) => Unknown::state_limit(max_states),
@@ -177,16 +145,15 @@ pub fn ask(
     net: &Net,
     error: &NamedError,
     budget: &Budget,
-) -> Reply<Trace> {
+) -> Finding<Trace> {
     let (structure, question) = &match (encode(system, net), Question::of_error(system, net, error)) {
         (Ok(structure), Ok(question)) => (structure, question),
-        (Err(why), _) => return Reply::unknown(not_encoded(why)),
-        (_, Err(why)) => return Reply::unsupported(why),
+        (Err(why), _) => return Finding::unknown(not_encoded(why)),
+        (_, Err(why)) => return Finding::unsupported(why),
     };
     verifier.decide(&Program { model: name, structure, question, schedule: Schedule::Any }, budget, |run| {
-        let trace =
-            decode(net, run).ok_or_else(|| Unconfirmed::Wrong("the instance has no such step".into()))?;
-        recheck(system, net, error, &trace).map_err(|why| Unconfirmed::Wrong(format!("it {why}")))?;
+        let trace = decode(net, run).ok_or_else(|| Bug::new("the instance has no such step"))?;
+        recheck(system, net, error, &trace)?;
         Ok(trace)
     })
 }

@@ -19,10 +19,10 @@ use paramcheck_temporal::check::is_safety;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
-use crate::Status;
+use crate::{Finding, Proof, Status};
 use engine::Claim;
-use recheck::proof::{Recheck, Rechecks};
-use recheck::{Refusal, recheck};
+use recheck::confirm;
+use recheck::proof::Rechecks;
 
 mod deadlock;
 mod engine;
@@ -80,29 +80,7 @@ pub struct Findings {
     /// A run to a runtime error.
     pub fault: Option<FaultyRun>,
     /// The result for each goal, in order.
-    pub results: Vec<Finding>,
-}
-
-/// The result for one goal.
-#[derive(Clone, Debug)]
-pub struct Finding {
-    /// The verdict, unless its evidence has failed the recheck.
-    pub status: Result<Status<Proof, Violation, Unknown>, Bug>,
-    /// Whether symmetry reduction was applied.
-    pub by_symmetry: bool,
-    /// The time taken.
-    pub elapsed: Duration,
-}
-
-/// The evidence that a property holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Proof {
-    /// An exhaustive search of this many states, with which the reference semantics agrees.
-    Rechecked(u64),
-    /// An exhaustive search of this many states, which was not repeated.
-    Explored(u64),
-    /// The possible values of the variables are an inductive invariant that implies the property.
-    Values,
+    pub results: Vec<Finding<Violation>>,
 }
 
 /// The states that are reachable from the end of a run, none of which satisfies the formula.
@@ -177,12 +155,6 @@ fn within_bound(max_steps: usize) -> Unknown {
     Unknown::new(Reason::Bounded, format!("no counterexample with up to {max_steps} {unit}"))
 }
 
-/// The result for a counterexample that is too large for the reference semantics.
-fn unchecked() -> Unknown {
-    let text = "a potential counterexample is too long, or its steps have too many outcomes, to be rechecked";
-    Unknown::new(Reason::WorkLimit, text)
-}
-
 /// The system with its initial values wrapped to the integer width.
 fn fitted(system: &System, rules: Rules) -> Result<Cow<'_, System>, NoStart> {
     system.fitted(rules.width).map_err(|(cell, value)| NoStart::OutOfRange(cell, value))
@@ -190,7 +162,7 @@ fn fitted(system: &System, rules: Rules) -> Result<Cow<'_, System>, NoStart> {
 
 /// Decides properties of a system that calls no C function ([`System::foreign`]).
 ///
-/// On a cluster, the goals that are [shared](Goal::is_shared) come first. Each process then decides the rest alone.
+/// On a cluster, the goals that are about reachability come first. Each process then decides the rest alone.
 ///
 /// # Errors
 /// There is no initial state.
@@ -203,54 +175,51 @@ pub fn decide(
 ) -> Result<Findings, NoStart> {
     let fitted = fitted(system, rules)?;
     let system = fitted.as_ref();
-    let claims = engine::search(system, goals, rules, options, budget)?;
-    let is_faulty =
-        claims.fault.is_some() || claims.goals.iter().any(|(claim, _)| matches!(claim, Claim::NoValue(..)));
-    let (mut fault, mut bug) = (None, None);
-    match claims
-        .fault
-        .map(|(run, label, found)| FaultyRun::of_step(system, rules, &run, label, found, budget))
-    {
-        Some(Ok(run)) => fault = Some(run),
+    let (claims, faulty) = engine::search(system, goals, rules, options, budget)?;
+    let is_faulty = faulty.is_some() || claims.iter().any(|(claim, _)| matches!(claim, Claim::NoValue(..)));
+    let replayed =
+        faulty.map(|(run, label, found)| FaultyRun::of_step(system, rules, &run, label, found, budget));
+    let (mut fault, bug) = match replayed.transpose() {
+        Ok(fault) => (fault, None),
         // Then the run is not shown, but there are no proofs either.
-        None | Some(Err(NoRun::TooMuch | NoRun::Stopped(_))) => {}
-        Some(Err(why)) => {
-            bug = Some(Bug::new(format!("the run to a runtime error does not replay: {why:?}")))
-        }
-    }
+        Err(NoRun::TooMuch | NoRun::Stopped(_)) => (None, None),
+        Err(why) => (None, Some(Bug::new(format!("the run to a runtime error does not replay: {why:?}")))),
+    };
     let mut results = Vec::new();
     let mut rechecks = Rechecks::new(system, rules, budget);
-    for (&goal, (claim, searched)) in goals.iter().zip(claims.goals) {
+    for (&goal, (claim, searched)) in goals.iter().zip(claims) {
         let begin = Instant::now();
+        let states = match claim {
+            Claim::Holds(_, states) | Claim::Proved(_, states) => {
+                usize::try_from(states).unwrap_or(usize::MAX)
+            }
+            _ => 0,
+        };
         let status = match claim {
             // Bounded runs give the modalities another meaning.
-            Claim::Holds(_, states) if options.max_steps.is_some() => {
-                Ok(Status::Proved(Proof::Explored(states)))
-            }
-            Claim::Holds(property, states) => {
-                match rechecks.holds(property, |ends| engine::stores(system, rules, ends, budget)) {
-                    Recheck::Agrees => Ok(Status::Proved(Proof::Rechecked(states))),
-                    Recheck::TooLarge => Ok(Status::Proved(Proof::Explored(states))),
-                    Recheck::Wrong(reason) => Err(Bug::new(reason)),
-                }
-            }
-            Claim::Final(status) => Ok(status),
+            Claim::Holds(..) if options.max_steps.is_some() => Ok(Status::Proved(Proof::Explored)),
+            Claim::Holds(property, _) => rechecks
+                .holds(property, |ends| engine::stores(system, rules, ends, budget))
+                .map(Status::Proved),
+            Claim::Proved(proof, _) => Ok(Status::Proved(proof)),
+            Claim::Deadlock(run) => Ok(Status::Violated(Violation { run, closed: None })),
+            Claim::Unknown(why) => Ok(Status::Unknown(why)),
             Claim::Bug(bug) => Err(bug),
             Claim::NoValue(property, run, found) => {
                 fault = fault.or_else(|| FaultyRun::of_formula(system, rules, &run, property, found, budget));
                 Ok(Status::Unknown(runtime_error()))
             }
             Claim::Violated(property, found) => {
-                let evidence = budget.for_evidence();
-                match recheck(system, rules, property, &found, options.max_steps, budget, &evidence) {
-                    Ok((replayed, closed)) => {
-                        let run = ReplayedRun::new(&found.run, replayed, found.ending);
-                        Ok(Status::Violated(Violation { run, closed }))
-                    }
-                    Err(Refusal::TooMuch) => Ok(Status::Unknown(unchecked())),
-                    Err(Refusal::Stopped(stop)) => Ok(Status::Unknown(stop.into())),
-                    Err(Refusal::Bug(reason)) => Err(Bug::new(reason)),
-                }
+                let found = confirm(
+                    system,
+                    rules,
+                    property,
+                    &found,
+                    options.max_steps,
+                    budget,
+                    &budget.for_evidence(),
+                );
+                recheck::status(found)
             }
         };
         let status = status.and_then(|status| match (status, &bug) {
@@ -268,7 +237,9 @@ pub fn decide(
         if let Ok(status) = &status {
             status.record(name, budget);
         }
-        results.push(Finding { status, by_symmetry, elapsed: searched + begin.elapsed() });
+        let is_alone = options.cluster.is_some() && !goal.is_shared(options.max_steps);
+        let elapsed = (searched + begin.elapsed()).max(Duration::from_nanos(1));
+        results.push(Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(status) });
     }
     Ok(Findings { fault, results })
 }

@@ -35,8 +35,7 @@
 pub mod advice;
 pub mod crosscheck;
 pub mod export;
-#[cfg(feature = "wsks")]
-mod formulas;
+mod finding;
 mod further_candidates;
 pub mod instance;
 pub mod labs;
@@ -52,31 +51,29 @@ mod tuning;
 mod vacuity;
 pub mod verifiers;
 
-use std::time::Duration;
-
+pub use finding::{Finding, Proof, Rechecked};
 pub use paramcheck_invariants::strategy::InvariantChoice;
 pub use paramcheck_nets::explore::Reach;
-pub use recheck::{TraceError, recheck};
+pub use recheck::recheck;
 pub use reconcile::reconcile;
-pub use rewriting::{InternalBug, decide, proof_by};
+pub use rewriting::{decide, proof_by};
 pub use shared::Decider;
 #[cfg(feature = "wsks")]
 pub use tuning::MonaSetup;
-pub use tuning::{EngineChoice, Tuning, parse_invariants};
+pub use tuning::{EngineChoice, INVARIANTS, Tuning, parse_invariants};
 pub use vacuity::{UpTo, Vacuous};
 
 use paramcheck_certificate::data::Certificate;
+use paramcheck_interface::{Reason, Unknown};
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::MonaFailure;
 use paramcheck_invariants::record::QueryRecord;
-use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::trace::Trace;
+use paramcheck_nets::explore::sweep::ReachedError;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
-use paramcheck_text::limits::{Budget, Outcome, Stop};
+use paramcheck_text::limits::{Budget, Outcome};
 
 /// The answer to one question, with its evidence.
 #[derive(Clone, Debug)]
@@ -89,83 +86,14 @@ pub struct Verdict {
     pub allowed: InvariantChoice,
     /// The smallest instance of the system (fewest components).
     pub smallest: RewritingTree,
-    /// The engines that were run, in this order.
-    pub engines: Vec<EngineRun>,
-}
-
-/// The name of an engine, as on the command line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum EngineName {
-    /// [`paramcheck_invariants::direct`]
-    Direct,
-    /// The engine of crate `wsks`.
-    Mona,
-}
-
-impl std::fmt::Display for EngineName {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            EngineName::Direct => "direct",
-            EngineName::Mona => "mona",
-        })
-    }
-}
-
-/// What one engine came to, its candidate judged.
-#[derive(Clone, Debug)]
-pub struct EngineRun {
-    /// Which.
-    pub engine: EngineName,
-    /// Its answer without the evidence.
-    pub finding: Finding,
-    /// How long it took.
-    pub elapsed: Duration,
-    /// The formulas that were decided for it.
+    /// The formulas that MONA has decided.
     pub queries: Vec<QueryRecord>,
-}
-
-impl EngineRun {
-    fn new(engine: EngineName, status: &Status, elapsed: Duration, queries: Vec<QueryRecord>) -> Self {
-        EngineRun { engine, finding: status.into(), elapsed, queries }
-    }
-}
-
-/// An answer without its evidence.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Finding {
-    /// No instance reaches the error.
-    Proved,
-    /// Some instance does.
-    Violated,
-    /// Neither was found, and why.
-    Unknown(Reason),
-}
-
-impl From<&Status> for Finding {
-    fn from(status: &Status) -> Self {
-        match status {
-            Status::Proved(_) => Finding::Proved,
-            Status::Violated(_) => Finding::Violated,
-            Status::Unknown(unknown) => Finding::Unknown(unknown.reason.clone()),
-        }
-    }
-}
-
-impl std::fmt::Display for Finding {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Finding::Proved => "proved",
-            Finding::Violated => "violated",
-            Finding::Unknown(_) => "unknown",
-        })
-    }
 }
 
 /// The three answers, each with its evidence: about rewriting systems by default, about systems of one size
 /// in [`process`].
 #[derive(Clone, Debug)]
-pub enum Status<P = Proved, V = Violated, U = Unresolved> {
+pub enum Status<P = Proved, V = ReachedError, U = Unresolved> {
     /// It can't be violated: no instance, of whatever size, reaches the error.
     Proved(P),
     /// This instance, or run, violates it.
@@ -205,37 +133,13 @@ pub struct Proved {
     pub vacuous: Option<Vacuous>,
 }
 
-/// Evidence of *violated*.
-#[derive(Clone, Debug)]
-pub struct Violated {
-    /// The instance's rewriting tree.
-    pub tree: RewritingTree,
-    /// The instance.
-    pub net: Net,
-    /// A firing sequence of this instance to the error, replayed by the plain semantics.
-    pub trace: Trace,
-    /// Whether no shorter one leads to the error in this instance.
-    pub is_shortest: bool,
-    /// What makes the instance look unintended.
-    pub remarks: Vec<Remark>,
-}
-
-/// What makes an instance look unintended.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Remark {
-    /// The instance has no transition at all.
-    NoTransition,
-    /// These components (positions in the net) take part in no transition.
-    Idle(Vec<usize>),
-    /// The marking is dead, and would be termination if these states, which no transition leaves, were final.
-    NotFinal(Vec<(TypeId, StateId)>),
-}
-
 /// What is known where the answer is *unknown*.
 #[derive(Clone, Debug)]
 pub struct Unresolved {
     /// Why there is no answer.
-    pub reason: Reason,
+    pub why: Unknown,
+    /// The subformula that MONA was working on when it failed.
+    pub subformula: Option<String>,
     /// The smallest instance and marking that no invariant refutes, if one was found.
     pub candidate: Option<Candidate>,
     /// Candidates in which other states occur, looked for where the first is not reached.
@@ -252,9 +156,10 @@ pub struct Unresolved {
 
 impl Unresolved {
     /// No answer for this reason; nothing was found, tried or explored.
-    fn because(reason: Reason) -> Self {
+    fn because(why: impl Into<Unknown>) -> Self {
         Unresolved {
-            reason,
+            why: why.into(),
+            subformula: None,
             candidate: None,
             others: Vec::new(),
             tried: Vec::new(),
@@ -263,28 +168,11 @@ impl Unresolved {
             explored: Explored::default(),
         }
     }
-}
 
-/// Why a question is not answered.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Reason {
-    /// The invariants leave a candidate that its instance does not reach.
-    Spurious,
-    /// The invariants leave a candidate whose instance has more states than could be visited.
-    CandidateTooLarge,
-    /// A limit ended the run.
-    Stopped(Stop),
-    /// MONA failed.
-    MonaFailed {
-        /// How.
-        what: MonaFailure,
-        /// The subformula that it was working on, if work had begun.
-        at: Option<String>,
-    },
-    /// The direct engine does not decide this kind of error; holds the part it does not support.
-    Unsupported(String),
-    /// The question has no formula for MONA; holds the reason.
-    NoFormula(String),
+    /// Whether the engine has tried all its invariants, and they leave a potential counterexample.
+    pub fn is_beyond_invariants(&self) -> bool {
+        matches!(self.why.reason, Reason::Inconclusive | Reason::StateLimit)
+    }
 }
 
 /// A marking in every invariant and in the error set.

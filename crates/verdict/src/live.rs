@@ -11,24 +11,24 @@ mod search;
 
 use std::time::Instant;
 
-use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::live::LiveCertificate;
-use paramcheck_interface::Fairness as Level;
+use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::direct::live::{Limit, LiveOutcome};
-use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::explore::fair::Lasso;
-use paramcheck_nets::instance::enumerate::smallest_tree;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use super::rewriting::engine_budget;
-use super::{Explored, InternalBug, Status, Tuning};
+use super::recheck::accepted;
+use super::rewriting::{engine_budget, not_proved, smallest, unsupported};
+use super::vacuity::entered;
+use super::{Explored, Status, Tuning};
 pub use fairness::{below, granted, level, strongest};
-pub use instance::LiveInstance;
+pub use instance::search_instance;
 use search::Search;
 
 /// How many markings are visited before the engine is asked.
@@ -92,39 +92,24 @@ pub enum MoreFairness {
 #[derive(Clone, Debug)]
 pub struct LiveUnknown {
     /// Why there is no answer.
-    pub reason: LiveReason,
+    pub why: Unknown,
     /// The last limit that nothing refuted.
     pub limit: Option<Limit>,
     /// The instances that have the property.
     pub explored: Explored,
 }
 
-/// Why a live property is not decided.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LiveReason {
-    /// A limit is left, but its instance has the property.
-    Spurious,
-    /// A limit is left, and its instance has more markings than may be visited.
-    TooLarge,
-    /// There are too many limits for the engine, or for the checker.
-    Effort,
-    /// Time or memory ran out, or the run was interrupted.
-    Stopped(Stop),
-    /// The engine proves nothing of this system; why.
-    Unsupported(String),
-}
-
 /// Answers whether every instance of `system` has `live`. The engine is the direct one, whatever `options` say.
 ///
 /// # Errors
-/// [`InternalBug`] where a certificate or a lasso does not stand up to its recheck.
+/// A certificate or a lasso fails its recheck.
 pub fn decide(
     system: &System,
     live: &NamedLive,
     choice: Option<Level>,
     options: &Tuning,
-) -> Result<LiveVerdict, InternalBug> {
-    let smallest = smallest_tree(system).ok_or(InternalBug::NoInstance)?;
+) -> Result<LiveVerdict, Bug> {
+    let smallest = smallest(system)?;
     let search = Search::new(system, live, options);
     let mut question = Question { system, live, options, search, rungs: Vec::new() };
     let status = question.climb(choice)?;
@@ -143,7 +128,7 @@ struct Question<'a> {
 }
 
 impl Question<'_> {
-    fn climb(&mut self, choice: Option<Level>) -> Result<LiveStatus, InternalBug> {
+    fn climb(&mut self, choice: Option<Level>) -> Result<LiveStatus, Bug> {
         let granted = granted(choice, &self.system.fairness);
         if self.live.form.is_possibility() {
             return self.rung(&granted, true);
@@ -174,38 +159,39 @@ impl Question<'_> {
     }
 
     /// The answer under one fairness; with little effort unless it `is_last`.
-    fn rung(&mut self, fairness: &Fairness, is_last: bool) -> Result<LiveStatus, InternalBug> {
+    fn rung(&mut self, fairness: &Fairness, is_last: bool) -> Result<LiveStatus, Bug> {
         let options = self.options;
         self.search.raise(fairness);
         self.search.sweep(FIRST_STATES);
-        let (mut reason, limit) = match self.prove(fairness, is_last) {
-            LiveOutcome::Proved(certificate) => match self.recheck(fairness, &certificate)? {
-                Ok(()) => {
+        // The reason is absent if the engine, or the checker, has met too many kinds of infinite runs.
+        let (mut why, limit) = match self.prove(fairness, is_last) {
+            LiveOutcome::Proved(certificate) => {
+                options.budget.progress.enter(Phase::Certifying);
+                let checked =
+                    check::live::check(self.system, self.live, fairness, &certificate, &options.budget);
+                let Err(stop) = accepted(&self.live.name, checked)? else {
                     let (fairness, is_vacuous) = (fairness.clone(), self.is_vacuous()?);
                     return Ok(Status::Proved(LiveProved { fairness, certificate, is_vacuous }));
-                }
-                Err(Stop::Work) => (LiveReason::Effort, None),
-                Err(stop) => (LiveReason::Stopped(stop), None),
-            },
-            LiveOutcome::Open { limit, stopped } => {
-                (stopped.map_or(LiveReason::Effort, LiveReason::Stopped), limit)
+                };
+                ((stop != Stop::Work).then(|| stop.into()), None)
             }
-            LiveOutcome::Unsupported(why) => (LiveReason::Unsupported(why), None),
+            LiveOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
+            LiveOutcome::Unsupported(what) => (Some(unsupported(&what)), None),
         };
         options.budget.progress.enter(Phase::Exploring);
         let states = if is_last { usize::MAX } else { SIDE_STATES };
         self.search.sweep(states);
         if let Some(limit) = &limit {
-            let holds = self.search.holds_in(&limit.tree, states);
-            if reason == LiveReason::Effort {
-                reason = if holds { LiveReason::Spurious } else { LiveReason::TooLarge };
-            }
+            why.get_or_insert(not_proved(self.search.holds_in(&limit.tree, states)));
         }
         if let Some(violated) = self.search.violation()? {
             return Ok(Status::Violated(violated));
         }
-        let reason = options.budget.check().map_or_else(LiveReason::Stopped, |()| reason);
-        Ok(Status::Unknown(LiveUnknown { reason, limit, explored: self.search.explored }))
+        let why = options.budget.check().err().map(Unknown::from).or(why);
+        let why = why.unwrap_or_else(|| {
+            Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
+        });
+        Ok(Status::Unknown(LiveUnknown { why, limit, explored: self.search.explored }))
     }
 
     /// What the engine finds, unless a violation is known.
@@ -237,36 +223,16 @@ impl Question<'_> {
         }
     }
 
-    fn recheck(
-        &self,
-        fairness: &Fairness,
-        certificate: &LiveCertificate,
-    ) -> Result<Result<(), Stop>, InternalBug> {
-        let budget = &self.options.budget;
-        budget.progress.enter(Phase::Certifying);
-        match check::live::check(self.system, self.live, fairness, certificate, budget) {
-            Ok(()) => Ok(Ok(())),
-            Err(Rejection::Stopped(stop)) => Ok(Err(stop)),
-            Err(rejection) => Err(InternalBug::Certificate { error: self.live.name.clone(), rejection }),
-        }
-    }
-
-    fn is_vacuous(&self) -> Result<bool, InternalBug> {
+    fn is_vacuous(&self) -> Result<bool, Bug> {
         let Live::Response { from, .. } = &self.live.form else { return Ok(false) };
-        let weights = from.iter().map(|&(component, state)| (component, state, 1)).collect();
-        let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
-        let error = NamedError { name: self.live.name.clone(), formula };
+        let error = entered(from.iter().copied());
         let budget = self.options.budget.with_work(MAX_VACUITY_WORK);
         let options = Tuning { max_states: SIDE_STATES, budget, ..Tuning::default() };
         Ok(matches!(super::decide(self.system, &error, &options)?.status, Status::Proved(_)))
     }
 
     /// Whether more than `granted` would help, where the instance of `tree` violates the property.
-    fn more(
-        &mut self,
-        granted: &Fairness,
-        tree: &RewritingTree,
-    ) -> Result<Option<MoreFairness>, InternalBug> {
+    fn more(&mut self, granted: &Fairness, tree: &RewritingTree) -> Result<Option<MoreFairness>, Bug> {
         let mut seen = None;
         for strength in [Strength::Weak, Strength::Strong] {
             let fairness = granted.throughout(strength);

@@ -16,7 +16,7 @@ use paramcheck_interface::{Fairness, Reason, Settings, Unknown};
 use paramcheck_process::semantics::check::{Execution, Schedule};
 use paramcheck_process::semantics::network::Incomplete;
 
-use crate::{InternalBug, Status};
+use crate::Finding;
 
 pub use checker::ProcessChecker;
 pub use language::ProcessChecks;
@@ -42,18 +42,9 @@ pub struct Findings {
     /// The size of the explored state space.
     pub explored: Explored,
     /// The result for each check, in order.
-    pub checks: Vec<Checked>,
-}
-
-/// The result for one check.
-#[derive(Clone, Debug)]
-pub struct Checked {
-    /// The verdict, or the evidence that failed its recheck.
-    pub status: Result<Status<ProcessProof, Execution, Unknown>, InternalBug>,
-    /// The actions that the check mentions and that no reachable state offers, if all states are known.
-    pub never_offered: Vec<ActionLabels>,
-    /// Whether it needed more than the search that a cluster can share.
-    pub is_alone: bool,
+    pub checks: Vec<Finding<Execution>>,
+    /// For each check, the actions that it mentions and that no reachable state offers, if all states are known.
+    pub never_offered: Vec<Vec<ActionLabels>>,
 }
 
 /// The size of an explored state space.
@@ -67,15 +58,6 @@ pub struct Explored {
     pub deadlocks: Option<usize>,
     /// The reason why these are not all.
     pub incomplete: Option<Incomplete>,
-}
-
-/// The evidence of a proof.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ProcessProof {
-    /// All states of the triples are known, and both the triples and the states were rechecked.
-    Rechecked,
-    /// All states were explored on the reference semantics.
-    Explored,
 }
 
 /// The scheduler of processes and sequential programs under `settings`. Round-robin needs no fairness.

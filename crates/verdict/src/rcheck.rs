@@ -4,7 +4,7 @@
 //! the reference semantics, and the property is evaluated on it by its definition. A proof is repeated on the
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use paramcheck_emulation::rcheck::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
@@ -15,12 +15,11 @@ use paramcheck_rcheck::semantics::explore::{Space, explore};
 use paramcheck_rcheck::semantics::step::Fault;
 use paramcheck_temporal::check::{self, Answer as Found, Options as Search, is_safety};
 use paramcheck_temporal::replay::{Refusal, violates};
-use paramcheck_temporal::system::{Fairness, Run as FoundRun};
-use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_temporal::system::{End, Fairness, Run as FoundRun};
 use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::limits::Budget;
 
-use super::Status;
+use super::{Finding, Proof, Rechecked, Status};
 use crate::labs::{roll_call, runtime_error};
 
 mod dialect;
@@ -30,56 +29,20 @@ mod judge;
 mod vacuity;
 
 pub use dialect::unchecked_warning;
-pub use evidence::{Run, RunStep};
+pub use evidence::Run;
 pub use foreign::Foreign;
+pub use judge::{starved, truth};
 pub use paramcheck_emulation::rcheck::sequential::Goal;
 pub use paramcheck_emulation::rcheck::{Counts, Unfit};
-pub use paramcheck_temporal::system::End;
-pub use vacuity::Vacuous;
 
 /// The maximum number of states of a system whose proofs are rechecked.
 pub const MAX_RECHECKED_STATES: usize = 500;
 /// The maximum work of rechecking one proof, in the units of [`reference::check_within`].
 const MAX_RECHECKING_WORK: usize = 2_000_000;
 
-/// A verdict with its evidence, or the evidence that failed its recheck.
-pub type Rechecked = Result<Status<Proof, Violation, Unknown>, Bug>;
-
-/// The result for one [`Goal`].
-#[derive(Clone, Debug)]
-pub struct Outcome {
-    /// The verdict.
-    pub status: Rechecked,
-    /// The number of states in the largest search of the same call, up to symmetry.
-    pub states: usize,
-    /// The time taken.
-    pub elapsed: Duration,
-    /// The reason why a proof is vacuous, as far as that was examined.
-    pub vacuous: Option<Vacuous>,
-    /// Whether each process of the cluster decided it alone.
-    pub is_alone: bool,
-    /// The warning that the published engine gives another verdict, or may.
-    pub warning: Option<Diagnostic>,
-}
-
-impl Outcome {
-    fn new(status: Rechecked, elapsed: Duration) -> Self {
-        Outcome { status, states: 0, elapsed, vacuous: None, is_alone: false, warning: None }
-    }
-
-    fn unknown(why: impl Into<Unknown>) -> Self {
-        Outcome::new(Ok(Status::Unknown(why.into())), Duration::ZERO)
-    }
-}
-
-/// The evidence of a proof.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Proof {
-    /// The reference semantics agrees.
-    Rechecked,
-    /// The search found no violation; repeating it would be too much work.
-    Searched,
-}
+/// The result for one [`Goal`]. Its states are those of the largest search of the same call, up to symmetry. Its
+/// warning is that the published engine gives another verdict, or may.
+pub type Outcome = Finding<Violation>;
 
 /// A run that violates a property, or leads to a deadlock or a runtime error.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -124,7 +87,8 @@ pub fn decide(
             && states <= vacuity::MAX_STATES
         {
             let spec = &system.specs[*position];
-            outcome.vacuous = vacuity::vacuous(&mut decider.engine, &mut decider.reducer, spec, budget);
+            let vacuous = vacuity::vacuous(&mut decider.engine, &mut decider.reducer, spec, budget);
+            outcome.remarks.extend(vacuous.map(str::to_owned));
         }
     }
     decider.add_dialect_warnings(goals, &mut outcomes);
@@ -227,7 +191,7 @@ fn confirmed(
     run: &FoundRun<u32, u32>,
     fairness: Fairness,
     budget: &Budget,
-) -> Result<Result<Violation, Unknown>, String> {
+) -> Result<Result<Violation, Unknown>, Bug> {
     let question = checked.question;
     let moment = budget.for_evidence();
     checked.engine.set_budget(&crate::labs::for_replay(budget));
@@ -239,15 +203,15 @@ fn confirmed(
         _ if question.is_undefined() => return Ok(Err(no_value())),
         Ok(()) => {}
         Err(Refusal::Stopped(stop)) => return Ok(Err(stop.into())),
-        Err(refusal) => return Err(format!("the run does not violate it: {refusal:?}")),
+        Err(refusal) => return Err(Bug::new(format!("the run does not violate it: {refusal:?}"))),
     }
-    let run = evidence::replayed(system, checked.engine, run)?;
-    if let Some(whole) = evidence::continued(system, &run, &moment)
+    let found = evidence::replayed(system, checked.engine, run)?;
+    if let Some(whole) = evidence::continued(system, &found.run, &moment)
         && !evidence::violates(system, spec, &whole)?
     {
-        return Err("on the reference semantics the run satisfies it".to_owned());
+        return Err(Bug::new("on the reference semantics the run satisfies it"));
     }
-    Ok(Ok(Violation { run, fault: None }))
+    Ok(Ok(found))
 }
 
 /// The searches of one call of [`decide`], with what they share.
@@ -298,7 +262,7 @@ impl<'a> Decider<'a> {
     /// A proof if all states are known.
     fn exhausted(&mut self) -> Status<Proof, Violation, Unknown> {
         let open = incomplete(&self.explored(), self.limits.max_states);
-        open.map_or(Status::Proved(Proof::Searched), Status::Unknown)
+        open.map_or(Status::Proved(Proof::Explored), Status::Unknown)
     }
 
     fn outcome(&mut self, goal: Goal) -> Outcome {
@@ -308,16 +272,11 @@ impl<'a> Decider<'a> {
             Goal::Deadlock => self.deadlock(),
             Goal::Fault => self.fault(),
         };
-        let status =
-            status.inspect(|status| status.record(&name(system, goal), self.budget)).map_err(Bug::new);
-        Outcome::new(status, begin.elapsed())
+        let status = status.inspect(|status| status.record(&name(system, goal), self.budget));
+        Outcome { elapsed: begin.elapsed(), ..Outcome::new(status) }
     }
 
-    fn searched(
-        &mut self,
-        spec: &'a Spec,
-        fairness: Fairness,
-    ) -> Result<Status<Proof, Violation, Unknown>, String> {
+    fn searched(&mut self, spec: &'a Spec, fairness: Fairness) -> Rechecked<Violation> {
         let budget = self.budget;
         let question = Question::new(&self.engine, &spec.formula, &spec.observations);
         let mut checked = Checked { engine: &mut self.engine, question: &question };
@@ -345,11 +304,7 @@ impl<'a> Decider<'a> {
 
     /// Completes the proof of a property: no runtime error may be reachable, and the reference semantics must agree
     /// if there are few states.
-    fn holds(
-        &mut self,
-        spec: &Spec,
-        fairness: Fairness,
-    ) -> Result<Status<Proof, Violation, Unknown>, String> {
+    fn holds(&mut self, spec: &Spec, fairness: Fairness) -> Rechecked<Violation> {
         if self.engine.may_fail() {
             if self.explored().fault.is_some() {
                 return Ok(Status::Unknown(runtime_error()));
@@ -368,7 +323,7 @@ impl<'a> Decider<'a> {
         let space = self.space.get_or_insert_with(|| {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
         });
-        let Some(space) = space else { return Ok(Status::Proved(Proof::Searched)) };
+        let Some(space) = space else { return Ok(Status::Proved(Proof::Explored)) };
         let (mut spent, mut pace) = (0, budget.pace());
         let mut affords = |work: usize| {
             spent += work;
@@ -376,31 +331,28 @@ impl<'a> Decider<'a> {
         };
         match reference::check_within(system, space, spec, fairness, &mut affords) {
             reference::Answer::Holds => Ok(Status::Proved(Proof::Rechecked)),
-            reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Searched)),
-            other => Err(format!("on the reference semantics it does not hold: {other:?}")),
+            reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
+            other => Err(Bug::new(format!("on the reference semantics it does not hold: {other:?}"))),
         }
     }
 
-    fn deadlock(&mut self) -> Result<Status<Proof, Violation, Unknown>, String> {
+    fn deadlock(&mut self) -> Rechecked<Violation> {
         let explored = self.explored();
         Ok(match explored.deadlock {
             Some(path) => {
-                let run = evidence::replayed(self.system, &self.engine, &path.run(End::Stops))?;
-                Status::Violated(Violation { run, fault: None })
+                Status::Violated(evidence::replayed(self.system, &self.engine, &path.run(End::Stops))?)
             }
             None if explored.fault.is_some() => Status::Unknown(runtime_error()),
             None => self.exhausted(),
         })
     }
 
-    fn fault(&mut self) -> Result<Status<Proof, Violation, Unknown>, String> {
+    fn fault(&mut self) -> Rechecked<Violation> {
         if !self.engine.may_fail() {
-            return Ok(Status::Proved(Proof::Searched));
+            return Ok(Status::Proved(Proof::Explored));
         }
         let Some(path) = self.explored().fault else { return Ok(self.exhausted()) };
-        Ok(match evidence::faulty(self.system, &self.engine, &path.run(End::Open))? {
-            Some((run, fault)) => Status::Violated(Violation { run, fault: Some(fault) }),
-            None => Status::Unknown(too_many_receivers()),
-        })
+        let found = evidence::faulty(self.system, &self.engine, &path.run(End::Open))?;
+        Ok(found.map_or_else(|| Status::Unknown(too_many_receivers()), Status::Violated))
     }
 }

@@ -3,36 +3,38 @@
 //! Every trace that any part of the program finds (the engines' scouts, exploration, other verifiers) goes
 //! through [`recheck`] before it is reported. Nothing of the search is used.
 
+use paramcheck_certificate::check::Rejection;
+use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::trace::{ReplayError, Trace, replay};
+use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::marking::evaluate;
 use paramcheck_nets::instance::net::Net;
-
-/// Why a trace is no violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TraceError {
-    /// It is no firing sequence of the instance.
-    #[error("does not replay: {0}")]
-    Replay(#[from] ReplayError),
-    /// It is one, but its last marking is not in the error.
-    #[error("replays but does not end in it")]
-    WrongEnd,
-    /// It is one, but to decide whether its last marking is in the error takes too much work.
-    #[error("replays, but it is too much work to decide whether it ends in it")]
-    Undecided,
-}
+use paramcheck_text::limits::Stop;
 
 /// Checks that `trace` is a firing sequence of `net`, an instance of `system`, to a marking in `error`.
 ///
 /// # Errors
-/// What is wrong with it.
-pub fn recheck(system: &System, net: &Net, error: &NamedError, trace: &Trace) -> Result<(), TraceError> {
-    let end = replay(net, trace)?;
+/// It is not.
+pub fn recheck(system: &System, net: &Net, error: &NamedError, trace: &Trace) -> Result<(), Bug> {
+    let invalid = |why: &str| Bug::new(format!("the trace to `{}` {why}", error.name));
+    let end = replay(net, trace).map_err(|why| invalid(&format!("does not replay: {why}")))?;
     match evaluate(system, net, &error.formula, &end) {
         Some(true) => Ok(()),
-        Some(false) => Err(TraceError::WrongEnd),
-        None => Err(TraceError::Undecided),
+        Some(false) => Err(invalid("replays, but does not end in the error")),
+        None => Err(invalid("replays, but the error condition is too expensive to evaluate at its end")),
+    }
+}
+
+/// Interprets the certificate checker's result for `property`: accepted, or stopped by a limit.
+///
+/// # Errors
+/// The checker has rejected the certificate.
+pub(crate) fn accepted(property: &str, checked: Result<(), Rejection>) -> Result<Result<(), Stop>, Bug> {
+    match checked {
+        Ok(()) => Ok(Ok(())),
+        Err(Rejection::Stopped(stop)) => Ok(Err(stop)),
+        Err(why) => Err(Bug::new(format!("the checker rejects the certificate of `{property}`: {why}"))),
     }
 }
 

@@ -140,21 +140,16 @@ impl<'a> Explorer<'a> {
     }
 
     /// Explores all instances, smallest first, up to `max_size` and as far as `max_states` last, until one
-    /// reaches the error.
-    ///
-    /// # Errors
-    /// The run must end; with what was explored before.
-    pub(crate) fn sweep(
-        &mut self,
-        max_size: Option<usize>,
-        max_states: usize,
-    ) -> Result<Explored, (Stop, Explored)> {
+    /// reaches the error. Returns the sizes that were explored completely, and the limit that ended the search.
+    pub(crate) fn sweep(&mut self, max_size: Option<usize>, max_states: usize) -> (Explored, Option<Stop>) {
         let mut explored = Explored::default();
         let mut left = max_states;
         let mut sizes = Sizes::new(self.system);
         loop {
-            let next = sizes.next_within(self.budget).map_err(|stop| (stop, explored))?;
-            let Some(size) = next.filter(|&size| max_size.is_none_or(|most| size <= most)) else { break };
+            let size = match sizes.next_within(self.budget) {
+                Ok(Some(size)) if max_size.is_none_or(|most| size <= most) => size,
+                end => return (explored, end.err()),
+            };
             if size < sizes.smallest {
                 // No instance is so small.
                 explored.up_to_size = size;
@@ -170,11 +165,10 @@ impl<'a> Explorer<'a> {
                     explored.instances += sweep.sizes().iter().map(|total| total.exhausted).sum::<usize>();
                     explored.states += sweep.states();
                 }
-                Some(End::Stopped(stop)) => return Err((stop, explored)),
-                _ => break,
+                Some(End::Stopped(stop)) => return (explored, Some(stop)),
+                _ => return (explored, None),
             }
         }
-        Ok(explored)
     }
 
     /// The candidate of an engine, if it is one: a marking of an instance of this system, and an error (as
@@ -215,7 +209,7 @@ impl Scout for Explorer<'_> {
 
     fn finds(&mut self, states: usize) -> bool {
         // Where the run must end, nothing was found.
-        let _ = self.sweep(None, states);
+        self.sweep(None, states);
         self.reached.is_some()
     }
 
@@ -223,7 +217,7 @@ impl Scout for Explorer<'_> {
         let mut alive = Alive::default();
         let mut left = ALIVE_STATES;
         // Where the run must end, fewer were seen; any number is right.
-        let _ = each_net(self.system, self.budget, |_, net| {
+        each_net(self.system, self.budget, |_, net| {
             see_firings(net, &mut left, self.budget, &mut alive);
             left > 0
         });
@@ -231,29 +225,31 @@ impl Scout for Explorer<'_> {
     }
 }
 
-/// Calls `each` with the instances worth exploring, the smallest first, until it returns false.
-///
-/// # Errors
-/// `budget` ended.
+/// Calls `each` with the instances worth exploring, the smallest first, until it returns false or `budget` is
+/// exhausted. Returns the greatest size for all of whose instances it has returned true.
 pub(super) fn each_net(
     system: &System,
     budget: &Budget,
     mut each: impl FnMut(&RewritingTree, &Net) -> bool,
-) -> Result<(), NotUnfolded> {
-    let mut sizes = Sizes::new(system);
-    while let Some(size) = sizes.next_within(budget)? {
-        if size < sizes.smallest {
-            continue;
-        }
-        let mut trees = trees_within(system, size, budget)?;
-        while let Some(tree) = trees.next_within(budget)? {
-            if !each(&tree, &try_unfold(system, &tree, usize::MAX, budget)?) {
-                return Ok(());
+) -> Option<usize> {
+    let (mut sizes, mut complete, mut current) = (Sizes::new(system), None, None);
+    let mut visit_all = || {
+        while let Some(size) = sizes.next_within(budget).ok()? {
+            if size < sizes.smallest {
+                continue;
             }
-            budget.check()?;
+            let mut trees = trees_within(system, size, budget).ok()?;
+            while let Some(tree) = trees.next_within(budget).ok()? {
+                let net = try_unfold(system, &tree, usize::MAX, budget).ok()?;
+                if current != Some(size) {
+                    complete = current.replace(size);
+                }
+                (each(&tree, &net) && budget.check().is_ok()).then_some(())?;
+            }
         }
-    }
-    Ok(())
+        current
+    };
+    visit_all().or(complete)
 }
 
 /// The sizes worth exploring: from 1 until it looks as if the system had no larger instance.

@@ -1,6 +1,6 @@
 //! The parameters of the engines for all sizes, derived from the user's [`Options`].
 
-use paramcheck_interface::{Failure, Options};
+use paramcheck_interface::{Choice, Failure, Options};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_text::limits::Budget;
@@ -14,20 +14,20 @@ const MAX_STATES: usize = 1_000_000;
 const SWEEP_FRACTION: usize = 10;
 
 /// The words of `--invariants`.
-const NAMES: [&str; 13] = [
-    "trap",
-    "mutex",
-    "siphon",
-    "at-most-one",
-    "parity",
-    "at-least",
-    "exactly",
-    "at-most",
-    "linear",
-    "modulo",
-    "all",
-    "dead",
-    "pairs",
+pub const INVARIANTS: &[Choice] = &[
+    Choice { name: "trap", help: "At least one of a set of local states is occupied" },
+    Choice { name: "mutex", help: "Exactly one is occupied" },
+    Choice { name: "siphon", help: "None is occupied" },
+    Choice { name: "at-most-one", help: "At most one is occupied" },
+    Choice { name: "parity", help: "The number of occupied states stays even, or odd" },
+    Choice { name: "at-least:C", help: "At least C are occupied" },
+    Choice { name: "exactly:C", help: "Exactly C are occupied" },
+    Choice { name: "at-most:C", help: "At most C are occupied" },
+    Choice { name: "all:C", help: "All of the above, with bounds up to C (default 2)" },
+    Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
+    Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
+    Choice { name: "pairs", help: "Lemmas about pairs of mutually exclusive states" },
+    Choice { name: "dead", help: "Drop interactions that provably never fire" },
 ];
 
 /// The process in which MONA runs.
@@ -140,7 +140,8 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
 
 fn with_suggestion(text: &str, reason: String) -> String {
     let name = text.split(':').next().unwrap_or(text);
-    match nearest(name, NAMES).filter(|_| !NAMES.contains(&name)) {
+    let names = INVARIANTS.iter().filter_map(|choice| choice.name.split(':').next());
+    match nearest(name, names.clone()).filter(|_| !names.clone().any(|known| known == name)) {
         Some(near) => format!("{reason}; did you mean `{near}`?"),
         None => reason,
     }

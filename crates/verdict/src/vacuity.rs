@@ -13,8 +13,9 @@ use std::collections::BTreeSet;
 
 use rustc_hash::FxHashSet;
 
-use paramcheck_certificate::check::{self, Rejection};
+use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_interface::Bug;
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::firing::firings;
 use paramcheck_invariants::kind::InvariantKind;
@@ -28,7 +29,7 @@ use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Budget;
 
-use super::rewriting::InternalBug;
+use super::recheck::accepted;
 use super::scout::each_net;
 use super::shared::Decider;
 use spoken::{spoken_of, suffices};
@@ -74,14 +75,6 @@ pub struct Vacuous {
     pub all_interactions: bool,
 }
 
-impl Vacuous {
-    /// Up to what all of it was found.
-    pub fn up_to(&self) -> Option<UpTo> {
-        let states = self.states.iter().map(|&(_, up_to)| up_to);
-        states.chain(self.interactions.iter().map(|&(_, up_to)| up_to)).min()
-    }
-}
-
 type State = (TypeId, StateId);
 type Interaction = (RuleId, InteractionId);
 
@@ -95,7 +88,7 @@ pub(super) fn vacuous(
     error: &NamedError,
     smallest: usize,
     budget: &Budget,
-) -> Result<Option<Vacuous>, InternalBug> {
+) -> Result<Option<Vacuous>, Bug> {
     let system = shared.system;
     if system.rules.len() > MAX_RULES || smallest > MAX_SMALLEST {
         return Ok(None);
@@ -171,26 +164,17 @@ impl Open {
     /// `None` if not even the smallest were.
     fn explore(&mut self, system: &System, budget: &Budget) -> Option<usize> {
         let mut left = MAX_WORK;
-        let (mut explored, mut last, mut is_cut) = (None, None, false);
+
         let (mut rules, mut types) = (BTreeSet::new(), BTreeSet::new());
-        let found = each_net(system, budget, |tree, net| {
-            // The instances of one size come one after the other.
-            if last.is_some_and(|last| last < tree.size()) {
-                explored = last;
-            }
-            last = Some(tree.size());
+        let explored = each_net(system, budget, |tree, net| {
             left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
-            is_cut = left == 0 || !self.see(net, &mut left);
-            if is_cut {
+            if left == 0 || !self.see(net, &mut left) {
                 return false;
             }
             rules.extend(tree.nodes.iter().map(|node| node.rule));
             types.extend(net.components().iter().map(|component| component.component_type));
             !self.is_empty()
         });
-        if found.is_ok() && !is_cut {
-            explored = last;
-        }
         // What could have happened in an instance with these rules and component types only.
         self.states.retain(|states| states.iter().all(|(component, _)| types.contains(component)));
         self.interactions.retain(|(rule, _)| rules.contains(rule));
@@ -243,7 +227,7 @@ struct Prover<'a> {
 
 impl Prover<'_> {
     /// Per state, whether it is proved that no component of any instance enters it.
-    fn never_entered(&self, states: &[State]) -> Result<Vec<bool>, InternalBug> {
+    fn never_entered(&self, states: &[State]) -> Result<Vec<bool>, Bug> {
         // Mostly all of them or none can be proved, and one question is cheaper than several.
         if states.is_empty() || self.is_proved(states)? {
             return Ok(vec![true; states.len()]);
@@ -255,10 +239,8 @@ impl Prover<'_> {
     }
 
     /// Whether it is proved that no component of any instance enters any of these states.
-    fn is_proved(&self, states: &[State]) -> Result<bool, InternalBug> {
-        let weights = states.iter().map(|&(component, state)| (component, state, 1)).collect();
-        let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
-        let error = NamedError { name: "entered".to_owned(), formula };
+    fn is_proved(&self, states: &[State]) -> Result<bool, Bug> {
+        let error = entered(states.iter().copied());
         let invariants = simple_after(vec![InvariantKind::SIPHON]);
         match self.engine.decide(&error, &invariants, &mut NoScout, self.budget) {
             Outcome::Proved { evidence, .. } => self.is_accepted(&error, &evidence),
@@ -267,7 +249,7 @@ impl Prover<'_> {
     }
 
     /// Whether it is proved that an interaction fires in no instance.
-    fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, InternalBug> {
+    fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, Bug> {
         let firings = firings(self.system, rule, interaction);
         // Each is a question.
         if firings.len() > MAX_QUESTIONS {
@@ -277,13 +259,16 @@ impl Prover<'_> {
         found.map_or(Ok(false), |(error, certificate)| self.is_accepted(&error, &certificate))
     }
 
-    fn is_accepted(&self, error: &NamedError, certificate: &Certificate) -> Result<bool, InternalBug> {
-        match check::check(self.system, error, certificate, self.budget) {
-            Ok(()) => Ok(true),
-            Err(Rejection::Stopped(_)) => Ok(false),
-            Err(rejection) => Err(InternalBug::Certificate { error: error.name.clone(), rejection }),
-        }
+    fn is_accepted(&self, error: &NamedError, certificate: &Certificate) -> Result<bool, Bug> {
+        Ok(accepted(&error.name, check::check(self.system, error, certificate, self.budget))?.is_ok())
     }
+}
+
+/// The error condition that some component is in one of `states`.
+pub(super) fn entered(states: impl Iterator<Item = State>) -> NamedError {
+    let weights = states.map(|(component, state)| (component, state, 1)).collect();
+    let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
+    NamedError { name: "entered".to_owned(), formula }
 }
 
 fn simple_kinds() -> Vec<InvariantKind> {

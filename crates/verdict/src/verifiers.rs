@@ -7,18 +7,16 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use paramcheck_emulation::backend::{self, Backend, Command, Counterexample, Next, Output};
+use paramcheck_emulation::backend::{self, Backend, Command, Next, Output};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::{Mismatch, Replayed, replay};
 use paramcheck_interface::host::{Finished, Host, HostError};
-use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Choice, Decided, Detail, Failure, Options, Proof, Property, Reason, Scope,
-    Unknown,
-};
+use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::MISSING_BACKEND;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use crate::Status;
+use crate::{Finding, Proof, Status};
 
 /// The name of the built-in engine for concrete systems.
 pub const EXPLICIT: &str = "explicit";
@@ -57,26 +55,6 @@ pub struct Verifier<'a> {
     memory: Option<u64>,
 }
 
-/// The result of one [`Verifier`] for one program. `V` is the language's type of counterexamples.
-#[derive(Clone, Debug)]
-pub struct Reply<V> {
-    /// The verdict. A violation has been confirmed.
-    pub status: Status<(), V, Unknown>,
-    /// The peak memory of the verifier's processes in bytes, if the system reports it.
-    pub memory: Option<u64>,
-    /// The files, commands and outputs, for a bug report.
-    pub transcript: String,
-}
-
-/// The reason why a language does not accept a run of a program as a counterexample.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Unconfirmed {
-    /// It is none, for this reason.
-    Wrong(String),
-    /// A limit was reached.
-    Stopped(Stop),
-}
-
 impl<'a> Verifier<'a> {
     /// Finds the programs of the engine `name` on the host of `options`.
     ///
@@ -108,52 +86,67 @@ impl<'a> Verifier<'a> {
         Ok(Verifier { backend, host, tools: tools.collect::<Result<_, _>>()?, memory: options.memory })
     }
 
-    /// The verifier's name in prose.
-    pub fn title(&self) -> &'static str {
-        self.backend.about().title
-    }
-
-    /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the language.
+    /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the language,
+    /// and returns a [`Bug`] if it is no counterexample. That is the verifier's fault, so the result is *unknown*.
     pub fn decide<V>(
         &self,
         program: &Program<'_>,
         budget: &Budget,
-        confirm: impl FnOnce(&Replayed) -> Result<V, Unconfirmed>,
-    ) -> Reply<V> {
+        confirm: impl FnOnce(&Replayed) -> Result<V, Failure>,
+    ) -> Finding<V> {
         if let Err(stop) = budget.check() {
-            return Reply::unknown(stop.into());
+            return Finding::unknown(stop);
         }
         budget.progress.enter(Phase::Asking);
         let limited =
             if budget.deadline.is_some() { budget.clone() } else { budget.within(DEFAULT_TIME_LIMIT) };
-        let mut reply = Reply::proved();
-        let title = self.title();
-        let failed = |text| Status::Unknown(Unknown::new(Reason::EngineFailed, text));
-        reply.status = match self.run_jobs(program, &limited, &mut reply).unwrap_or_else(host_failure) {
-            backend::Answer::Proved => Status::Proved(()),
-            backend::Answer::Violated(None) => {
+        let (title, mut log) = (self.backend.about().title, Log::default());
+        let failed = |text| Finding::unknown(Unknown::new(Reason::EngineFailed, text));
+        let finding = match self.run_jobs(program, &limited, &mut log) {
+            Ok(backend::Answer::Proved) => self.proved(),
+            Ok(backend::Answer::Violated(None)) => {
                 failed(format!("{title} claims a violation, but gives no run that could be replayed"))
             }
-            backend::Answer::Violated(Some(run)) => {
-                match replayed(program, &run, budget).and_then(|run| confirm(&run)) {
-                    Ok(violation) => Status::Violated(violation),
-                    Err(Unconfirmed::Stopped(stop)) => Status::Unknown(stop.into()),
-                    Err(Unconfirmed::Wrong(why)) => {
-                        failed(format!("{title} claims a violation, but its run is no counterexample: {why}"))
+            Ok(backend::Answer::Violated(Some(run))) => {
+                let replayed =
+                    replay(program, &run, &budget.for_evidence()).map_err(|mismatch| match mismatch {
+                        Mismatch::Stopped(stop) => Failure::Stopped(stop),
+                        mismatch => Bug::new(mismatch).into(),
+                    });
+                match replayed.and_then(|run| confirm(&run)) {
+                    Ok(violation) => Finding::violated(violation),
+                    Err(Failure::Stopped(stop)) => Finding::unknown(stop),
+                    Err(Failure::Bug(Bug { message, .. }) | Failure::Input(Diagnostic { message, .. })) => {
+                        failed(format!(
+                            "{title} claims a violation, but its run is no counterexample: {message}"
+                        ))
                     }
                 }
             }
-            backend::Answer::Unknown(why) => Status::Unknown(unknown(title, why, budget)),
+            Ok(backend::Answer::Unknown(why)) => Finding::unknown(unknown(title, why, budget)),
+            Err(HostError::Stopped(stop)) => {
+                Finding::unknown(unknown(title, backend::Unknown::Stopped(stop), budget))
+            }
+            Err(HostError::Failed(text)) => failed(text),
         };
-        reply
+        let memory = |bytes: u64| {
+            Detail::verbose("memory", format!("{title} used {} MiB", bytes >> 20)).with_value(bytes)
+        };
+        Finding { details: Vec::from_iter(log.memory.map(memory)), transcript: log.transcript, ..finding }
     }
 
-    /// Runs the jobs that the back end requests until it has a result, and logs them in `reply`.
-    fn run_jobs<V>(
+    /// A proof on this verifier's word.
+    pub(crate) fn proved<V>(&self) -> Finding<V> {
+        let about = self.backend.about();
+        Finding::new(Ok(Status::Proved(Proof::Verifier(about.title, about.is_tested))))
+    }
+
+    /// Runs the jobs that the back end requests until it has a result, and records them in `log`.
+    fn run_jobs(
         &self,
         program: &Program<'_>,
         budget: &Budget,
-        reply: &mut Reply<V>,
+        log: &mut Log,
     ) -> Result<backend::Answer, HostError> {
         let folder = self.host.scratch()?;
         let mut done: Vec<Output> = Vec::new();
@@ -168,21 +161,21 @@ impl<'a> Verifier<'a> {
             };
             for (name, text) in &job.files {
                 folder.write(name, text)?;
-                reply.log(&format!("file {name}"), text);
+                log.add(&format!("file {name}"), text);
             }
             let path = match job.command {
                 Command::Tool(number) => self.tools.get(number).cloned().ok_or_else(|| {
-                    HostError::Failed(format!("{} requests an undeclared tool", self.title()))
+                    HostError::Failed(format!("{} requests an undeclared tool", self.backend.about().title))
                 })?,
                 Command::Made(name) => folder.path().join(name),
             };
             let Finished { code, signal, stdout, stderr, memory } =
                 folder.run(&path, &job.arguments, self.memory, budget)?;
-            reply.memory = reply.memory.max(memory);
+            log.memory = log.memory.max(memory);
             let output = Output { code, signal, stdout, stderr };
             let line = format!("{} {}", path.display(), job.arguments.join(" "));
-            reply.log(&format!("{line}: {}, standard output", output.end()), &output.stdout);
-            reply.log("standard error", &output.stderr);
+            log.add(&format!("{line}: {}, standard output", output.end()), &output.stdout);
+            log.add("standard error", &output.stderr);
             // The back end interprets any other exit code itself.
             if let Some(file) = job.makes.filter(|file| code == Some(0) && !folder.contains(file)) {
                 return Ok(output.failure(&format!("{} writes no {file}", path.display())));
@@ -190,20 +183,6 @@ impl<'a> Verifier<'a> {
             done.push(output);
         }
     }
-}
-
-fn replayed(program: &Program<'_>, run: &Counterexample, budget: &Budget) -> Result<Replayed, Unconfirmed> {
-    replay(program, run, &budget.for_evidence()).map_err(|mismatch| match mismatch {
-        Mismatch::Stopped(stop) => Unconfirmed::Stopped(stop),
-        mismatch => Unconfirmed::Wrong(mismatch.to_string()),
-    })
-}
-
-fn host_failure(error: HostError) -> backend::Answer {
-    backend::Answer::Unknown(match error {
-        HostError::Stopped(stop) => backend::Unknown::Stopped(stop),
-        HostError::Failed(text) => backend::Unknown::Failed(text),
-    })
 }
 
 fn unknown(title: &str, why: backend::Unknown, budget: &Budget) -> Unknown {
@@ -223,72 +202,17 @@ fn unknown(title: &str, why: backend::Unknown, budget: &Budget) -> Unknown {
     }
 }
 
-impl<V> Reply<V> {
-    /// A proof for which no verifier had to run.
-    pub fn proved() -> Self {
-        Reply { status: Status::Proved(()), memory: None, transcript: String::new() }
-    }
+/// The record of a verifier's jobs.
+#[derive(Default)]
+struct Log {
+    /// The peak memory of its processes in bytes, if the system reports it.
+    memory: Option<u64>,
+    /// The files, commands and outputs, for a bug report.
+    transcript: String,
+}
 
-    /// An unknown result for which no verifier had to run.
-    pub fn unknown(unknown: Unknown) -> Self {
-        Reply { status: Status::Unknown(unknown), ..Reply::proved() }
-    }
-
-    /// The result for a property that cannot be written as a program.
-    pub fn unsupported(why: impl std::fmt::Display) -> Self {
-        Reply::unknown(Unknown::new(Reason::Unsupported, why.to_string()))
-    }
-
-    /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them.
-    #[must_use]
-    pub fn unless_faulty<F>(mut self, faults: &Reply<F>) -> Self {
-        let doubt = match &faults.status {
-            Status::Proved(()) => return self,
-            Status::Violated(_) => Unknown::new(Reason::RuntimeError, "the model has a runtime error"),
-            Status::Unknown(why) => {
-                let text =
-                    format!("it holds unless the model has a runtime error, which is unknown: {}", why.text);
-                Unknown::new(why.reason, text)
-            }
-        };
-        if matches!(self.status, Status::Proved(())) {
-            self.status = Status::Unknown(doubt);
-        }
-        self
-    }
-
-    /// Converts this to the result for `property`, and records its verdict in the progress of `budget`. `trace`
-    /// converts a counterexample; it gives *unknown* if a limit prevents that.
-    ///
-    /// # Errors
-    /// The error of `trace`.
-    pub fn into_answer(
-        self,
-        verifier: &Verifier<'_>,
-        property: &Property,
-        scope: Scope,
-        budget: &Budget,
-        trace: impl FnOnce(V) -> Result<paramcheck_interface::Status, Bug>,
-    ) -> Decided {
-        self.status.record(&property.name, budget);
-        let about = verifier.backend.about();
-        let status = match self.status {
-            Status::Proved(()) => {
-                let untested = if about.is_tested { "" } else { ", untested" };
-                Proof::new(format!("by {}{untested}", about.title), CheckedBy::OtherVerifier).into()
-            }
-            Status::Violated(violation) => trace(violation)?,
-            Status::Unknown(unknown) => unknown.into(),
-        };
-        let mut answer = Answer::new(property.clone(), scope, status);
-        answer.details.extend(self.memory.map(|bytes| {
-            Detail::verbose("memory", format!("{} used {} MiB", about.title, bytes >> 20)).with_value(bytes)
-        }));
-        answer.transcript = self.transcript;
-        Ok(answer)
-    }
-
-    fn log(&mut self, title: &str, text: &str) {
+impl Log {
+    fn add(&mut self, title: &str, text: &str) {
         let shown: String = text.chars().take(MAX_KEPT).collect();
         let more = if shown.len() < text.len() { "\n… (shortened)" } else { "" };
         self.transcript.push_str(&format!("--- {title}\n{shown}{more}\n"));

@@ -56,7 +56,7 @@ fn compare(
 ) {
     for (property, answer) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
         let what = format!("{:?} on {what}, {}, {rules:?}, {steps:?}", tool.backend, property.name);
-        match (&answer.status, expected(property)) {
+        match (answer.status.as_ref().unwrap(), expected(property)) {
             (Status::Violated(_), Some(false)) => count.violated += 1,
             (Status::Proved(_), Some(true)) => count.proved += 1,
             (Status::Unknown(why), _) if why.reason == Reason::EngineFailed => panic!("{what}: {}", why.text),
@@ -159,8 +159,8 @@ fn faults_are_found() {
     for backend in backends {
         let tool = Tool { backend, patience: Duration::from_secs(60) };
         let replies = tool.ask(&system, &system.properties, Rules::default(), None);
-        let Status::Violated(found) = &replies.fault.status else { panic!("{replies:?}") };
+        let Some(found) = replies.fault.violation() else { panic!("{replies:?}") };
         assert_eq!(found.fault.to_string(), "an index is outside of its array");
-        assert!(matches!(replies.properties[0].status, Status::Unknown(_)));
+        assert!(matches!(replies.properties[0].status, Ok(Status::Unknown(_))));
     }
 }

@@ -11,8 +11,7 @@ use paramcheck_rcheck::model::System;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, Violation, count, decide, started};
-use paramcheck_verdict::verifiers::Reply;
+use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, count, decide, started};
 
 use crate::suite::support::dialogue::Function;
 use crate::suite::support::scale::seeds;
@@ -78,7 +77,7 @@ fn own(system: &System, fairness: Fairness) -> Vec<Outcome> {
     decide(system, &goals(system, fairness), &limited(10_000), &Budget::unlimited()).unwrap()
 }
 
-fn foreign(system: &System, fairness: Fairness, backend: &Function<'_>) -> Vec<Reply<Violation>> {
+fn foreign(system: &System, fairness: Fairness, backend: &Function<'_>) -> Vec<Outcome> {
     let (verifier, budget) = (&backend.verifier(), &Budget::unlimited());
     let engine = started(system, &Options::default(), budget).unwrap();
     Foreign { verifier, name: "model", system, engine, budget }.decide(&goals(system, fairness)).collect()
@@ -121,7 +120,7 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
         for (at, reply) in
             foreign(&system, fairness, &Function(&|program, _| search(program))).iter().enumerate()
         {
-            let theirs = &reply.status;
+            let theirs = reply.status.as_ref().unwrap();
             // Searches differ in which violations they find before a runtime error.
             if is_faulty && at >= 2 {
                 assert!(holds(theirs) != Some(true) && ours[at] != Some(true), "{text}");
@@ -170,7 +169,7 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
 fn a_verifier_that_lies_is_not_believed() {
     let system = system(&case("upstream/paxoscommit"));
     let liar = Function(&|_, _| backend::Answer::Violated(Some(Counterexample::default())));
-    assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| holds(&reply.status).is_none()));
+    assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| verdict(reply).is_none()));
 }
 
 #[test]

@@ -3,8 +3,8 @@
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Findings, Goal, Proof, count, decide};
+use paramcheck_verdict::labs::{Findings, Goal, count, decide};
+use paramcheck_verdict::{Proof, Status};
 
 use super::known::{each_run, rules};
 use super::{LONG, checked, counting, reason, small};
@@ -14,10 +14,11 @@ fn search(behavior: &str, options: &Options<'_>) -> Findings {
     decide(&system, &[Goal::Deadlock], Rules::default(), options, &Budget::unlimited()).unwrap()
 }
 
-/// The length of the shortest run to a deadlock, or the proof that there is none.
-fn verdict(behavior: &str) -> Result<Proof, usize> {
-    match checked(&search(behavior, &Options::default()).results[0]) {
-        Status::Proved(proof) => Ok(*proof),
+/// The length of the shortest run to a deadlock, or the proof that there is none with its number of states.
+fn verdict(behavior: &str) -> Result<(Proof, usize), usize> {
+    let finding = &search(behavior, &Options::default()).results[0];
+    match checked(finding) {
+        Status::Proved(proof) => Ok((*proof, finding.states)),
         Status::Violated(violation) => Err(violation.run.labels.len()),
         Status::Unknown(unknown) => panic!("{behavior}: {unknown:?}"),
     }
@@ -25,7 +26,7 @@ fn verdict(behavior: &str) -> Result<Proof, usize> {
 
 #[test]
 fn termination_is_no_deadlock() {
-    assert_eq!(verdict("x <- 1; x <- 2"), Ok(Proof::Rechecked(3)));
+    assert_eq!(verdict("x <- 1; x <- 2"), Ok((Proof::Rechecked, 3)));
     assert_eq!(verdict("x <- 1; x <- 2; Nil"), Err(2));
     assert_eq!(verdict("(x <- 1; x <- 2; Nil) ++ (x <- 3; (x = 0 -> Skip))"), Err(1));
     // Two runs have the same stores, and only one of them terminates.
@@ -34,7 +35,7 @@ fn termination_is_no_deadlock() {
 
 #[test]
 fn large_systems_are_decided() {
-    assert!(matches!(verdict(LONG), Ok(Proof::Explored(100_000..))));
+    assert!(matches!(verdict(LONG), Ok((Proof::Explored, 100_000..))));
     assert_eq!(verdict("x < 6000 -> x <- x + 1; Behavior"), Err(6_000));
 }
 

@@ -15,8 +15,8 @@ use paramcheck_process::semantics::lts::{Lts, Transition};
 use paramcheck_process::{Language, load};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks, ProcessProof, StateSpace};
+use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks, StateSpace};
+use paramcheck_verdict::{Proof, Status};
 
 use super::class_transitions;
 use crate::suite::support::seeds;
@@ -215,7 +215,7 @@ fn answers(
     schedule: Schedule,
     options: Options<'_>,
     max_lts_states: usize,
-) -> Vec<Status<ProcessProof, Execution, Unknown>> {
+) -> Vec<Status<Proof, Execution, Unknown>> {
     let (process, budget) =
         (ProcessChecks { name: "random", system, checks: &system.checks }, &Budget::unlimited());
     let found = ProcessChecker { process, schedule, options, max_lts_states, budget }.decide();

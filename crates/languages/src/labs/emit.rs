@@ -8,18 +8,14 @@ use paramcheck_interface::{About, Bug, Failure, Needs, Output};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::export;
+use paramcheck_verdict::export::{self, format};
+
 use paramcheck_verdict::labs::NoStart;
-use paramcheck_verdict::labs::verifiers::Translation;
 
 use super::{INFO, LabsModel, Meaning, sliver};
 
 /// The default limit on the states of a transition system, which is built on the slow reference semantics.
 const MAX_LTS_STATES: usize = 1_000_000;
-
-const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
-    Output { name, help, extensions, needs: Needs::Nothing }
-}
 
 pub(super) const FORMATS: &[Output] = &[
     export::C,
@@ -106,14 +102,13 @@ fn meaning<'a>(
 }
 
 fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-    let LabsModel { source, system, rules, .. } = model;
     let (meaning, max_steps) = (meaning(model, format, about)?, about.options.max_steps);
     let goal = match meaning {
         Some(Meaning::Written(property)) => Goal::Property(property),
         Some(Meaning::Fault) | None => Goal::Fault,
         Some(Meaning::Deadlock) => return Err(export::not_writable("`deadlock` is not translated")),
     };
-    let translation = Translation { source, system, rules: *rules, max_steps };
+    let translation = model.translation(max_steps);
     let mut program = translation
         .program(goal, budget)
         .map_err(|why| why.reason.stop().map_or_else(|| export::not_writable(&why.text), Failure::from))?;

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use paramcheck_driver::Declaration;
 use paramcheck_emulation::labs::program::FAULT;
 use paramcheck_interface::{
     self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings,
@@ -23,8 +24,6 @@ use paramcheck_verdict::labs::{DEADLOCK, NoStart};
 
 use super::{LabsModel, Meaning};
 
-/// The position of the property `fault`.
-pub(super) const FAULT_POSITION: usize = 0;
 /// The name of a property that is declared without one.
 const UNNAMED: &str = "Property";
 
@@ -125,24 +124,16 @@ impl LabsModel {
 
     /// Adds the property `NAME = always …`; the name is optional.
     pub(super) fn define_property(&mut self, text: &str) -> Defined {
-        let defined = self.define_named(text);
-        if defined.property.is_some() {
-            return defined;
+        let declaration = Declaration::new(text, "check");
+        if declaration.name.is_some() {
+            return self.define_named(text);
         }
         let names =
             (1..).map(|number| if number == 1 { UNNAMED.to_owned() } else { format!("{UNNAMED}{number}") });
         let mut unused = names.filter(|name| self.properties.iter().all(|property| property.name != *name));
-        let prefix = format!("{} = ", unused.next().unwrap_or_default());
-        let named = format!("{prefix}{text}");
-        if parser::parse_property(&named).0.is_none() {
-            return defined;
-        }
-        let mut defined = self.define_named(&named);
-        for Label { span, .. } in defined.diagnostics.iter_mut().flat_map(|diagnostic| &mut diagnostic.labels)
-        {
-            *span = Span::new(span.start.saturating_sub(prefix.len()), span.end.saturating_sub(prefix.len()));
-        }
-        defined
+        let head = format!("{} = ", unused.next().unwrap_or_default());
+        let defined = self.define_named(&format!("{head}{}", declaration.formula));
+        Defined { diagnostics: declaration.diagnostics(defined.diagnostics, head.len()), ..defined }
     }
 
     fn define_named(&mut self, text: &str) -> Defined {

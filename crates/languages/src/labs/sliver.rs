@@ -11,7 +11,7 @@ use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::labs::simulate::{Simulation, simulate};
+use paramcheck_verdict::labs::simulate::simulate;
 
 use super::semantics::Reference;
 use super::trace::UNDEFINED;
@@ -46,8 +46,8 @@ pub(super) fn simulation(model: &LabsModel, about: &About<'_>, budget: &Budget) 
         _ => None,
     });
     let properties: Vec<_> = properties.cloned().collect();
-    let simulation = Simulation { keeps_runs: true, ..checker::simulation(&about.options)? };
-    let simulated = simulate(&model.system, &properties, model.rules, simulation, budget)
+    let steps = checker::run_length(&about.options)?;
+    let simulated = simulate(&model.system, &properties, model.rules, steps, true, &about.options, budget)
         .map_err(|why| model.no_start(why))?;
     budget.check()?;
     if let Some(why) = simulated.stopped {

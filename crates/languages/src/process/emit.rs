@@ -4,6 +4,7 @@ use paramcheck_emulation::process::{encode, paper};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
 use paramcheck_emulation::writers::c::Shape;
+use paramcheck_emulation::{dot, table};
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_process::model::System;
 use paramcheck_process::semantics::explore::explore;
@@ -50,7 +51,8 @@ pub(super) fn emit(
     let (system, name) = (&model.system, &model.source.name);
     let structure = || encode(system, budget).map_err(export::not_encoded);
     match format {
-        "triples" | "triples-dot" => export::triples(format, &structure()?, name, budget),
+        "triples" => Ok(table::table(&structure()?, budget)?),
+        "triples-dot" => Ok(dot::dot(&structure()?, name, budget)?),
         "triples-paper" => paper::printed(system, budget).map_err(|reason| match reason {
             paper::NotPrinted::NotEncoded(reason) => export::not_encoded(reason),
             reason => {

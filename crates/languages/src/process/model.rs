@@ -24,7 +24,7 @@ use paramcheck_verdict::process::{ProcessChecker, ProcessChecks, schedule, unkno
 use paramcheck_verdict::{export, verifiers};
 
 use super::semantics::Rules;
-use super::{Processes, check, emit};
+use super::{Processes, emit};
 
 /// A process or choreography under fixed settings.
 pub(super) struct ProcessModel {
@@ -154,7 +154,7 @@ impl Model for ProcessModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        check::checker(self, engine, options)
+        crate::concrete::checker(self, engine, options)
     }
 
     fn explore(

@@ -1,101 +1,50 @@
 //! The engines for R-CHECK: the built-in search, and other verifiers.
 
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{
-    Answer, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, PropertyId, Scope,
-};
-use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_interface::{Checker, Decided, Detail, Failure, PropertyId};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{
-    self, Foreign, Goal, Outcome, Violation, decide, started, unchecked_warning,
-};
-use paramcheck_verdict::verifiers::{EXPLICIT, Verifier};
+use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, decide, started, unchecked_warning};
 
 use super::model::RcheckModel;
 use super::semantics::trace;
+use crate::concrete::{Engine, answer, fault_position, relevant};
 
-struct Engine<'a> {
-    model: &'a RcheckModel,
-    options: Options<'a>,
-    /// Absent for the built-in engine.
-    verifier: Option<Verifier<'a>>,
-}
-
-pub(super) fn checker<'a>(
-    model: &'a RcheckModel,
-    engine: &str,
-    options: &Options<'a>,
-) -> Result<Box<dyn Checker + 'a>, Failure> {
-    let verifier = (engine != EXPLICIT).then(|| Verifier::new(engine, options)).transpose()?;
-    Ok(Box::new(Engine { model, options: *options, verifier }))
-}
-
-impl Checker for Engine<'_> {
+impl Checker for Engine<'_, RcheckModel> {
     fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        let (model, system) = (self.model, &self.model.system);
-        let goals: Vec<Goal> = ids.iter().map(|id| model.goals[*id]).collect();
-        let Some(verifier) = &self.verifier else {
-            let outcomes = ids.iter().zip(decide(system, &goals, &self.options, budget)?);
-            return Ok(outcomes.map(|(id, outcome)| self.answer(*id, outcome)).collect());
+        let RcheckModel { source, system, .. } = self.model;
+        let goals: Vec<Goal> = ids.iter().map(|id| self.model.goals[*id]).collect();
+        let outcomes = match &self.verifier {
+            None => decide(system, &goals, &self.options, budget)?,
+            Some(verifier) => {
+                let engine = started(system, &self.options, budget)?;
+                Foreign { verifier, name: &source.name, system, engine, budget }.decide(&goals).collect()
+            }
         };
-        let engine = started(system, &self.options, budget)?;
-        let replies = Foreign { verifier, name: &model.source.name, system, engine, budget }.decide(&goals);
-        let answers = ids.iter().zip(replies).map(|(&id, reply)| {
-            let (property, remarks) = (model.property(id), self.fault_position(&reply.status));
-            let status = |found: Violation| Ok(trace(model, property, &found)?.into());
-            let warning = match model.goals[id] {
-                Goal::Spec(position, _) => unchecked_warning(system, &system.specs[position]),
-                Goal::Deadlock | Goal::Fault => None,
-            };
-            let answer = reply.into_answer(verifier, property, self.scope(id), budget, status)?;
-            Ok(Answer { remarks, warnings: self.warnings(warning), ..answer })
-        });
-        Ok(answers.collect())
+        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.answer(id, outcome, budget)).collect())
     }
 }
 
-impl Engine<'_> {
-    fn scope(&self, id: PropertyId) -> Scope {
-        let mut scope = self.model.scope();
-        // Fairness excludes no finite run.
-        scope.settings.fairness.take_if(|_| !matches!(self.model.goals[id], Goal::Spec(..)));
-        scope
-    }
-
-    fn answer(&self, id: PropertyId, outcome: Outcome) -> Decided {
-        let (property, status, states) =
-            (self.model.property(id), outcome.status?, plural(outcome.states, "state"));
-        let mut remarks = self.fault_position(&status);
-        remarks.extend(outcome.vacuous.map(|vacuous| vacuous.text().to_owned()));
-        let status = match status {
-            Status::Proved(rcheck::Proof::Rechecked) => {
-                Proof::new(&states, CheckedBy::ReferenceSemantics).into()
+impl Engine<'_, RcheckModel> {
+    fn answer(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
+        let (model, property, states) = (self.model, &self.model.properties[id.index()], outcome.states);
+        match (&self.verifier, model.goals[id]) {
+            (None, _) => {
+                outcome.details.push(Detail::verbose("states", plural(states, "state")).with_value(states))
             }
-            Status::Proved(rcheck::Proof::Searched) => Proof::new(&states, CheckedBy::Nobody).into(),
-            Status::Violated(found) => trace(self.model, property, &found)?.into(),
-            Status::Unknown(unknown) => unknown.into(),
-        };
-        let mut details = vec![Detail::verbose("states", states).with_value(outcome.states)];
-        if outcome.is_alone {
-            details.push(Detail::not_distributed());
+            (Some(_), Goal::Spec(position, _)) => {
+                outcome.warning = unchecked_warning(&model.system, &model.system.specs[position])
+            }
+            (Some(_), Goal::Deadlock | Goal::Fault) => {}
         }
-        let (answer, warnings) =
-            (Answer::new(property.clone(), self.scope(id), status), self.warnings(outcome.warning));
-        Ok(Answer { remarks, details, warnings, elapsed: outcome.elapsed, ..answer })
-    }
-
-    /// The remark that locates a runtime error. The trace has no line numbers, so that it survives edits.
-    fn fault_position<P, U>(&self, status: &Status<P, Violation, U>) -> Vec<String> {
-        let Status::Violated(Violation { fault: Some(fault), .. }) = status else { return Vec::new() };
-        vec![format!("the runtime error is in line {}", self.model.source.line_column(fault.span.start).0)]
-    }
-
-    /// Removes the labels that refer to a property from the command line, which is not in the model's text.
-    fn warnings(&self, mut warning: Option<Diagnostic>) -> Vec<Diagnostic> {
-        if let Some(warning) = &mut warning {
-            warning.labels.retain(|label| label.span.end <= self.model.source.text.len());
+        // A property from the command line is not in the model's text.
+        if let Some(warning) = &mut outcome.warning {
+            warning.labels.retain(|label| label.span.end <= model.source.text.len());
         }
-        Vec::from_iter(warning)
+        let fault = outcome.violation().and_then(|found| Some(found.fault.as_ref()?.span));
+        outcome.remarks.extend(fault.map(|span| fault_position(&model.source, span)));
+        answer(outcome, property, relevant(model.scope(), property), budget, |found| {
+            trace(model, property, found)
+        })
     }
 }

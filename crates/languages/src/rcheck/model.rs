@@ -11,14 +11,14 @@ use paramcheck_interface::{
 };
 use paramcheck_rcheck::lower::Lowered;
 use paramcheck_rcheck::model::{Spec, System};
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::rcheck::{Counted, Goal, count};
 use paramcheck_verdict::{temporal_fairness, verifiers};
 
 use super::semantics::Rules;
-use super::{check, emit, parser_options};
+use super::{emit, parser_options};
 
 /// A system under fixed settings.
 pub(super) struct RcheckModel {
@@ -60,10 +60,6 @@ impl RcheckModel {
     fn add_error(&mut self, goal: Goal, formula: &str, inclusion: Inclusion) {
         self.properties.push(Property::new(goal.name(), Kind::Error, formula, inclusion));
         self.goals.push(goal);
-    }
-
-    pub(super) fn property(&self, id: PropertyId) -> &Property {
-        &self.properties[id.index()]
     }
 
     pub(super) fn scope(&self) -> Scope {
@@ -122,7 +118,7 @@ impl Model for RcheckModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        check::checker(self, engine, options)
+        crate::concrete::checker(self, engine, options)
     }
 
     fn explore(

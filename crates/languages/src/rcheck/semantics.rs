@@ -16,7 +16,7 @@ use paramcheck_rcheck::semantics::prefix;
 use paramcheck_rcheck::semantics::step::{self, Executed, Fault, State, Step, steps};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::rcheck::{self as verdict, Goal, RunStep, Violation, no_start};
+use paramcheck_verdict::rcheck::{Goal, Violation, no_start, starved, truth};
 
 use super::model::RcheckModel;
 use super::{INFO, disabled, parser_options, pictures};
@@ -184,7 +184,6 @@ impl Semantics for Rules<'_> {
     }
 
     fn judge(&mut self, property: PropertyId, run: &Run<State, Step>, _: &Budget) -> Result<Truth, Halt> {
-        let states = once(&run.initial).chain(run.steps.iter().map(|step| &step.target));
         let last = run.steps.last().map_or(&run.initial, |step| &step.target);
         let Goal::Spec(position, fairness) = self.model.goals[property] else {
             let is_violated = self.violates(property, last)?;
@@ -194,22 +193,13 @@ impl Semantics for Rules<'_> {
                 Truth::NotViolated("the run does not end in such a state".into())
             });
         };
-        let end = match run.end {
-            End::Loop { from } => verdict::End::Loop(from),
-            End::Deadlock | End::Terminated => verdict::End::Stops,
-            End::Open | End::Fault { .. } => verdict::End::Open,
-        };
-        let steps = states
-            .zip(&run.steps)
-            .map(|(state, step)| RunStep { state: state.clone(), message: step.message.clone() });
-        let run = verdict::Run { steps: steps.collect(), last: last.clone(), end };
-        if let Some(id) = run.starved(self.system, fairness) {
+        if let Some(id) = starved(self.system, fairness, run) {
             return Ok(Truth::NotViolated(format!(
                 "the cycle is not fair to {}",
                 self.system.instances[id].name
             )));
         }
-        Ok(match run.truth(self.system, &self.system.specs[position]) {
+        Ok(match truth(self.system, &self.system.specs[position], run) {
             Ok(prefix::Truth::False) => Truth::Violated,
             Ok(prefix::Truth::True) => Truth::NotViolated("the run satisfies it".to_owned()),
             Ok(prefix::Truth::Open) => Truth::NotViolated("it depends on later steps".to_owned()),
@@ -264,22 +254,10 @@ fn describe(system: &System, fault: &Fault) -> String {
 }
 
 /// The trace of a counterexample, which the verdict crate has replayed.
-pub(super) fn trace(
-    model: &RcheckModel,
-    property: &Property,
-    Violation { run, fault }: &Violation,
-) -> Result<Trace, Bug> {
-    let steps = run.steps.iter().zip(run.states().skip(1));
-    let steps =
-        steps.map(|(step, target)| Step { message: step.message.clone(), target: target.clone() }).collect();
-    let end = match (fault, run.end) {
-        (Some(fault), _) => End::Fault { message: describe(&model.system, fault) },
-        (None, verdict::End::Loop(from)) => End::Loop { from },
-        (None, verdict::End::Stops) => End::Deadlock,
-        (None, verdict::End::Open) => End::Open,
-    };
-    let initial = run.states().next().unwrap_or(&run.last).clone();
+pub(super) fn trace(model: &RcheckModel, property: &Property, mut found: Violation) -> Result<Trace, Bug> {
+    if let Some(fault) = &found.fault {
+        found.run.end = End::Fault { message: describe(&model.system, fault) };
+    }
     // A violation must not be lost to a limit, and recording takes linear time.
-    record(&mut Rules::new(model), &Run { initial, steps, end }, Some(property), &Budget::unlimited())
-        .map_err(Bug::new)
+    record(&mut Rules::new(model), &found.run, Some(property), &Budget::unlimited()).map_err(Bug::new)
 }

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Advice, Answer, Detail, Kind, Options, Property};
+use paramcheck_interface::{Advice, Answer, Detail, Kind, Options, Property, Reason};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::print::print_component;
 use paramcheck_model::component::{PortId, StateId, TypeId};
@@ -20,8 +20,9 @@ use paramcheck_verdict::advice::{
     self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion,
 };
 use paramcheck_verdict::live::LiveUnknown;
-use paramcheck_verdict::{Candidate, Reach, Reason, Status, Tuning, Unresolved};
+use paramcheck_verdict::{Candidate, Reach, Status, Tuning, Unresolved};
 
+use super::checker::MONA;
 use super::{Core, Evidence, words};
 
 /// The greatest distance from the explored sizes at which a larger instance is suggested.
@@ -41,7 +42,8 @@ pub(super) fn advise(core: &Core, answer: &mut Answer, options: &Options<'_>, bu
             let tuning = Tuning { budget: budget.clone(), ..tuning };
             let found = advice::advise(&core.system, &verdict.error, unresolved, &tuning);
             if all.is_empty() {
-                all.extend(advisor.other_engine(unresolved));
+                let is_by_mona = answer.engines.first().is_some_and(|run| run.engine == MONA);
+                all.extend(advisor.other_engine(unresolved, is_by_mona));
             }
             if let Some(candidate) = &unresolved.candidate {
                 let nearest = found.nearest.as_ref();
@@ -130,16 +132,15 @@ impl Advisor<'_> {
         larger.into_iter().chain(unresolved.limit.is_some().then(draw)).collect()
     }
 
-    fn other_engine(&self, unresolved: &Unresolved) -> Option<Advice> {
-        match unresolved.reason {
-            Reason::MonaFailed { .. } | Reason::NoFormula(_) => {
-                Some(self.run("try the direct engine", "check", &["--engine", "direct"]))
-            }
-            Reason::Unsupported(_) => Some(plain(
-                "try `--engine mona`, or express the property by counts, local patterns or `deadlock`",
-            )),
-            Reason::Spurious | Reason::CandidateTooLarge | Reason::Stopped(_) => None,
-        }
+    fn other_engine(&self, unresolved: &Unresolved, is_by_mona: bool) -> Option<Advice> {
+        matches!(unresolved.why.reason, Reason::Unsupported | Reason::EngineFailed).then(
+            || match is_by_mona {
+                true => self.run("try the direct engine", "check", &["--engine", "direct"]),
+                false => plain(
+                    "try `--engine mona`, or express the property by counts, local patterns or `deadlock`",
+                ),
+            },
+        )
     }
 
     /// The command that shows a potential counterexample, or decides whether it is reachable.

@@ -3,7 +3,7 @@
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::live::{Heading, LiveCertificate};
-use paramcheck_interface::{Answer, Certified, CheckedBy, Extent, Failure, Kind, Proof};
+use paramcheck_interface::{Answer, Certified, CheckedBy, Extent, Failure, Kind, Proof, Scope};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::print;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
@@ -15,6 +15,7 @@ use paramcheck_verdict::live::strongest;
 use serde_json::error::Category;
 
 use super::{Core, Evidence, Goal, liveness, safety};
+use crate::concrete::relevant;
 
 /// The text of a proof's certificate.
 pub(super) fn write(answer: &Answer) -> Option<String> {
@@ -55,7 +56,7 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let (system, (property, goal)) = (&*core.system, core.get(id)?);
     let (outcome, mut answer) = match (&document, goal) {
         (Document::Safety(certificate), Goal::Error(error)) => {
-            let scope = safety::scope(&core, Extent::AllSizes);
+            let scope = relevant(Scope::new(Extent::AllSizes, &core.settings), property);
             let answer = Answer::new(property.clone(), scope, proof(certificate).into());
             (check::check(system, error, certificate, budget), answer)
         }

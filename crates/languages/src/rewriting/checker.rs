@@ -8,7 +8,7 @@ use paramcheck_interface::{
 };
 use paramcheck_text::diagnostic::codes::process::calls::MISSING_BACKEND;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Decider, EngineChoice, MonaSetup, Tuning, live, reconcile};
+use paramcheck_verdict::{Decider, EngineChoice, MonaSetup, Tuning, Verdict, live, reconcile};
 use paramcheck_wsks::mona::{self, MonaFailure, Worker};
 use rustc_hash::FxHashMap;
 
@@ -23,18 +23,16 @@ const EVIDENCE_TIME: Duration = Duration::from_millis(500);
 /// The latest results of `direct` and of `mona` for each error condition. The driver compares verdicts only, but the
 /// engines also contradict each other if one has a proof and the other a potential counterexample.
 #[derive(Default)]
-pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Evidence>>; 2]>>);
+pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Verdict>>; 2]>>);
 
 impl Results {
     /// Stores a result, and compares it with that of the other engine.
-    fn add(&self, id: PropertyId, engine: &EngineChoice, evidence: &Arc<Evidence>) -> Result<(), Bug> {
+    fn add(&self, id: PropertyId, engine: &EngineChoice, verdict: &Arc<Verdict>) -> Result<(), Bug> {
         let mut results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let pair = results.entry(id).or_default();
-        pair[usize::from(*engine != EngineChoice::Direct)] = Some(evidence.clone());
-        match pair.each_ref().map(Option::as_deref) {
-            [Some(Evidence::Safety(direct)), Some(Evidence::Safety(mona))] => {
-                reconcile(direct, mona).map_err(Bug::new)
-            }
+        pair[usize::from(*engine != EngineChoice::Direct)] = Some(verdict.clone());
+        match pair {
+            [Some(direct), Some(mona)] => reconcile(direct, mona),
             _ => Ok(()),
         }
     }
@@ -70,43 +68,37 @@ impl<'a> AllSizesChecker<'a> {
     fn decide_one(&self, id: PropertyId) -> Decided {
         let (core, tuning, budget) = (self.core, &self.tuning, &self.tuning.budget);
         let (property, goal) = core.get(id)?;
-        let evidence = Arc::new(match goal {
+        let (answer, evidence) = match goal {
             Goal::Error(error) => {
-                Evidence::Safety(self.decider.decide(error, tuning).map_err(Bug::new)?.into())
+                let verdict = Arc::new(self.decider.decide(error, tuning)?);
+                self.results.add(id, &tuning.engine, &verdict)?;
+                verdict.status.record(&property.name, budget);
+                (safety::answer(core, property, &verdict)?, Evidence::Safety(verdict))
             }
             Goal::Live(goal) => {
-                let verdict = live::decide(&core.system, goal, core.settings.fairness, tuning);
-                Evidence::Liveness(verdict.map_err(Bug::new)?.into())
-            }
-            Goal::Ltl(_) | Goal::Marking(_) => {
-                let text = "this property is checked on instances only; add --size";
-                let scope = Scope::new(Extent::AllSizes, &core.settings);
-                return Ok(Answer::new(
-                    property.clone(),
-                    scope,
-                    Unknown::new(Reason::Unsupported, text).into(),
-                ));
-            }
-        });
-        let mut answer = match &*evidence {
-            Evidence::Safety(verdict) => {
-                self.results.add(id, &tuning.engine, &evidence)?;
+                let verdict = Box::new(live::decide(&core.system, goal, core.settings.fairness, tuning)?);
                 verdict.status.record(&property.name, budget);
-                safety::answer(core, property, verdict)?
-            }
-            Evidence::Liveness(verdict) => {
-                verdict.status.record(&property.name, budget);
-                let mut answer = liveness::answer(core, property, verdict)?;
+                let mut answer = liveness::answer(core, property, &verdict)?;
                 if tuning.engine != EngineChoice::Direct {
                     answer
                         .remarks
                         .push("MONA does not check liveness; the direct engine was used".to_owned());
                 }
-                answer
+                (answer, Evidence::Liveness(verdict))
+            }
+            Goal::Ltl(_) | Goal::Marking(_) => {
+                let why = Unknown::new(
+                    Reason::Unsupported,
+                    "this property is checked on instances only; add --size",
+                );
+                return Ok(Answer::new(
+                    property.clone(),
+                    Scope::new(Extent::AllSizes, &core.settings),
+                    why.into(),
+                ));
             }
         };
-        answer.evidence = Some(evidence);
-        Ok(answer)
+        Ok(Answer { evidence: Some(Arc::new(evidence)), ..answer })
     }
 }
 

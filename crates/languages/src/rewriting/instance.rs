@@ -17,8 +17,8 @@ use std::borrow::Cow;
 
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
-    About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace, Summary,
-    WithSimulator,
+    About, Checker, Defined, Extent, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace,
+    Summary, WithSimulator,
 };
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::system::System;
@@ -28,7 +28,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::verifiers::{EXPLICIT, Verifier, engine_names};
+use paramcheck_verdict::verifiers::engine_names;
 
 use super::loaded::{Core, Goal};
 use super::pictures::{self, Scene};
@@ -86,7 +86,13 @@ impl InstanceModel {
     }
 
     fn scope(&self) -> Scope {
-        Scope::new(self.selected.extent(&self.core.system), &self.core.settings)
+        match &self.selected {
+            Selected::One(instance) => instance.scope(&self.core),
+            Selected::Sizes(sizes) => Scope::new(
+                Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end() },
+                &self.core.settings,
+            ),
+        }
     }
 
     /// Defines `name = Phil#1=eat, …`, the error condition that holds in one state.
@@ -124,8 +130,11 @@ impl InstanceModel {
 impl Model for InstanceModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
-        let title = format!("{}, {}", system.name(), self.selected.describe(system));
-        Summary { title, scope: self.scope(), details: Vec::new() }
+        let selected = match &self.selected {
+            Selected::One(instance) => components(system, &instance.net),
+            Selected::Sizes(sizes) => select::describe_sizes(sizes),
+        };
+        Summary { title: format!("{}, {selected}", system.name()), scope: self.scope(), details: Vec::new() }
     }
 
     fn properties(&self) -> &[Property] {
@@ -147,10 +156,7 @@ impl Model for InstanceModel {
             let message = "--invariants applies to proofs for all sizes, but instances are selected";
             return Err(Failure::invalid(message, "leave out --invariants, or the selection"));
         }
-        Ok(match engine {
-            EXPLICIT => Box::new(check::Explicit { model: self, options: *options }),
-            _ => Box::new(foreign::Foreign { model: self, verifier: Verifier::new(engine, options)? }),
-        })
+        crate::concrete::checker(self, engine, options)
     }
 
     fn explore(

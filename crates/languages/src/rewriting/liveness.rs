@@ -6,20 +6,19 @@ use itertools::Itertools;
 use paramcheck_certificate::data::live::{LiveCertificate, RANK};
 use paramcheck_interface::{
     Answer, Bug, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
-    Unknown,
 };
 use paramcheck_invariants::direct::live::Limit;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::{NamedLive, Strength, print};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::live::{LiveReason, LiveUnknown, LiveVerdict, MoreFairness, level, strongest};
+use paramcheck_verdict::live::{LiveVerdict, MoreFairness, level, strongest};
 use serde_json::json;
 
 use super::instance::{self, Recorder};
-use super::safety::{certificate_size, invariants_phrase, kind_names};
+use super::pictures::Scene;
+use super::safety::{certificate_size, invariants_phrase, kind_names, potential_counterexample};
 use super::{Core, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
@@ -66,8 +65,9 @@ pub(super) fn answer(core: &Core, property: &Property, verdict: &LiveVerdict) ->
             answer
         }
         Status::Unknown(unresolved) => {
-            let mut answer = new(Extent::AllSizes, &granted, unknown(system, unresolved).into());
-            let is_spurious = unresolved.reason == LiveReason::Spurious;
+            let unknown = words::unknown(system, &unresolved.why, unresolved.explored);
+            let mut answer = new(Extent::AllSizes, &granted, unknown.into());
+            let is_spurious = unresolved.why.reason == Reason::Inconclusive;
             answer.details.extend(unresolved.limit.iter().map(|found| limit(system, found, is_spurious)));
             answer.details.push(words::explored(unresolved.explored));
             answer
@@ -136,51 +136,26 @@ fn more_fairness(system: &System, more: MoreFairness) -> String {
     }
 }
 
-fn unknown(system: &System, unresolved: &LiveUnknown) -> Unknown {
-    let Unknown { reason, text } = match &unresolved.reason {
-        LiveReason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
-        LiveReason::TooLarge => Unknown::new(Reason::StateLimit, "not proved within --max-states"),
-        LiveReason::Effort => {
-            Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
-        }
-        LiveReason::Stopped(stop) => (*stop).into(),
-        LiveReason::Unsupported(why) => Unknown::new(Reason::Unsupported, format!("not supported: {why}")),
-    };
-    Unknown::new(reason, words::unknown(system, &text, unresolved.explored))
-}
-
 /// The long-run behavior that no invariant or ranking excludes.
 fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     let net = unfold(system, &limit.tree);
-    let status =
-        if is_spurious { "spurious: this instance has the property" } else { "not explored completely" };
-    let mut lines = vec![format!("with {} ({status})", instance::components(system, &net))];
     let starving = limit.waiting.map(|id| &net.components()[id].name);
-    lines.extend(starving.map(|name| format!("{name} starves")));
+    let mut lines = Vec::from_iter(starving.map(|name| format!("{name} starves")));
     let state = words::marking(system, &net, &limit.marking);
     lines.push(match limit.recurring.len() {
         0 => format!("the run ends in {state}"),
         _ => format!("from {state}, these steps repeat forever, in some order:"),
     });
-    let steps = limit.recurring.iter().map(|&id| {
-        let moves = net.transitions()[id].moves.iter().map(|one| {
-            let component = &net.components()[one.component];
-            let states = &system.types[component.component_type].states;
-            format!("{} {} -> {}", component.name, states[one.from].name, states[one.to].name)
-        });
-        itertools::join(moves, ", ")
-    });
-    let steps = steps.collect_vec();
+    let steps =
+        limit.recurring.iter().map(|&id| words::moves(system, &net, &net.transitions()[id])).collect_vec();
     lines.extend(steps.iter().take(MAX_RECURRING).map(|step| format!("  {step}")));
     if steps.len() > MAX_RECURRING {
         lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
     }
-    Detail::new("potential-counterexample", lines.join("\n")).with_value(json!({
-        "instance": print_term(system, &limit.tree),
-        "size": limit.tree.size(),
-        "marking": words::marking_argument(system, &net, &limit.marking),
-        "spurious": is_spurious,
-        "starving": starving,
-        "recurring": steps,
-    }))
+    let scene = Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking };
+    let mut detail =
+        potential_counterexample(scene, is_spurious.then_some("this instance has the property"), &lines);
+    detail.value["starving"] = json!(starving);
+    detail.value["recurring"] = json!(steps);
+    detail
 }

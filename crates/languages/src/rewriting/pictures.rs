@@ -63,11 +63,6 @@ impl<'a> Scene<'a> {
     fn state_name(self, component: ComponentId) -> &'a str {
         &self.type_of(component).states[self.marking[component]].name
     }
-
-    fn state_named(self, component: ComponentId, name: &str) -> Option<StateId> {
-        let states = &self.type_of(component).states;
-        states.indices().find(|&state| states[state].name == name)
-    }
 }
 
 /// The annotations of an architecture, and its level of detail.
@@ -179,7 +174,7 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
 /// The state after some steps of a trace of this instance. Its first variables are the components.
 fn marking_after(scene: Scene<'_>, trace: &Trace, steps: usize) -> Result<Marking, Bug> {
     let values = trace.values_after(steps);
-    let state = |id: ComponentId| scene.state_named(id, &values.get(id.index())?.to_string());
+    let state = |id: ComponentId| scene.type_of(id).state_named(&values.get(id.index())?.to_string());
     let marking: Option<Marking> = scene.net.components().indices().map(state).collect();
     marking.ok_or_else(|| Bug::new("the trace to draw is not a run of the instance"))
 }

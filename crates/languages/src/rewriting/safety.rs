@@ -1,38 +1,35 @@
 //! The result for an error condition and all sizes, as an [`Answer`].
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_driver::text::{grouped, plural, time};
-use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Detail, Extent, Proof, Property, Reason, Scope, Settings, Unknown,
-};
+use paramcheck_interface::{Answer, Bug, CheckedBy, Detail, Extent, Proof, Property, Scope};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::MonaFailure;
 use paramcheck_invariants::record::{Finding, QueryRecord};
 use paramcheck_invariants::strategy::Subject;
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::explore::goal::implies_dead;
+use paramcheck_nets::instance::net::{ComponentId, Marking, Net};
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_text::limits::Stop;
-use paramcheck_verdict::{
-    self as verdict, Candidate, Proved, Reach, Remark, Status, Unresolved, UpTo, Vacuous, Verdict,
-};
+use paramcheck_verdict::{Candidate, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict};
 use serde_json::json;
 
 use super::instance::{self, Recorder};
+use super::pictures::Scene;
 use super::{Core, words};
+use crate::concrete::relevant;
 
 /// The number of MONA's automata that are listed for a formula.
 const MAX_AUTOMATA: usize = 8;
 
-/// The scope of a result about `extent`. Fairness does not affect reachability.
-pub(super) fn scope(core: &Core, extent: Extent) -> Scope {
-    Scope::new(extent, &Settings { fairness: None, ..core.settings.clone() })
-}
-
 pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict) -> Result<Answer, Bug> {
     let system = &*core.system;
-    let new = |extent, status| Answer::new(property.clone(), scope(core, extent), status);
+    let new = |extent, status| {
+        Answer::new(property.clone(), relevant(Scope::new(extent, &core.settings), property), status)
+    };
     let mut answer = match &verdict.status {
         Status::Proved(proved) => Answer {
             remarks: proved.vacuous.iter().flat_map(|vacuous| vacuity(system, vacuous)).collect(),
@@ -43,18 +40,19 @@ pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict) -> Res
             let (tree, net) = (&violated.tree, &violated.net);
             let recorder = Recorder { system, settings: &core.settings, tree, net };
             let trace = recorder.error(property, &verdict.error.formula, &violated.trace)?;
-            let mut remarks = violated.remarks.iter().map(|one| remark(system, net, one)).collect_vec();
+            let mut remarks = Vec::from_iter(idle_components(net));
+            let dead = violated.trace.markings.last().filter(|_| implies_dead(&verdict.error.formula));
+            remarks.extend(dead.and_then(|marking| not_final(system, net, marking)));
             remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
             Answer { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
         }
         Status::Unknown(unresolved) => Answer {
             details: unknown_details(system, unresolved),
-            ..new(Extent::AllSizes, unknown(system, unresolved).into())
+            ..new(Extent::AllSizes, words::unknown(system, &unresolved.why, unresolved.explored).into())
         },
     };
     answer.details.push(words::smallest(system, &verdict.smallest));
-    let queries = verdict.engines.iter().flat_map(|run| &run.queries);
-    answer.details.extend(queries.map(|query| formula(system, &property.name, query)));
+    answer.details.extend(verdict.queries.iter().map(|query| formula(system, &property.name, query)));
     Ok(answer)
 }
 
@@ -141,59 +139,47 @@ fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     all.into_iter().map(|remark| format!("possibly vacuous: {remark}")).collect()
 }
 
-/// The reason why the instance of a counterexample looks unintended.
-fn remark(system: &System, net: &Net, remark: &Remark) -> String {
-    match remark {
-        Remark::NoTransition => {
-            "this instance has no transitions; the rules may allow it by mistake".to_owned()
-        }
-        Remark::Idle(idle) => {
-            let names =
-                idle.iter().filter_map(|&position| Some(&net.components().as_slice().get(position)?.name));
-            let names = words::listed(&names.collect_vec());
-            format!("no transition involves {names}; the rules may allow this instance by mistake")
-        }
-        Remark::NotFinal(states) => {
-            let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state)));
-            let (names, them) =
-                (words::listed(&names.collect_vec()), if states.len() == 1 { "it" } else { "them" });
-            format!(
-                "no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock"
-            )
-        }
+/// The remark that an instance looks unintended, because some of its components can never move.
+fn idle_components(net: &Net) -> Option<String> {
+    if net.transitions().is_empty() && net.roles().is_empty() {
+        return Some("this instance has no transitions; the rules may allow it by mistake".to_owned());
     }
+    let members: BTreeSet<_> =
+        net.roles().iter().flat_map(|roles| &roles.members).map(|member| member.component).collect();
+    let is_idle = |&id: &ComponentId| net.transitions_of(id).is_empty() && !members.contains(&id);
+    let idle = net.components().indices().filter(is_idle).map(|id| &net.components()[id].name).collect_vec();
+    let names = (!idle.is_empty()).then(|| words::listed(&idle))?;
+    Some(format!("no transition involves {names}; the rules may allow this instance by mistake"))
 }
 
-fn unknown(system: &System, unresolved: &Unresolved) -> Unknown {
-    let Unknown { reason, text } = match &unresolved.reason {
-        verdict::Reason::Spurious => Unknown::new(Reason::Inconclusive, "not proved"),
-        verdict::Reason::CandidateTooLarge => {
-            Unknown::new(Reason::StateLimit, "not proved within --max-states")
-        }
-        verdict::Reason::Stopped(stop) => (*stop).into(),
-        verdict::Reason::MonaFailed { what: MonaFailure::Time, .. } => Stop::Time.into(),
-        verdict::Reason::MonaFailed { what: MonaFailure::Memory, .. } => Stop::Memory.into(),
-        verdict::Reason::MonaFailed { what: MonaFailure::Interrupted, .. } => Stop::Interrupted.into(),
-        verdict::Reason::MonaFailed { what, .. } => {
-            Unknown::new(Reason::EngineFailed, format!("MONA failed: {what}"))
-        }
-        verdict::Reason::NoFormula(why) => {
-            Unknown::new(Reason::Unsupported, format!("no formula for MONA: {why}"))
-        }
-        verdict::Reason::Unsupported(what) => {
-            Unknown::new(Reason::Unsupported, format!("not supported: {what}"))
-        }
-    };
-    Unknown::new(reason, words::unknown(system, &text, unresolved.explored))
+/// The remark that a deadlock would be termination if the states that no transition leaves were final.
+fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
+    let states =
+        net.components().iter().map(|component| component.component_type).zip(marking.iter().copied());
+    let states: BTreeSet<_> =
+        states.filter(|&(id, state)| !system.types[id].states[state].is_final).collect();
+    let is_left =
+        |&(id, state): &(TypeId, StateId)| system.types[id].transitions.iter().any(|one| one.from == state);
+    if states.is_empty() || states.iter().any(is_left) {
+        return None;
+    }
+    let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state))).collect_vec();
+    let (names, them) = (words::listed(&names), if states.len() == 1 { "it" } else { "them" });
+    Some(format!(
+        "no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock"
+    ))
 }
 
 fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
-    let mut details = Vec::new();
-    if let verdict::Reason::MonaFailed { at: Some(subformula), .. } = &unresolved.reason {
-        details.push(Detail::new("subformula", subformula));
-    }
-    for (position, found) in unresolved.candidate.iter().chain(&unresolved.others).enumerate() {
-        details.push(Detail { is_verbose: position > 0, ..potential_counterexample(system, found) });
+    let mut details =
+        Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
+    for (position, Candidate { tree, net, marking, reach }) in
+        unresolved.candidate.iter().chain(&unresolved.others).enumerate()
+    {
+        let (scene, lines) = (Scene { system, tree, net, marking }, [words::marking(system, net, marking)]);
+        let spurious = (*reach == Reach::Unreached).then_some("it is unreachable");
+        details
+            .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
     }
     let tried = kind_names(&unresolved.tried, unresolved.exclusive);
     if !tried.is_empty() {
@@ -204,18 +190,17 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     details
 }
 
-fn potential_counterexample(system: &System, Candidate { tree, net, marking, reach }: &Candidate) -> Detail {
-    let is_spurious = *reach == Reach::Unreached;
-    let status = if is_spurious { "spurious: it is unreachable" } else { "not explored completely" };
-    let (components, state) = (instance::components(system, net), words::marking(system, net, marking));
-    Detail::new("potential-counterexample", format!("with {components} ({status})\n{state}")).with_value(
-        json!({
-            "instance": print_term(system, tree),
-            "size": tree.size(),
-            "marking": words::marking_argument(system, net, marking),
-            "spurious": is_spurious,
-        }),
-    )
+/// A state that no invariant excludes, described by `lines`. `spurious` is the reason why it is no counterexample.
+pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>, lines: &[String]) -> Detail {
+    let Scene { system, tree, net, marking } = scene;
+    let status = spurious.map_or("not explored completely".to_owned(), |why| format!("spurious: {why}"));
+    let text = format!("with {} ({status})\n{}", instance::components(system, net), lines.join("\n"));
+    Detail::new("potential-counterexample", text).with_value(json!({
+        "instance": print_term(system, tree),
+        "size": tree.size(),
+        "marking": words::marking_argument(system, net, marking),
+        "spurious": spurious.is_some(),
+    }))
 }
 
 /// A formula that MONA has decided, with the automata that took longest.

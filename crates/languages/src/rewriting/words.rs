@@ -2,14 +2,15 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::Detail;
+use paramcheck_interface::{Detail, Unknown};
 use paramcheck_invariants::firing::InteractionFiring;
+use paramcheck_model::collective::Quantifier;
 use paramcheck_model::collective::print::print_interaction;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Net};
+use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_verdict::Explored;
 use serde_json::json;
@@ -99,12 +100,20 @@ pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String
     firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
 }
 
-/// The text of an unknown result for all sizes: the reason, and the sizes that have no counterexample.
-pub(super) fn unknown(system: &System, reason: &str, explored: Explored) -> String {
-    match explored.instances {
-        0 => reason.to_owned(),
-        _ => format!("{reason}; no counterexample with up to {}", size(system, explored.up_to_size)),
-    }
+/// An unknown result for all sizes: the reason, and the sizes that have no counterexample.
+pub(super) fn unknown(system: &System, why: &Unknown, explored: Explored) -> Unknown {
+    let text = format!("{}; no counterexample with up to {}", why.text, size(system, explored.up_to_size));
+    if explored.instances == 0 { why.clone() } else { Unknown::new(why.reason, text) }
+}
+
+/// The moves of a step, as in `Node#1 busy -> idle, Node#2 idle -> busy`.
+pub(super) fn moves(system: &System, net: &Net, step: &NetTransition) -> String {
+    let mut moves = step.moves.iter().map(|taken| {
+        let component = &net.components()[taken.component];
+        let states = &system.types[component.component_type].states;
+        format!("{} {} -> {}", component.name, states[taken.from].name, states[taken.to].name)
+    });
+    moves.join(", ")
 }
 
 /// The extent of bounded exploration.
@@ -118,4 +127,9 @@ pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
     let text = [size(system, tree.size())].iter().chain(&term).join(", ");
     Detail::verbose("smallest-instance", text).with_value(json!({ "instance": term, "size": tree.size() }))
+}
+
+/// A participant of a quantified interaction, as in `write` or `all kill`.
+pub(super) fn participant(quantifier: Option<Quantifier>, port: &str) -> String {
+    quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
 }

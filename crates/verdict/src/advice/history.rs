@@ -77,9 +77,9 @@ pub(super) fn settling(
     });
     let mut single: Vec<(Memory, WithHistory)> = Vec::new();
     for (memory, found) in candidates.take(MAX_HISTORIES) {
-        if let Some(kinds) = proved(&found, budget)? {
-            let WithHistory { system, error, .. } = found;
-            return Some(Settling { memories: vec![memory], kinds, system, error });
+        budget.check().ok()?;
+        if let Some(settling) = settled(vec![memory.clone()], &found, budget) {
+            return Some(settling);
         }
         single.push((memory, found));
     }
@@ -93,27 +93,37 @@ pub(super) fn settling(
         let (first, found) = &single[first];
         let Memory { component, history, .. } = single[second].0;
         let Some(found) = with_history(&found.system, &found.error, component, history) else { continue };
-        if let Some(kinds) = proved(&found, budget)? {
-            let memories = vec![first.clone(), Memory::new(component, history, &found)];
-            let WithHistory { system, error, .. } = found;
-            return Some(Settling { memories, kinds, system, error });
+        budget.check().ok()?;
+        let memories = vec![first.clone(), Memory::new(component, history, &found)];
+        if let Some(settling) = settled(memories, &found, budget) {
+            return Some(settling);
         }
     }
     None
 }
 
-/// The kinds of invariants by which the error is proved of the system that remembers, if it is with little
-/// effort; `None` where the run, or the work, must end.
-#[allow(clippy::option_option)] // the outer one ends the loop
-fn proved(found: &WithHistory, budget: &Budget) -> Option<Option<Vec<InvariantKind>>> {
-    budget.check().ok()?;
+/// The proof of the error in the system with these `memories`, if it takes little effort.
+fn settled(memories: Vec<Memory>, found: &WithHistory, budget: &Budget) -> Option<Settling> {
+    let WithHistory { system, error, .. } = found;
     let choice = InvariantChoice { last_resort: Vec::new(), exclusive: false, ..InvariantChoice::default() };
-    let engine = Direct::within(&found.system, budget).ok()?.with_effort(EFFORT);
-    let mut scout = SeesFirings(Explorer::new(&found.system, &found.error, 1, budget));
-    Some(match engine.decide(&found.error, &choice, &mut scout, budget) {
-        Outcome::Proved { invariants, .. } => Some(invariants),
-        _ => None,
-    })
+    let kinds = proved(system, error, &choice, EFFORT, budget)?;
+    Some(Settling { memories, kinds, system: system.clone(), error: error.clone() })
+}
+
+/// The kinds of invariants by which the direct engine proves `error` with at most `effort` joins.
+pub(super) fn proved(
+    system: &System,
+    error: &NamedError,
+    choice: &InvariantChoice,
+    effort: u64,
+    budget: &Budget,
+) -> Option<Vec<InvariantKind>> {
+    let engine = Direct::within(system, budget).ok()?.with_effort(effort);
+    let mut scout = SeesFirings(Explorer::new(system, error, 1, budget));
+    let Outcome::Proved { invariants, .. } = engine.decide(error, choice, &mut scout, budget) else {
+        return None;
+    };
+    Some(invariants)
 }
 
 /// Of each type the states that its components could remember to have been in.
@@ -128,7 +138,7 @@ pub(super) fn memorable(system: &System, error: &NamedError) -> Vec<(TypeId, Vec
 }
 
 /// Looks which interactions fire, and for nothing else: that the error is not near is known.
-pub(super) struct SeesFirings<'a>(pub(super) Explorer<'a>);
+struct SeesFirings<'a>(Explorer<'a>);
 
 impl Scout for SeesFirings<'_> {
     fn alive(&mut self) -> Alive {

@@ -5,9 +5,8 @@
 //! system in which those that mix phases can't fire ([`paramcheck_model::phases`]) is put to the engine. Its
 //! proof is none of the given system: that they never fire in a larger instance either, nothing shows.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::firing::{Alive, InteractionFiring, firings};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::PortId;
@@ -18,8 +17,8 @@ use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use super::history::SeesFirings;
-use crate::scout::{Explorer, each_net, see_firings};
+use super::history::proved;
+use crate::scout::{each_net, see_firings};
 use crate::vacuity::simple_after;
 
 /// Markings visited to see what fires.
@@ -96,11 +95,18 @@ impl Seen {
                 all.extend(firings(system, id, interaction));
             }
         }
-        let mut rules: BTreeSet<RuleId> = reachable_rules().map(|(id, _)| id).collect();
-        let mut alive = Alive::default();
-        let up_to_size = explore(system, budget, &mut alive, &mut rules)?;
+        // For each rule, the size of the smallest instance that uses it.
+        let (mut first_uses, mut alive, mut left) = (BTreeMap::new(), Alive::default(), MAX_STATES);
+        let up_to_size = each_net(system, budget, |tree, net| {
+            for node in &tree.nodes {
+                first_uses.entry(node.rule).or_insert(tree.size());
+            }
+            see_firings(net, &mut left, budget, &mut alive)
+        })?;
+        let is_covered =
+            reachable_rules().all(|(id, _)| first_uses.get(&id).is_some_and(|&size| size <= up_to_size));
         let (fired, never): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| alive.contains(one));
-        (rules.is_empty() && !never.is_empty()).then_some(Seen { fired, never, up_to_size })
+        (is_covered && !never.is_empty()).then_some(Seen { fired, never, up_to_size })
     }
 
     /// The interaction that has the most combinations of those that never fired and are `counted`.
@@ -146,48 +152,11 @@ impl Seen {
         };
         let phases = Phases::new(system, &combinations(&self.fired), &combinations(&self.never));
         let never_fired = self.most(|one| phases.mixes(&one.combination))?;
-        let split = phases.split(system);
-        let budget = &budget.with_work(MAX_WORK);
         budget.check().ok()?;
-        let engine = Direct::within(&split, budget).ok()?.with_effort(EFFORT);
         let choice = simple_after(vec![InvariantKind::TRAP, InvariantKind::Parity]);
-        let mut scout = SeesFirings(Explorer::new(&split, error, 1, budget));
-        let outcome = engine.decide(error, &choice, &mut scout, budget);
-        let Outcome::Proved { invariants: kinds, .. } = outcome else {
-            return None;
-        };
+        let kinds = proved(&phases.split(system), error, &choice, EFFORT, &budget.with_work(MAX_WORK))?;
         let ports = system.ports.indices().filter(|&port| phases.of_port(port) > 1);
         let ports = ports.map(|port| (port, phases.names(system, port))).collect();
         Some(SplitPorts { never_fired, ports, phases, kinds })
     }
-}
-
-/// Explores the smallest instances: what fires is added to `alive`, what rules they have is taken from `rules`.
-/// The size up to which all were explored to their ends.
-fn explore(
-    system: &System,
-    budget: &Budget,
-    alive: &mut Alive,
-    rules: &mut BTreeSet<RuleId>,
-) -> Option<usize> {
-    let mut left = MAX_STATES;
-    // The size before this one is done when an instance of this one comes.
-    let (mut done, mut current, mut is_cut) = (None, None, false);
-    let mut new_rules: BTreeSet<RuleId> = BTreeSet::new();
-    let found = each_net(system, budget, |tree, net| {
-        if current.is_some_and(|current| current < tree.size()) {
-            done = current;
-            rules.retain(|rule| !new_rules.contains(rule));
-        }
-        current = Some(tree.size());
-        is_cut = !see_firings(net, &mut left, budget, alive);
-        new_rules.extend(tree.nodes.iter().map(|node| node.rule));
-        !is_cut
-    });
-    if found.is_ok() && !is_cut {
-        // There is no larger instance.
-        done = current;
-        rules.retain(|rule| !new_rules.contains(rule));
-    }
-    done
 }

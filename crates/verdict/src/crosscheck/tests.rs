@@ -1,12 +1,10 @@
-use super::*;
-use crate::{EngineName, Explored, Finding, Reason, Status, Tuning, Unresolved, Verdict, decide};
-use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
-use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::engine::End;
 use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::Stop;
+
+use super::*;
+use crate::rewriting::not_proved;
+use crate::{Explored, Tuning, Unresolved, decide};
 
 /// Rings in which all but the last two nodes start as they like: some of three nodes begin with `two` tokens;
 /// none is ever `lost`.
@@ -32,7 +30,7 @@ fn plan(max_size: usize) -> Plan {
 }
 
 /// Compares a verdict about the error at `position` with what exploration finds.
-fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Agreement, Contradiction> {
+fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Seen, Bug> {
     let (plan, budget) = (plan(5), Budget::unlimited());
     compare(system, verdict, &sweep(system, &errors(system), &plan, &budget), position, &plan, &budget)
 }
@@ -46,15 +44,12 @@ const TWO: usize = 1;
 const LOST: usize = 2;
 
 fn unknown(up_to_size: usize) -> Status {
-    Status::Unknown(Unresolved {
-        reason: Reason::Spurious,
-        candidate: None,
-        others: Vec::new(),
-        tried: Vec::new(),
-        exclusive: false,
-        dropped: Vec::new(),
-        explored: Explored { up_to_size, instances: 3, states: 3 },
-    })
+    let explored = Explored { up_to_size, instances: 3, states: 3 };
+    Status::Unknown(Unresolved { explored, ..Unresolved::because(not_proved(true)) })
+}
+
+fn complete_sizes(observed: &Observation) -> usize {
+    observed.sizes.iter().filter(|total| total.is_complete).count()
 }
 
 #[test]
@@ -77,7 +72,7 @@ fn everything_is_explored_once_for_all_errors() {
     let two = sweep.smallest[TWO].as_ref().expect("reached");
     assert_eq!((two.tree.size(), two.trace.steps.len()), (3, 0));
     assert_eq!(
-        (sweep.excluded_up_to(DEADLOCK), sweep.excluded_up_to(TWO), sweep.complete_up_to()),
+        (sweep.seen(DEADLOCK).holds_up_to, sweep.seen(TWO).holds_up_to, complete_sizes(&sweep)),
         (4, 2, 4)
     );
 }
@@ -87,42 +82,41 @@ fn limits_end_exploration_where_they_come() {
     let system = system();
     let errors = errors(&system);
     let few = sweep(&system, &errors, &Plan { max_states: 10, ..plan(9) }, &Budget::unlimited());
-    assert_eq!((few.end, few.complete_up_to(), few.sizes.len()), (End::StateLimit, 3, 4));
+    assert_eq!((few.end, complete_sizes(&few), few.sizes.len()), (End::StateLimit, 3, 4));
     assert!(!few.sizes[3].is_complete);
     // What was seen in the size that is not complete counts only where something was reached.
-    assert_eq!((few.excluded_up_to(LOST), few.excluded_up_to(TWO)), (3, 2));
+    assert_eq!((few.seen(LOST).holds_up_to, few.seen(TWO).holds_up_to), (3, 2));
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Time);
     let none = sweep(&system, &errors, &plan(9), &budget);
-    assert_eq!((none.end, none.complete_up_to()), (End::Stopped(Stop::Time), 0));
+    assert_eq!((none.end, complete_sizes(&none)), (End::Stopped(Stop::Time), 0));
 }
 
 #[test]
 fn right_answers_agree() {
     let system = system();
-    let up_to = 5;
-    assert_eq!(judge(&system, &answer(&system, LOST), LOST), Ok(Agreement::ProvedAndUnreached { up_to }));
-    let violated = Agreement::ViolatedAndReached { size: 3, steps: 0 };
-    assert_eq!(judge(&system, &answer(&system, TWO), TWO), Ok(violated));
+    let never = Seen { holds_up_to: 5, smallest: None };
+    let reached = Seen { holds_up_to: 2, smallest: Some((3, 0)) };
+    assert_eq!(judge(&system, &answer(&system, LOST), LOST), Ok(never));
+    assert_eq!(judge(&system, &answer(&system, TWO), TWO), Ok(reached));
     // Nothing larger than what the verdict shows was explored.
     let small = plan(2);
     let budget = Budget::unlimited();
     let seen = sweep(&system, &errors(&system), &small, &budget);
     let beyond = compare(&system, &answer(&system, TWO), &seen, TWO, &small, &budget);
-    assert_eq!(beyond, Ok(Agreement::ViolatedBeyond { size: 3, up_to: 2 }));
+    assert_eq!(beyond, Ok(Seen { holds_up_to: 2, smallest: None }));
     // An instance larger than need be is none the less a violation.
     let mut larger = answer(&system, TWO);
     let tree = trees(&system, 4).last().expect("a ring with three tokens");
     let Status::Violated(violated) = &mut larger.status else { panic!("violated") };
     violated.tree = tree;
-    assert_eq!(judge(&system, &larger, TWO), Ok(Agreement::ViolatedButSmaller { size: 4, smallest: 3 }));
+    assert_eq!(judge(&system, &larger, TWO), Ok(reached));
     let open = |position, up_to_size| {
-        let verdict =
-            Verdict { status: unknown(up_to_size), engines: Vec::new(), ..answer(&system, position) };
+        let verdict = Verdict { status: unknown(up_to_size), ..answer(&system, position) };
         judge(&system, &verdict, position)
     };
-    assert_eq!(open(LOST, 7), Ok(Agreement::UnknownAndUnreached { up_to }));
-    assert_eq!(open(TWO, 2), Ok(Agreement::UnknownButReached { size: 3, steps: 0 }));
+    assert_eq!(open(LOST, 7), Ok(never));
+    assert_eq!(open(TWO, 2), Ok(reached));
 }
 
 /// Every lie that a verdict can tell is found out, and by its own name.
@@ -130,50 +124,40 @@ fn right_answers_agree() {
 fn lies_are_found_out() {
     let system = system();
     let errors = errors(&system);
-    let error = || "two".to_owned();
+    let assert_rejected = |verdict: &Verdict, position, expected: &str| {
+        assert_eq!(judge(&system, verdict, position).unwrap_err().message, expected);
+    };
     // What is proved of another error.
     let proved = Verdict { error: errors[TWO].clone(), ..answer(&system, LOST) };
-    let lie =
-        Contradiction::ProvedButReached { error: error(), engine: EngineName::Direct, size: 3, steps: 0 };
-    assert_eq!(judge(&system, &proved, TWO), Err(lie.clone()));
-    assert!(lie.to_string().contains("engine `direct` proved that no instance reaches `two`"));
-    // One of the engines reported it, whatever came of it.
-    let mut outvoted = answer(&system, TWO);
-    outvoted.engines[0].finding = Finding::Proved;
-    assert_eq!(judge(&system, &outvoted, TWO), Err(lie.clone()));
-    // No engine is known, but an answer.
-    let anonymous = Verdict { engines: Vec::new(), ..proved };
-    assert_eq!(judge(&system, &anonymous, TWO), Err(lie));
+    assert_rejected(&proved, TWO, "`two` is proved, but exploration finds a counterexample of size 3");
     // A violation of another error.
     let violated = Verdict { error: errors[LOST].clone(), ..answer(&system, TWO) };
-    let lie = Contradiction::ViolatedButUnreached { error: "lost".to_owned(), size: 3, up_to: 5 };
-    assert_eq!(judge(&system, &violated, LOST), Err(lie));
+    assert_rejected(
+        &violated,
+        LOST,
+        "`lost` is violated at size 3, but exploration finds no such counterexample",
+    );
     // A violation by an instance that has only one token.
     let mut elsewhere = answer(&system, TWO);
     let Status::Violated(violated) = &mut elsewhere.status else { panic!("violated") };
     violated.tree = trees(&system, 3).next().expect("a ring with one token");
-    let lie = Contradiction::InstanceUnreached { error: error(), size: 3 };
-    assert_eq!(judge(&system, &elsewhere, TWO), Err(lie));
+    assert_rejected(&elsewhere, TWO, "the instance of the counterexample does not reach `two`");
     // A way longer than need be.
     let mut longer = answer(&system, TWO);
     let Status::Violated(violated) = &mut longer.status else { panic!("violated") };
     let step = violated.net.transitions().iter().next().expect("a transition").clone();
     violated.trace.steps.push(step);
-    let lie = Contradiction::TraceLength { error: error(), claimed: 1, shortest: 0 };
-    assert_eq!(judge(&system, &longer, TWO), Err(lie));
+    assert_rejected(&longer, TWO, "the trace to `two` has length 1 instead of 0");
     // Sizes that are reported as explored.
-    let explored = Verdict { status: unknown(3), engines: Vec::new(), ..answer(&system, TWO) };
-    let lie = Contradiction::ExploredButReached { error: error(), up_to: 3, size: 3, steps: 0 };
-    assert_eq!(judge(&system, &explored, TWO), Err(lie));
+    let explored = Verdict { status: unknown(3), ..answer(&system, TWO) };
+    assert_rejected(&explored, TWO, "`two` is said to hold up to size 3, but it is violated at size 3");
     // Another smallest instance, larger or smaller than the real one.
     let mut larger = answer(&system, LOST);
     larger.smallest = trees(&system, 3).next().expect("a ring");
-    let lie = Contradiction::SmallestInstance { claimed: 3, size: 2, instances: 1 };
-    assert_eq!(judge(&system, &larger, LOST), Err(lie));
+    assert_rejected(&larger, LOST, "the smallest size is said to be 3, but size 2 has 1 instances");
     let mut smaller = answer(&system, LOST);
     smaller.smallest.nodes[1].initial.pop();
-    let lie = Contradiction::SmallestInstance { claimed: 1, size: 1, instances: 0 };
-    assert_eq!(judge(&system, &smaller, LOST), Err(lie));
+    assert_rejected(&smaller, LOST, "the smallest size is said to be 1, but size 1 has 0 instances");
 }
 
 /// Exploration is not believed either.
@@ -184,12 +168,9 @@ fn lies_of_exploration_are_found_out() {
     let mut seen = sweep(&system, &errors(&system), &plan, &budget);
     seen.smallest[LOST] = seen.smallest[TWO].clone();
     let found = compare(&system, &answer(&system, LOST), &seen, LOST, &plan, &budget);
-    assert!(
-        matches!(&found, Err(Contradiction::Exploration { reason, .. }) if reason.contains("not end")),
-        "{found:?}"
-    );
+    assert!(found.unwrap_err().message.ends_with("is invalid: it does not end in the error"));
     let trace = &mut seen.smallest[TWO].as_mut().expect("reached").trace;
     trace.markings.pop();
     let found = compare(&system, &answer(&system, TWO), &seen, TWO, &plan, &budget);
-    assert!(matches!(&found, Err(Contradiction::Exploration { .. })), "{found:?}");
+    assert!(found.unwrap_err().message.starts_with("the trace by which exploration reaches `two`"));
 }

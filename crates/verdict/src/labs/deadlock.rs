@@ -7,28 +7,15 @@ use std::rc::Rc;
 
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_labs::model::System;
-use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs::semantics::run::{Ending, MAX_OUTCOMES, Run};
 use paramcheck_labs::semantics::step::{Label, Rules, State, Stepper};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 use rustc_hash::FxHashSet;
 
-use super::{NoStart, ReplayedRun, within_bound};
-
-/// The result of [`search`].
-pub(super) enum Found {
-    /// None of the reachable states, of which there are this many, has a deadlock or a runtime error.
-    Nothing(u64),
-    /// A shortest run to a deadlock.
-    Deadlock(ReplayedRun),
-    /// A run, and a step after it that causes a runtime error.
-    Fault(Run, Label, Fault),
-    /// The limit on states was reached.
-    TooManyStates,
-    /// Another limit was reached.
-    Incomplete(Unknown),
-}
+use super::engine::{Claim, Faulty};
+use super::{NoStart, ReplayedRun, runtime_error, within_bound};
+use crate::Proof;
 
 struct Node {
     state: Rc<State>,
@@ -37,25 +24,27 @@ struct Node {
     depth: usize,
 }
 
-/// Searches at most `max_states` states.
+/// Searches at most `max_states` states for a shortest run to a deadlock. If it finds a runtime error instead, and
+/// `first_fault` is absent, it stores the run and the failing step there.
 ///
 /// # Errors
 /// There is no initial state.
-pub(super) fn search(
+pub(super) fn search<'g>(
     system: &System,
     rules: Rules,
     max_states: usize,
     max_steps: Option<usize>,
     budget: &Budget,
-) -> Result<Found, NoStart> {
+    first_fault: &mut Option<Faulty>,
+) -> Result<Claim<'g>, NoStart> {
     budget.progress.enter(Phase::Exploring);
-    let unsupported = |text| Found::Incomplete(Unknown::new(Reason::Unsupported, text));
-    let stopped = |stop: Stop| Found::Incomplete(stop.into());
+    let unsupported = |text| Claim::Unknown(Unknown::new(Reason::Unsupported, text));
+    let stopped = |stop: Stop| Claim::Unknown(stop.into());
     let initial = match initial_values(system, &rules, max_states, budget) {
         Ok(initial) if initial.is_empty() => return Err(NoStart::NoInitialState),
         Ok(initial) => initial,
         Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
-        Err(NoSpace::TooMany) => return Ok(Found::TooManyStates),
+        Err(NoSpace::TooMany) => return Ok(Claim::Unknown(Unknown::state_limit(max_states))),
         Err(NoSpace::Stopped(stop)) => return Ok(stopped(stop)),
         Err(NoSpace::Foreign) => return Ok(unsupported("an assumption cannot be evaluated")),
     };
@@ -84,21 +73,22 @@ pub(super) fn search(
         }
         if successors.is_empty() && !state.terms.iter().all(|term| stepper.control().is_done(*term)) {
             stepper.set_budget(&super::for_replay(budget));
-            return Ok(Found::Deadlock(run_to(&mut stepper, &nodes, next)));
+            return Ok(Claim::Deadlock(run_to(&mut stepper, &nodes, next)));
         }
         for (label, outcome) in successors {
             match outcome {
                 Ok(target) if known.contains(&target) => {}
-                _ if max_steps == Some(depth) => {
-                    gap = gap.or_else(|| Some(Found::Incomplete(within_bound(depth))))
-                }
+                _ if max_steps == Some(depth) => gap = gap.or_else(|| Some(within_bound(depth))),
                 Err(fault) => {
                     let ReplayedRun { labels, mut stores, .. } = run_to(&mut stepper, &nodes, next);
                     let initial = stores.remove(0).cells;
                     let run = Run { initial, steps: labels.into_iter().zip(stores).collect() };
-                    return Ok(Found::Fault(run, label, fault));
+                    first_fault.get_or_insert((run, label, fault));
+                    return Ok(Claim::Unknown(runtime_error()));
                 }
-                Ok(_) if nodes.len() >= max_states => gap = gap.or(Some(Found::TooManyStates)),
+                Ok(_) if nodes.len() >= max_states => {
+                    gap = gap.or_else(|| Some(Unknown::state_limit(max_states)))
+                }
                 Ok(target) => {
                     let state = Rc::new(target);
                     known.insert(Rc::clone(&state));
@@ -109,7 +99,7 @@ pub(super) fn search(
         next += 1;
         budget.progress.set(nodes.len() as u64);
     }
-    Ok(gap.unwrap_or(Found::Nothing(nodes.len() as u64)))
+    Ok(gap.map_or(Claim::Proved(Proof::Rechecked, nodes.len() as u64), Claim::Unknown))
 }
 
 /// The path from an initial state to the node at `end`, as a run that is stuck there.

@@ -13,11 +13,9 @@ use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::deadlock::{self, Found};
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
-use super::recheck::{for_replay, gone_round, recheck};
-use super::{Goal, NoStart, Proof, fitted, runtime_error, within_bound};
-use crate::Status;
+use super::recheck::{confirm, for_replay, gone_round};
+use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, runtime_error, within_bound};
 
 /// The values of [`Options::reduction`].
 pub const REDUCTIONS: [Choice; 4] = [
@@ -44,29 +42,27 @@ pub(super) enum Claim<'a> {
     Violated(&'a Property, Violation),
     /// A formula of the property causes a runtime error in the last state of this run.
     NoValue(&'a Property, Run, Fault),
-    /// A result that needs no further check.
-    Final(Status<Proof, super::Violation, Unknown>),
+    /// A proof that needs no further check, and its number of states.
+    Proved(Proof, u64),
+    /// A run of the reference semantics to a deadlock.
+    Deadlock(ReplayedRun),
+    /// There is no verdict.
+    Unknown(Unknown),
     /// The search contradicts itself.
     Bug(Bug),
 }
 
 impl Claim<'_> {
-    fn unknown(why: impl Into<Unknown>) -> Self {
-        Claim::Final(Status::Unknown(why.into()))
-    }
-
     fn is_timed_out(&self) -> bool {
-        matches!(self, Claim::Final(Status::Unknown(why)) if why.reason == Reason::TimeLimit)
+        matches!(self, Claim::Unknown(why) if why.reason == Reason::TimeLimit)
     }
 }
 
-/// The result of [`search`].
-pub(super) struct Claims<'a> {
-    /// A run, and a step after it that causes a runtime error.
-    pub(super) fault: Option<(Run, Label, Fault)>,
-    /// The claim about each goal, and the time that it took.
-    pub(super) goals: Vec<(Claim<'a>, Duration)>,
-}
+/// A run, and a step after it that causes a runtime error.
+pub(super) type Faulty = (Run, Label, Fault);
+
+/// The claim about each goal, and the time that it took.
+pub(super) type Claims<'g> = Vec<(Claim<'g>, Duration)>;
 
 struct Search<'a> {
     /// The work of the cluster, as long as its processes search together.
@@ -76,7 +72,7 @@ struct Search<'a> {
     options: Options<'a>,
     budget: &'a Budget,
     engine: Engine<'a>,
-    fault: Option<(Run, Label, Fault)>,
+    fault: Option<Faulty>,
 }
 
 pub(super) fn reductions(options: &Options<'_>) -> Reductions {
@@ -124,7 +120,7 @@ pub fn count(
     })
 }
 
-/// Searches for violations of each goal.
+/// Searches for violations of each goal. Also returns the first runtime error in a step.
 ///
 /// # Errors
 /// There is no initial state.
@@ -134,19 +130,18 @@ pub(super) fn search<'g>(
     rules: Rules,
     options: &Options<'_>,
     budget: &Budget,
-) -> Result<Claims<'g>, NoStart> {
+) -> Result<(Claims<'g>, Option<Faulty>), NoStart> {
     let engine = match Engine::new(system, rules, budget) {
         Ok(engine) => engine,
-        Err(unfit) => return Ok(Claims { fault: None, goals: all_unknown(goals, &unknown(unfit)?) }),
+        Err(unfit) => return Ok((all_unknown(goals, &unknown(unfit)?), None)),
     };
     let job = job(system, rules, options);
     let mut search = Search { job, system, rules, options: *options, budget, engine, fault: None };
-    let goals = search.shared_first(goals)?;
-    Ok(Claims { fault: search.fault, goals })
+    Ok((search.shared_first(goals)?, search.fault))
 }
 
-fn all_unknown<'g>(goals: &[Goal<'g>], why: &Unknown) -> Vec<(Claim<'g>, Duration)> {
-    goals.iter().map(|_| (Claim::unknown(why.clone()), Duration::ZERO)).collect()
+fn all_unknown<'g>(goals: &[Goal<'g>], why: &Unknown) -> Claims<'g> {
+    goals.iter().map(|_| (Claim::Unknown(why.clone()), Duration::ZERO)).collect()
 }
 
 /// The number of different stores that are reachable without passing a state that satisfies `ends`, if the search
@@ -204,7 +199,7 @@ fn limit(reason: engine::Reason, options: &Options<'_>) -> Unknown {
 impl Search<'_> {
     /// Like [`Search::claims`], but the goals that a cluster shares come first. They get no time slices, because the
     /// clocks of the processes would end a slice at different points.
-    fn shared_first<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Vec<(Claim<'g>, Duration)>, NoStart> {
+    fn shared_first<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Claims<'g>, NoStart> {
         let (mut shared, mut rest) = (Vec::new(), Vec::new());
         for (position, &goal) in goals.iter().enumerate() {
             if self.job.is_none() || !goal.is_shared(self.options.max_steps) {
@@ -214,7 +209,7 @@ impl Search<'_> {
             let begin = Instant::now();
             let claim = match roll_call(self.job, self.budget) {
                 Ok(()) => self.claim(goal, self.budget)?,
-                Err(stop) => Claim::unknown(stop),
+                Err(stop) => Claim::Unknown(stop.into()),
             };
             shared.push((position, (claim, begin.elapsed())));
         }
@@ -227,7 +222,7 @@ impl Search<'_> {
     }
 
     /// Gives each goal a slice of the time, and retries those that exceed it with the time that is left.
-    fn claims<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Vec<(Claim<'g>, Duration)>, NoStart> {
+    fn claims<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Claims<'g>, NoStart> {
         let mut claims = all_unknown(goals, &Stop::Time.into());
         let mut open = goals.len();
         while open > 0 {
@@ -251,7 +246,7 @@ impl Search<'_> {
         if property.modality == Modality::Always
             && is_implied(self.system, self.rules, self.engine.values(), &property.formula, budget)
         {
-            return Ok(Claim::Final(Status::Proved(Proof::Values)));
+            return Ok(Claim::Proved(Proof::Values, 0));
         }
         let options = search_options(&self.options);
         let steps = self.options.max_steps.filter(|_| !property.modality.is_unbounded());
@@ -262,15 +257,15 @@ impl Search<'_> {
         };
         Ok(match outcome {
             Err(Unfit::NoRoom) => Claim::Bug(Bug::new(Unfit::NoRoom)),
-            Err(unfit) => Claim::unknown(unknown(unfit)?),
+            Err(unfit) => Claim::Unknown(unknown(unfit)?),
             Ok(Outcome::Holds(states)) => Claim::Holds(property, states),
-            Ok(Outcome::Within(..)) => Claim::unknown(within_bound(steps.unwrap_or_default())),
-            Ok(Outcome::Unknown(reason)) => Claim::unknown(limit(reason, &self.options)),
+            Ok(Outcome::Within(..)) => Claim::Unknown(within_bound(steps.unwrap_or_default())),
+            Ok(Outcome::Unknown(reason)) => Claim::Unknown(limit(reason, &self.options)),
             Ok(Outcome::Violated(evidence)) => Claim::Violated(property, self.violation(property, evidence)),
             Ok(Outcome::Fault(fault, evidence)) => match evidence.leaves.clone() {
                 Some((label, fault)) => {
                     self.fault.get_or_insert((run(evidence), label, fault));
-                    Claim::unknown(runtime_error())
+                    Claim::Unknown(runtime_error())
                 }
                 None => Claim::NoValue(property, run(evidence), fault),
             },
@@ -281,28 +276,22 @@ impl Search<'_> {
     /// much faster that every state of a large system has a successor.
     fn deadlock<'g>(&mut self, budget: &Budget) -> Result<Claim<'g>, NoStart> {
         let (limit, max_steps) = (self.options.state_limit(), self.options.max_steps);
-        let search = |limit| deadlock::search(self.system, self.rules, limit, max_steps, budget);
-        let mut found = search(limit.min(MAX_RECHECKED_STATES))?;
-        if limit > MAX_RECHECKED_STATES && matches!(found, Found::TooManyStates) {
-            self.engine.work_on(None);
-            if max_steps.is_none()
-                && let Ok(Counts { states, stuck_stores: 0, incomplete: None, fault: None, .. }) =
-                    self.engine.explore(None, &search_options(&self.options), budget)
-            {
-                return Ok(Claim::Final(Status::Proved(Proof::Explored(states))));
-            }
-            found = search(limit)?;
+        let mut search =
+            |limit| deadlock::search(self.system, self.rules, limit, max_steps, budget, &mut self.fault);
+        let claim = search(limit.min(MAX_RECHECKED_STATES))?;
+        if limit <= MAX_RECHECKED_STATES
+            || !matches!(&claim, Claim::Unknown(why) if why.reason == Reason::StateLimit)
+        {
+            return Ok(claim);
         }
-        Ok(match found {
-            Found::Nothing(states) => Claim::Final(Status::Proved(Proof::Rechecked(states))),
-            Found::Deadlock(run) => Claim::Final(Status::Violated(super::Violation { run, closed: None })),
-            Found::Fault(run, label, fault) => {
-                self.fault.get_or_insert((run, label, fault));
-                Claim::unknown(runtime_error())
-            }
-            Found::TooManyStates => Claim::unknown(Unknown::state_limit(limit)),
-            Found::Incomplete(why) => Claim::unknown(why),
-        })
+        self.engine.work_on(None);
+        if max_steps.is_none()
+            && let Ok(Counts { states, stuck_stores: 0, incomplete: None, fault: None, .. }) =
+                self.engine.explore(None, &search_options(&self.options), budget)
+        {
+            return Ok(Claim::Proved(Proof::Explored, states));
+        }
+        search(limit)
     }
 
     fn violation(&self, property: &Property, evidence: Evidence) -> Violation {
@@ -317,7 +306,7 @@ impl Search<'_> {
         // A run is said to be stuck only if the violation depends on it.
         let open = Violation { run, ending: Ending::Open, searched };
         if searched.is_some()
-            || recheck(system, rules, property, &open, self.options.max_steps, budget, budget).is_ok()
+            || confirm(system, rules, property, &open, self.options.max_steps, budget, budget).is_ok()
         {
             return open;
         }

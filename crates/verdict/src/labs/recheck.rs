@@ -6,31 +6,31 @@
 
 use std::time::Instant;
 
+use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::semantics::judge::{Judgement, judge};
-use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, Violation, replay_all};
+use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::ClosedSet;
+use super::{ClosedSet, ReplayedRun};
+use crate::{Rechecked, Status};
 
 pub(super) mod proof;
 
 /// How often a run goes round, at most, until what is left to do is the same.
 const MAX_ROUNDS: usize = 16;
 
-/// Why a claim is not believed.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum Refusal {
-    /// It is wrong, and how.
-    #[error("{0}")]
-    Bug(String),
-    /// Its steps have too many outcomes to be gone through.
-    #[error("its steps have too many outcomes to be gone through by the rules")]
-    TooMuch,
-    /// The budget is exhausted.
-    #[error("{0}")]
-    Stopped(Stop),
+/// The verdict that follows from the result of [`confirm`].
+pub(super) fn status(confirmed: Result<super::Violation, Failure>) -> Rechecked<super::Violation> {
+    let text = "a potential counterexample is too long, or its steps have too many outcomes, to be rechecked";
+    match confirmed {
+        Ok(violation) => Ok(Status::Violated(violation)),
+        Err(Failure::Stopped(Stop::Work)) => Ok(Status::Unknown(Unknown::new(Reason::WorkLimit, text))),
+        Err(Failure::Stopped(stop)) => Ok(Status::Unknown(stop.into())),
+        Err(Failure::Bug(bug)) => Err(bug),
+        Err(other) => Err(Bug::new(other)),
+    }
 }
 
 /// Returns the budget for replaying what a run with this budget has found. It is [`Budget::for_evidence`], but its time
@@ -78,35 +78,35 @@ pub(super) fn gone_round(
 /// of the search; `judging` bounds the search for the closed set.
 ///
 /// # Errors
-/// It is none, or that is not known.
-pub(super) fn recheck<'a>(
-    system: &'a System,
+/// A [`Bug`] if it is none; [`Stop::Work`] if its steps have too many outcomes.
+pub(super) fn confirm(
+    system: &System,
     rules: Rules,
     property: &Property,
     violation: &Violation,
     steps: Option<usize>,
     budget: &Budget,
     judging: &Budget,
-) -> Result<(Replayed<'a>, Option<ClosedSet>), Refusal> {
+) -> Result<super::Violation, Failure> {
     let Violation { run, ending, searched } = violation;
     let mut replayed =
         replay_all(system, rules, run, ending, &for_replay(budget)).map_err(|reason| match reason {
-            NoRun::Stopped(stop) => Refusal::Stopped(stop),
-            NoRun::TooMuch => Refusal::TooMuch,
+            NoRun::Stopped(stop) => Failure::Stopped(stop),
+            NoRun::TooMuch => Stop::Work.into(),
             NoRun::Initial | NoRun::Step(_) | NoRun::Ending => {
-                Refusal::Bug(format!("its run is none: {reason:?}"))
+                Bug::new(format!("its run is none: {reason:?}")).into()
             }
         })?;
-    match judge(system, rules, property, &mut replayed, ending, steps, judging) {
-        Ok(Judgement::Violated(closed)) => {
-            Ok((replayed, closed.map(|states| ClosedSet { states, is_rechecked: true })))
-        }
+    let closed = match judge(system, rules, property, &mut replayed, ending, steps, judging) {
+        Ok(Judgement::Violated(closed)) => closed.map(|states| ClosedSet { states, is_rechecked: true }),
         // What is too much to be searched again is reported as the search found it.
         Ok(Judgement::TooMuch) => {
-            let states = searched.ok_or(Refusal::TooMuch)?;
-            Ok((replayed, Some(ClosedSet { states, is_rechecked: false })))
+            Some(ClosedSet { states: searched.ok_or(Stop::Work)?, is_rechecked: false })
         }
-        Ok(Judgement::Nothing(reason)) => Err(Refusal::Bug(format!("its run does not violate it: {reason}"))),
-        Err(halt) => Err(Refusal::Bug(format!("a formula has no value in its run: {halt:?}"))),
-    }
+        Ok(Judgement::Nothing(why)) => {
+            return Err(Bug::new(format!("its run does not violate it: {why}")).into());
+        }
+        Err(halt) => return Err(Bug::new(format!("a formula has no value in its run: {halt:?}")).into()),
+    };
+    Ok(super::Violation { run: ReplayedRun::new(run, replayed, ending.clone()), closed })
 }

@@ -3,42 +3,27 @@
 //! The same seed gives the same runs on every machine and with any number of threads. Nothing is proved. The first run
 //! that violates a property is generated again and rechecked.
 
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::panic::resume_unwind;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use paramcheck_emulation::labs::Unfit;
 use paramcheck_emulation::labs::engine::Engine;
 use paramcheck_emulation::labs::simulate::{End, Judged, Simulator};
-use paramcheck_interface::{Bug, Reason, Unknown};
+use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::run::{Ending, Run, Violation as Claimed, replay_all};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{run, unknown};
-use super::recheck::{Refusal, for_replay, recheck};
-use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted, runtime_error, unchecked};
-
-/// The runs to generate.
-#[derive(Clone, Copy, Debug)]
-pub struct Simulation {
-    /// The number of runs.
-    pub runs: u64,
-    /// The maximum length of a run.
-    pub steps: usize,
-    /// The seed.
-    pub seed: u64,
-    /// The maximum number of threads.
-    pub threads: usize,
-    /// Whether [`Simulated::runs`] is filled.
-    pub keeps_runs: bool,
-}
+use super::recheck::{confirm, for_replay, status};
+use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted, runtime_error};
+use crate::{Rechecked, Status};
 
 /// The results of a simulation.
 #[derive(Clone, Debug)]
 pub struct Simulated {
-    /// The total length of all runs.
-    pub steps: usize,
     /// All runs, if they are kept.
     pub runs: Vec<ReplayedRun>,
     /// The result for each property.
@@ -55,10 +40,11 @@ pub struct Frequency {
     /// For each run, whether the property holds in it. It does not in a run that ends in a runtime error.
     pub held: Vec<bool>,
     /// The first counterexample or the reason why there is none, unless the counterexample has failed the recheck.
-    pub violation: Result<Result<Violation, Unknown>, Bug>,
+    pub status: Rechecked<Violation>,
 }
 
-/// Generates random runs. No property may be [unbounded](Modality::is_unbounded).
+/// Generates [`Options::simulate`] random runs, by default one, of at most `steps` steps. [`Simulated::runs`] is
+/// filled if it `keeps_runs`. No property may be [unbounded](Modality::is_unbounded).
 ///
 /// # Errors
 /// There is no initial state, or none was found.
@@ -66,20 +52,22 @@ pub fn simulate(
     system: &System,
     properties: &[Property],
     rules: Rules,
-    simulation: Simulation,
+    steps: usize,
+    keeps_runs: bool,
+    options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Simulated, NoStart> {
     let fitted = fitted(system, rules)?;
     let system = fitted.as_ref();
-    let Simulation { runs, steps, seed, threads, keeps_runs } = simulation;
+
     budget.progress.enter(Phase::Exploring);
     let engine = Engine::new(system, rules, budget);
     let simulator = match &engine {
-        Ok(engine) => engine.simulator(properties, steps as u64, seed, budget),
+        Ok(engine) => engine.simulator(properties, steps as u64, options.seed, budget),
         Err(unfit) => Err(*unfit),
     };
     let (judged, stopped) = match &simulator {
-        Ok(simulator) => judge_all(simulator, runs, threads, budget),
+        Ok(simulator) => judge_all(simulator, options.simulate.unwrap_or(1), options.threads, budget),
         Err(unfit) => (Vec::new(), Some(*unfit)),
     };
     let stopped = stopped.map(unknown).transpose()?;
@@ -89,30 +77,21 @@ pub fn simulate(
         let holds = |run: &Judged| run.violated[position].is_none() && !matches!(run.end, End::Leaves(..));
         let held: Vec<bool> = judged.iter().map(holds).collect();
         let first = judged.iter().zip(0..).find_map(|(run, number)| Some((number, run.violated[position]?)));
-        let violation = match first.map(|(number, length)| again.violation(property, number, length)) {
-            Some(Ok(violation)) => Ok(Ok(violation)),
-            Some(Err(Refusal::Bug(reason))) => Err(Bug::new(reason)),
-            Some(Err(Refusal::TooMuch | Refusal::Stopped(_))) => Ok(Err(unchecked())),
-            None if held.contains(&false) => Ok(Err(runtime_error())),
+        let status = match first.map(|(number, length)| again.violation(property, number, length)) {
+            Some(found) => status(found),
+            None if held.contains(&false) => Ok(Status::Unknown(runtime_error())),
             None => {
                 let sampled = || Unknown::new(Reason::Bounded, "no counterexample among the random runs");
-                Ok(Err(stopped.clone().unwrap_or_else(sampled)))
+                Ok(Status::Unknown(stopped.clone().unwrap_or_else(sampled)))
             }
         };
-        Frequency { held, violation }
+        Frequency { held, status }
     };
     let properties = properties.iter().enumerate().map(frequency).collect();
     let kept = if keeps_runs { judged.len() as u64 } else { 0 };
     let runs = (0..kept).map_while(|number| again.replayed(number)).collect();
-    let steps = judged.iter().map(|run| length(run.steps)).sum();
-    Ok(Simulated { steps, runs, properties, fault, stopped })
-}
 
-/// The runs that all threads have finished, with their numbers, and the reason why they stopped early.
-#[derive(Default)]
-struct Made {
-    runs: Vec<(u64, Judged)>,
-    stopped: Option<Unfit>,
+    Ok(Simulated { runs, properties, fault, stopped })
 }
 
 /// The runs in order, up to the first unfinished one, and the reason why that is unfinished.
@@ -122,44 +101,29 @@ fn judge_all(
     threads: usize,
     budget: &Budget,
 ) -> (Vec<Judged>, Option<Unfit>) {
-    let (next, steps, is_over) = (AtomicU64::new(0), AtomicU64::new(0), AtomicBool::new(false));
-    let all: Mutex<Made> = Mutex::default();
+    let (next, steps, stopped) = (AtomicU64::new(0), AtomicU64::new(0), OnceLock::new());
     let work = || {
-        let mut own = Vec::new();
-        let mut unfit = None;
-        while unfit.is_none() && !is_over.load(Ordering::Relaxed) {
-            let number = next.fetch_add(1, Ordering::Relaxed);
-            if number >= count {
-                break;
-            }
-            match budget.check().map_err(Unfit::Stopped).and_then(|()| simulator.judge(number)) {
-                Ok(judged) => {
-                    let made = steps.fetch_add(judged.steps, Ordering::Relaxed) + judged.steps;
-                    budget.progress.set(made);
-                    own.push((number, judged));
-                }
-                Err(reason) => unfit = Some(reason),
-            }
-        }
-        if unfit.is_some() {
-            is_over.store(true, Ordering::Relaxed);
-        }
-        if let Ok(mut all) = all.lock() {
-            all.runs.append(&mut own);
-            all.stopped = all.stopped.or(unfit);
-        }
+        let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        let runs =
+            numbers.take_while(|&number| number < count && stopped.get().is_none()).map_while(|number| {
+                let judged = budget.check().map_err(Unfit::Stopped).and_then(|()| simulator.judge(number));
+                let judged = judged.map_err(|reason| stopped.set(reason)).ok()?;
+                budget.progress.set(steps.fetch_add(judged.steps, Ordering::Relaxed) + judged.steps);
+                Some((number, judged))
+            });
+        runs.collect::<Vec<_>>()
     };
-    let threads = threads.clamp(1, length(count).max(1));
-    std::thread::scope(|scope| {
-        for _ in 1..threads {
-            scope.spawn(work);
-        }
-        work();
+    let mut runs = std::thread::scope(|scope| {
+        let others: Vec<_> = (1..threads.min(length(count))).map(|_| scope.spawn(work)).collect();
+        let mut runs = work();
+        runs.extend(
+            others.into_iter().flat_map(|other| other.join().unwrap_or_else(|panic| resume_unwind(panic))),
+        );
+        runs
     });
-    let Made { mut runs, stopped } = all.into_inner().unwrap_or_default();
     runs.sort_unstable_by_key(|(number, _)| *number);
     let whole = runs.into_iter().zip(0..).take_while(|((number, _), place)| number == place);
-    (whole.map(|((_, judged), _)| judged).collect(), stopped)
+    (whole.map(|((_, judged), _)| judged).collect(), stopped.into_inner())
 }
 
 fn length(steps: u64) -> usize {
@@ -182,16 +146,14 @@ impl Again<'_> {
     }
 
     /// Rechecks a run that violates `property` after `length` steps.
-    fn violation(&self, property: &Property, number: u64, length: u64) -> Result<Violation, Refusal> {
+    fn violation(&self, property: &Property, number: u64, length: u64) -> Result<Violation, Failure> {
         let steps = if property.modality == Modality::Always { length } else { self.steps as u64 };
         let recorded = self.simulator.and_then(|simulator| simulator.record_first(number, steps).ok());
-        let (evidence, end) = recorded.ok_or(Refusal::TooMuch)?;
+        let (evidence, end) = recorded.ok_or(Stop::Work)?;
         let (run, ending) = (run(evidence), if end == End::Stuck { Ending::Stuck } else { Ending::Open });
         let claimed = Claimed { run, ending, searched: None };
         let judging = for_replay(self.budget);
-        let (replayed, closed) =
-            recheck(self.system, self.rules, property, &claimed, Some(self.steps), self.budget, &judging)?;
-        Ok(Violation { run: ReplayedRun::new(&claimed.run, replayed, claimed.ending), closed })
+        confirm(self.system, self.rules, property, &claimed, Some(self.steps), self.budget, &judging)
     }
 
     /// The run with this number, if it has a runtime error in a step or in a formula.

@@ -1,11 +1,11 @@
 //! LAbS systems as programs for other verifiers.
 //!
 //! A counterexample counts after it has been replayed and judged on the reference semantics. A proof counts only if
-//! the verifier has also excluded runtime errors; see [`Reply::unless_faulty`].
+//! the verifier has also excluded runtime errors.
 
 use paramcheck_emulation::labs::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
 use paramcheck_emulation::program::Program;
-use paramcheck_interface::{Reason, Unknown};
+use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
@@ -16,10 +16,10 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::engine::share;
-use super::recheck::{Refusal, gone_round, recheck};
-use super::{FaultyRun, NoStart, ReplayedRun, Violation, within_bound};
-use crate::Status;
-use crate::verifiers::{Reply, Unconfirmed, Verifier};
+use super::recheck::{confirm, gone_round};
+use super::{FaultyRun, NoStart, Violation, within_bound};
+use crate::verifiers::Verifier;
+use crate::{Finding, Status};
 
 /// A system that is translated to programs.
 #[derive(Clone, Copy, Debug)]
@@ -38,9 +38,9 @@ pub struct Translation<'a> {
 #[derive(Clone, Debug)]
 pub struct Replies {
     /// The result about runtime errors in steps.
-    pub fault: Reply<FaultyRun>,
+    pub fault: Finding<FaultyRun>,
     /// The result for each property.
-    pub properties: Vec<Reply<Violation>>,
+    pub properties: Vec<Finding<Violation>>,
 }
 
 /// The reason why there is no program, in the terms of the command line.
@@ -91,24 +91,12 @@ impl Translation<'_> {
             // There is one, or the budget is exhausted, which the verifier notices too.
             Ok(_) | Err(_) => {}
         }
-        let fault = match self.program(Goal::Fault, budget) {
-            Ok(program) if program.may_fault => {
-                self.run(verifier, &program, budget, |run| self.fault(run, budget))
-            }
-            Ok(_) => Reply::proved(),
-            Err(why) => Reply::unknown(why),
-        };
+        let fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
         let ask = |(position, property): (usize, &&Property)| {
             let budget = &share(budget, properties.len() - position);
-            let reply = match self.program(Goal::Property(property), budget) {
-                Ok(program) => {
-                    self.run(verifier, &program, budget, |run| self.violation(property, run, budget))
-                }
-                Err(why) => Reply::unknown(why),
-            };
-            let reply = self.bounded(reply.unless_faulty(&fault));
-            reply.status.record(&property.name, budget);
-            reply
+            let finding = self
+                .run(verifier, Goal::Property(property), budget, |run| self.violation(property, run, budget));
+            self.bounded(finding.unless_faulty(&fault)).recorded(&property.name, budget)
         };
         let properties = properties.iter().enumerate().map(ask).collect();
         Ok(Replies { fault: self.bounded(fault), properties })
@@ -117,33 +105,37 @@ impl Translation<'_> {
     fn run<V>(
         &self,
         verifier: &Verifier<'_>,
-        program: &AgentProgram,
+        goal: Goal<'_>,
         budget: &Budget,
-        confirm: impl FnOnce(AgentRun) -> Result<V, Unconfirmed>,
-    ) -> Reply<V> {
-        verifier.decide(&self.sequential(program), budget, |replayed| {
+        confirm: impl FnOnce(AgentRun) -> Result<V, Failure>,
+    ) -> Finding<V> {
+        let is_about_faults = matches!(goal, Goal::Fault);
+        let program = match self.program(goal, budget) {
+            Ok(program) if is_about_faults && !program.may_fault => return verifier.proved(),
+            Ok(program) => program,
+            Err(why) => return Finding::unknown(why),
+        };
+        verifier.decide(&self.sequential(&program), budget, |replayed| {
             let run = program.run(self.system, replayed, self.rules.is_sync);
-            confirm(run.ok_or_else(|| wrong("its steps are not steps of the system"))?)
+            confirm(run.ok_or_else(|| Bug::new("its steps are not steps of the system"))?)
         })
     }
 
     /// Withdraws a proof that covers bounded runs only.
-    fn bounded<V>(&self, mut reply: Reply<V>) -> Reply<V> {
-        if let (Status::Proved(()), Some(max_steps)) = (&reply.status, self.max_steps) {
-            reply.status = Status::Unknown(within_bound(max_steps));
-        }
-        reply
+    fn bounded<V>(&self, finding: Finding<V>) -> Finding<V> {
+        let Some(max_steps) = self.max_steps.filter(|_| finding.is_proved()) else { return finding };
+        Finding { status: Ok(Status::Unknown(within_bound(max_steps))), ..finding }
     }
 
     /// Confirms a runtime error. The program does not distinguish their kinds.
-    fn fault(&self, claimed: AgentRun, budget: &Budget) -> Result<FaultyRun, Unconfirmed> {
-        let label = claimed.fault.ok_or_else(|| wrong("it does not end in a runtime error"))?;
+    fn fault(&self, claimed: AgentRun, budget: &Budget) -> Result<FaultyRun, Bug> {
+        let label = claimed.fault.ok_or_else(|| Bug::new("it does not end in a runtime error"))?;
         let replay =
             |fault| FaultyRun::of_step(self.system, self.rules, &claimed.run, label.clone(), fault, budget);
         [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent]
             .into_iter()
             .find_map(|fault| replay(fault).ok())
-            .ok_or_else(|| wrong("its last step causes no runtime error"))
+            .ok_or_else(|| Bug::new("its last step causes no runtime error"))
     }
 
     /// Confirms a counterexample.
@@ -152,39 +144,32 @@ impl Translation<'_> {
         property: &Property,
         claimed: AgentRun,
         budget: &Budget,
-    ) -> Result<Violation, Unconfirmed> {
+    ) -> Result<Violation, Failure> {
         let Translation { system, rules, max_steps, .. } = *self;
         if claimed.fault.is_some() {
-            return Err(wrong("it ends in a runtime error"));
+            return Err(Bug::new("it ends in a runtime error").into());
         }
-        let finite = |ending| (claimed.run.clone(), ending);
-        let runs = match (claimed.loop_start, &property.modality) {
-            (Some(start), _) => vec![gone_round(system, rules, claimed.run, start, budget)],
-            (None, Modality::Always | Modality::Fairly | Modality::FairlyInfinite) => {
-                vec![finite(Ending::Open)]
-            }
-            (None, Modality::Eventually { .. } | Modality::Scope { .. } | Modality::Ltl(_)) => {
-                vec![finite(Ending::Open), finite(Ending::Stuck)]
-            }
+        let ending_in = |(run, ending)| {
+            confirm(
+                system,
+                rules,
+                property,
+                &Claimed { run, ending, searched: None },
+                max_steps,
+                budget,
+                budget,
+            )
         };
-        let mut reason = String::new();
-        for (run, ending) in runs {
-            let found = Claimed { run, ending, searched: None };
-            match recheck(system, rules, property, &found, max_steps, budget, budget) {
-                Ok((replayed, closed)) => {
-                    return Ok(Violation {
-                        run: ReplayedRun::new(&found.run, replayed, found.ending),
-                        closed,
-                    });
-                }
-                Err(Refusal::Stopped(stop)) => return Err(Unconfirmed::Stopped(stop)),
-                Err(why) => reason = why.to_string(),
-            }
+        if let Some(start) = claimed.loop_start {
+            return ending_in(gone_round(system, rules, claimed.run, start, budget));
         }
-        Err(Unconfirmed::Wrong(reason))
+        let may_stop = matches!(
+            property.modality,
+            Modality::Eventually { .. } | Modality::Scope { .. } | Modality::Ltl(_)
+        );
+        match ending_in((claimed.run.clone(), Ending::Open)) {
+            Err(Failure::Bug(_)) if may_stop => ending_in((claimed.run, Ending::Stuck)),
+            found => found,
+        }
     }
-}
-
-fn wrong(why: &str) -> Unconfirmed {
-    Unconfirmed::Wrong(why.to_owned())
 }

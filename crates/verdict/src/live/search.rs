@@ -5,6 +5,7 @@
 
 use rustc_hash::FxHashSet;
 
+use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -16,7 +17,7 @@ use paramcheck_nets::instance::unfold::try_unfold;
 use super::LiveViolated;
 use super::instance::recheck;
 use crate::scout::{STATES_PER_INSTANCE, Sizes};
-use crate::{Explored, InternalBug, Tuning};
+use crate::{Explored, Tuning};
 
 /// A marking with more steps, or more components, counts for several.
 const PER_STATE: usize = 16;
@@ -67,7 +68,7 @@ impl<'a> Search<'a> {
     }
 
     /// Takes the violation that was found, once it is rechecked.
-    pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, InternalBug> {
+    pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, Bug> {
         let Some(found) = self.found.take() else { return Ok(None) };
         let Tuning { budget, .. } = self.options;
         let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;

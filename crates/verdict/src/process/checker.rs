@@ -5,11 +5,13 @@ use std::time::{Duration, Instant};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::{NotEncoded, encode};
-use paramcheck_interface::{Options, Unknown};
+use paramcheck_interface::{Bug, Options, Unknown};
 use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::Goal;
-use paramcheck_process::semantics::check::{Execution, Finding, Mismatch, RunStep, Schedule, find};
-use paramcheck_process::semantics::explore::{explore, with_interpreter};
+use paramcheck_process::semantics::check::{
+    Execution, Finding, Mismatch, Outcome, RunStep, Schedule, decide, find, replay,
+};
+use paramcheck_process::semantics::explore::{explore, explore_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::{Budget, Phase, Stop};
@@ -17,8 +19,8 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use super::inductive::{self, Fault};
 use super::offered::{ActionLabels, Unseen, never_offered};
 use super::state_space::{Search, StateSpace};
-use super::{Checked, Explored, Findings, MAX_LTS_STATES, ProcessChecks, ProcessProof, unknown};
-use crate::{InternalBug, Status};
+use super::{Explored, Findings, MAX_LTS_STATES, ProcessChecks, unknown};
+use crate::{Proof, Rechecked, Status};
 
 mod safety;
 
@@ -63,7 +65,18 @@ enum Space<'a> {
     Turns(Lts),
 }
 
-impl Known<'_> {
+impl<'a> Known<'a> {
+    fn new(structure: Option<&'a Structure>, space: Space<'a>, search: Option<(Search, Vec<usize>)>) -> Self {
+        Known {
+            structure,
+            space,
+            search,
+            is_faithful: OnceCell::new(),
+            turns: OnceCell::new(),
+            is_right: OnceCell::new(),
+        }
+    }
+
     fn lts(&self) -> &Lts {
         match &self.space {
             Space::Triples(space) => &space.lts,
@@ -80,14 +93,9 @@ impl Known<'_> {
         }
     }
 
-    /// How many states were found.
-    fn states(&self) -> usize {
-        self.search.as_ref().map_or_else(|| self.lts().states(), |(search, _)| search.states)
-    }
-
     fn explored(&self) -> Explored {
-        if let Some((Search { states, transitions, incomplete, .. }, _)) = self.search {
-            return Explored { states, transitions, deadlocks: None, incomplete };
+        if let Some((search, _)) = &self.search {
+            return search.explored;
         }
         let lts = self.lts();
         let is_stuck = |&state: &u32| lts.transitions(state).is_empty() && !lts.is_terminated(state);
@@ -106,11 +114,7 @@ impl Known<'_> {
             Some((search, _)) => {
                 search.unseen.as_ref().map_or_else(Vec::new, |unseen| never_offered(goals, unseen))
             }
-            None => {
-                let mut unseen = Unseen::new(goals);
-                unseen.look_through(self.lts());
-                never_offered(goals, &unseen)
-            }
+            None => never_offered(goals, &Unseen::of(goals, self.lts())),
         }
     }
 
@@ -122,7 +126,7 @@ impl Known<'_> {
     }
 }
 
-type Answered = Result<Status<ProcessProof, Execution, Unknown>, InternalBug>;
+type Answered = Rechecked<Execution>;
 
 impl<'a> ProcessChecker<'a> {
     /// A checker with the default [`ProcessChecker::max_lts_states`].
@@ -140,10 +144,10 @@ impl<'a> ProcessChecker<'a> {
         match self.structure() {
             Ok(structure) => self.decide_from(structure.as_ref()),
             Err(incomplete) => {
-                let status = Ok(Status::Unknown(unknown(incomplete)));
-                let checked = Checked { status, never_offered: Vec::new(), is_alone: false };
+                let (finding, count) =
+                    (crate::Finding::unknown(unknown(incomplete)), self.process.checks.len());
                 let explored = Explored { incomplete: Some(incomplete), ..Explored::default() };
-                Findings { explored, checks: vec![checked; self.process.checks.len()] }
+                Findings { explored, checks: vec![finding; count], never_offered: vec![Vec::new(); count] }
             }
         }
     }
@@ -157,12 +161,12 @@ impl<'a> ProcessChecker<'a> {
         let mut never_offered =
             explored.incomplete.map_or_else(|| known.never_offered(&goals), |_| Vec::new());
         never_offered.resize(goals.len(), Vec::new());
-        let results = self.answers(&known, &goals).into_iter().zip(never_offered).enumerate();
-        let checks = results.map(|(check, (status, never_offered))| {
-            let is_alone = known.lts().states() > 0 && known.searched(check).is_none();
-            Checked { status, never_offered, is_alone }
+        let has_searched_alone = self.options.cluster.is_some() && known.lts().states() > 0;
+        let checks = self.answers(&known, &goals).into_iter().enumerate().map(|(check, status)| {
+            let is_alone = has_searched_alone && known.searched(check).is_none();
+            crate::Finding { states: explored.states, is_alone, ..crate::Finding::new(status) }
         });
-        Findings { explored, checks: checks.collect() }
+        Findings { explored, checks: checks.collect(), never_offered }
     }
 
     /// Counts the states; under round-robin, each with whose turn it is.
@@ -289,8 +293,9 @@ impl<'a> ProcessChecker<'a> {
             let found = own.and_then(|own| self.answer(known, check, &goals[check], &own).ok());
             let status = found.unwrap_or_else(|| {
                 let stop = budget.check().err().unwrap_or(Stop::Time);
-                let incomplete =
-                    known.searched(check).map_or(known.lts().incomplete, |(search, _)| search.incomplete);
+                let incomplete = known
+                    .searched(check)
+                    .map_or(known.lts().incomplete, |(search, _)| search.explored.incomplete);
                 let incomplete = incomplete.unwrap_or(Incomplete::Stopped(stop));
                 Ok(Status::Unknown(unknown(incomplete)))
             });
@@ -310,7 +315,7 @@ impl<'a> ProcessChecker<'a> {
         let schedule = self.schedule;
         let (steps, loop_start) = match known.searched(check) {
             Some((_, Some(steps))) => (steps.clone(), None),
-            Some((Search { incomplete: Some(incomplete), .. }, None)) => {
+            Some((Search { explored: Explored { incomplete: Some(incomplete), .. }, .. }, None)) => {
                 return Ok(Ok(Status::Unknown(unknown(*incomplete))));
             }
             Some((search, None)) => return self.proof(known, search.recheck, goal, budget),
@@ -320,13 +325,18 @@ impl<'a> ProcessChecker<'a> {
                     return Ok(Ok(Status::Unknown(unknown(incomplete))));
                 }
                 Finding::Holds => {
-                    let recheck = match (known.structure, &known.space) {
-                        (Some(structure), Space::Triples(space)) => {
-                            known.is_right(structure, space, budget)?
-                        }
-                        // By the rules: there is nothing to hold it against.
-                        _ => return Ok(Ok(Status::Proved(ProcessProof::Explored))),
+                    // The states of the reference semantics need no recheck.
+                    let (Some(structure), Space::Triples(space)) = (known.structure, &known.space) else {
+                        return Ok(Ok(Status::Proved(Proof::Explored)));
                     };
+                    let recheck = once(&known.is_right, || {
+                        budget.progress.enter(Phase::Certifying);
+                        match inductive::check_lts(structure, &space.lts, |state| space.state(state), budget)
+                        {
+                            Err(Fault::Stopped(stop)) => Err(stop),
+                            found => Ok(found),
+                        }
+                    })?;
                     return self.proof(known, recheck, goal, budget);
                 }
             },
@@ -335,7 +345,7 @@ impl<'a> ProcessChecker<'a> {
             Ok(violation) => Ok(Ok(Status::Violated(violation))),
             Err(Mismatch::Stopped(stop)) => Err(stop),
             Err(mismatch) => match self.by_rules(known, goal, budget)? {
-                Ok(Status::Proved(_)) => Ok(Err(InternalBug::Run(mismatch))),
+                Ok(Status::Proved(_)) => Ok(Err(Bug::new(mismatch))),
                 other => Ok(other),
             },
         }
@@ -353,19 +363,23 @@ impl<'a> ProcessChecker<'a> {
         match recheck {
             Ok(()) => {}
             Err(Fault::Stopped(stop)) => return Ok(Ok(Status::Unknown(stop.into()))),
-            Err(fault) => return Ok(Err(InternalBug::Proof(fault.to_string()))),
+            Err(fault) => return Ok(Err(Bug::new(format!("the proof is rejected: {fault}")))),
         }
         budget.progress.enter(Phase::Certifying);
         // An agent alone may have far more states than the whole: then the rules are looked at for the whole.
-        let limit = known.states().saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
+        let states = known.search.as_ref().map_or(known.lts().states(), |(search, _)| search.explored.states);
+        let limit = states.saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
         let has_rules = matches!(&known.space, Space::Turns(lts) if lts.incomplete.is_none());
-        if !has_rules && known.is_faithful(|structure| self.process.is_faithful(structure, limit, budget))? {
-            return Ok(Ok(Status::Proved(ProcessProof::Rechecked)));
+        let compare = || {
+            known.structure.map_or(Ok(true), |structure| self.process.is_faithful(structure, limit, budget))
+        };
+        if !has_rules && once(&known.is_faithful, compare)? {
+            return Ok(Ok(Status::Proved(Proof::Rechecked)));
         }
         Ok(match self.by_rules(known, goal, budget)? {
-            Ok(Status::Violated(_)) => Err(InternalBug::Proof(
-                "the rules of the process have a run that violates the check".to_owned(),
-            )),
+            Ok(Status::Violated(_)) => {
+                Err(Bug::new("the proof is rejected: the process has a counterexample"))
+            }
             other => other,
         })
     }
@@ -374,64 +388,33 @@ impl<'a> ProcessChecker<'a> {
         let (schedule, max_states) = (self.schedule, self.options.state_limit());
         // After a search in turn, all states may be far too many.
         if known.search.is_some() && self.holds_in_turn(known, goal, budget)? {
-            return Ok(Ok(Status::Proved(ProcessProof::Explored)));
+            return Ok(Ok(Status::Proved(Proof::Explored)));
         }
         // By the rules states may be different that are one by triples.
         let limit = max_states.saturating_mul(RECHECK_FACTOR).max(MIN_RECHECK_STATES);
-        match self.process.decide_by_rules(goal, schedule, limit, budget) {
-            Ok(Status::Proved(())) => Ok(Ok(Status::Proved(ProcessProof::Explored))),
-            Ok(Status::Violated(violation)) => Ok(Ok(Status::Violated(violation))),
-            Ok(Status::Unknown(incomplete)) => {
+        let found = self.process.interpret(budget, |interpreter| {
+            let space = explore_with(interpreter, self.process.system, limit, budget);
+            Ok(match decide(&space, goal, schedule, budget)? {
+                Outcome::Holds => Status::Proved(Proof::Explored),
                 // Report the limit that the user set.
-                let incomplete = match incomplete {
-                    Incomplete::States(_) => Incomplete::States(max_states),
-                    other => other,
-                };
-                Ok(Ok(Status::Unknown(unknown(incomplete))))
-            }
+                Outcome::Unknown(Incomplete::States(_)) => Status::Unknown(Unknown::state_limit(max_states)),
+                Outcome::Unknown(incomplete) => Status::Unknown(unknown(incomplete)),
+                Outcome::Violated(run) => {
+                    let evidence = replay(interpreter, goal, schedule, &run)?;
+                    Status::Violated(Execution::new(interpreter, &run, &evidence))
+                }
+            })
+        });
+        match found {
             Err(Mismatch::Stopped(stop)) => Err(stop),
-            Err(mismatch) => Ok(Err(InternalBug::Run(mismatch))),
+            found => Ok(found.map_err(Bug::new)),
         }
     }
 }
 
-impl<'a> Known<'a> {
-    fn new(structure: Option<&'a Structure>, space: Space<'a>, search: Option<(Search, Vec<usize>)>) -> Self {
-        Known {
-            structure,
-            space,
-            search,
-            is_faithful: OnceCell::new(),
-            turns: OnceCell::new(),
-            is_right: OnceCell::new(),
-        }
-    }
-
-    /// Whether the triples are those of the process; found out once.
-    fn is_faithful(&self, look: impl FnOnce(&Structure) -> Result<bool, Stop>) -> Result<bool, Stop> {
-        if let Some(known) = self.is_faithful.get() {
-            return Ok(*known);
-        }
-        let found = self.structure.map_or(Ok(true), look)?;
-        Ok(*self.is_faithful.get_or_init(|| found))
-    }
-
-    /// Whether the labelled transition system is that of the triples; found out once.
-    fn is_right(
-        &self,
-        structure: &Structure,
-        space: &StateSpace<'_>,
-        budget: &Budget,
-    ) -> Result<Result<(), Fault>, Stop> {
-        if let Some(known) = self.is_right.get() {
-            return Ok(*known);
-        }
-        budget.progress.enter(Phase::Certifying);
-        match inductive::check_lts(structure, &space.lts, |state| space.state(state), budget) {
-            Err(Fault::Stopped(stop)) => Err(stop),
-            found => Ok(*self.is_right.get_or_init(|| found)),
-        }
-    }
+/// The value of `cell`, which `compute` provides the first time that it is not stopped.
+fn once<T: Copy>(cell: &OnceCell<T>, compute: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
+    cell.get().copied().map_or_else(compute, Ok).map(|value| *cell.get_or_init(|| value))
 }
 
 /// Whether there are more states than were to be found.

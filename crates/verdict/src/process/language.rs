@@ -4,17 +4,19 @@ use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::encode;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
+use paramcheck_interface::Bug;
 use paramcheck_process::model::{Check, Goal, System};
-use paramcheck_process::semantics::check::{self, Execution, Mismatch, RunStep, Schedule, retrace};
-use paramcheck_process::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
+use paramcheck_process::semantics::check::{Execution, Mismatch, RunStep, Schedule, retrace};
+use paramcheck_process::semantics::explore::{explore_turns_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
-use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_process::semantics::network::{Incomplete, Interpreter};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::faithful::is_faithful;
 use super::not_encoded;
-use crate::Status;
-use crate::verifiers::{Reply, Unconfirmed, Verifier};
+use crate::Finding;
+
+use crate::verifiers::Verifier;
 
 /// Some checks of a process or choreography.
 #[derive(Clone, Copy, Debug)]
@@ -34,18 +36,18 @@ impl ProcessChecks<'_> {
         verifier: &Verifier<'_>,
         schedule: Schedule,
         budget: &Budget,
-    ) -> impl Iterator<Item = Reply<Execution>> {
+    ) -> impl Iterator<Item = Finding<Execution>> {
         let structure = encode(self.system, budget);
         self.checks.iter().map(move |check| {
             let structure = match &structure {
                 Ok(structure) => structure,
-                Err(why) => return Reply::unknown(not_encoded(*why)),
+                Err(why) => return Finding::unknown(not_encoded(*why)),
             };
             let Some(question) = &Question::of_check(check) else {
-                return Reply::unsupported("LTL properties are not written for other verifiers");
+                return Finding::unsupported("LTL properties are not written for other verifiers");
             };
             let program = Program { model: self.name, structure, question, schedule };
-            let reply = verifier.decide(&program, budget, |run| {
+            let finding = verifier.decide(&program, budget, |run| {
                 let triples = run.steps.iter().filter_map(|id| structure.triples.get(*id));
                 let steps: Vec<RunStep> = triples
                     .filter_map(|triple| {
@@ -55,12 +57,11 @@ impl ProcessChecks<'_> {
                 let found =
                     self.retrace(&check.goal, schedule, &steps, run.loop_start, &budget.for_evidence());
                 found.map_err(|mismatch| match mismatch {
-                    Mismatch::Stopped(stop) => Unconfirmed::Stopped(stop),
-                    Mismatch::Wrong(why) => Unconfirmed::Wrong(why.to_owned()),
+                    Mismatch::Stopped(stop) => stop.into(),
+                    Mismatch::Wrong(why) => Bug::new(why).into(),
                 })
             });
-            reply.status.record(&check.name, budget);
-            reply
+            finding.recorded(&check.name, budget)
         })
     }
 
@@ -84,13 +85,11 @@ impl ProcessChecks<'_> {
         max_states: usize,
         budget: &Budget,
     ) -> Result<bool, Stop> {
-        let found = with_interpreter(self.system, budget, |interpreter| {
-            is_faithful(structure, interpreter, max_states, budget)
-        });
-        match found {
-            Ok(found) => found,
-            Err(Incomplete::Stopped(stop)) => Err(stop),
-            Err(_) => Ok(false),
+        match self
+            .interpret(budget, |interpreter| Ok(is_faithful(structure, interpreter, max_states, budget)?))
+        {
+            Err(Mismatch::Stopped(stop)) => Err(stop),
+            found => Ok(found == Ok(true)),
         }
     }
 
@@ -103,42 +102,21 @@ impl ProcessChecks<'_> {
         loop_start: Option<usize>,
         budget: &Budget,
     ) -> Result<Execution, Mismatch> {
-        let found = with_interpreter(self.system, budget, |interpreter| {
+        self.interpret(budget, |interpreter| {
             let (run, evidence) = retrace(interpreter, goal, schedule, steps, loop_start)?;
             Ok(Execution::new(interpreter, &run, &evidence))
-        });
-        found.unwrap_or_else(|incomplete| Err(mismatch(incomplete)))
+        })
     }
 
-    /// Decides `goal` on the reference semantics alone.
-    pub(super) fn decide_by_rules(
+    /// Calls `work` on the reference semantics.
+    pub(super) fn interpret<T: Send>(
         &self,
-        goal: &Goal,
-        schedule: Schedule,
-        max_states: usize,
         budget: &Budget,
-    ) -> Result<Status<(), Execution, Incomplete>, Mismatch> {
-        let found = with_interpreter(self.system, budget, |interpreter| {
-            let space = explore_with(interpreter, self.system, max_states, budget);
-            Ok(match check::decide(&space, goal, schedule, budget)? {
-                check::Outcome::Holds => Status::Proved(()),
-                check::Outcome::Unknown(incomplete) => Status::Unknown(incomplete),
-                check::Outcome::Violated(run) => {
-                    let evidence = check::replay(interpreter, goal, schedule, &run)?;
-                    Status::Violated(Execution::new(interpreter, &run, &evidence))
-                }
-            })
-        });
-        found.unwrap_or_else(|incomplete| Err(mismatch(incomplete)))
-    }
-}
-
-/// The reason why a run cannot be replayed if there is no interpreter.
-fn mismatch(incomplete: Incomplete) -> Mismatch {
-    match incomplete {
-        Incomplete::Stopped(stop) => Mismatch::Stopped(stop),
-        Incomplete::States(_) | Incomplete::Agents | Incomplete::Formula => {
-            Mismatch::Wrong("the process has too many agents")
-        }
+        work: impl FnOnce(&mut Interpreter<'_>) -> Result<T, Mismatch> + Send,
+    ) -> Result<T, Mismatch> {
+        with_interpreter(self.system, budget, work).map_err(|incomplete| match incomplete {
+            Incomplete::Stopped(stop) => Mismatch::Stopped(stop),
+            _ => Mismatch::Wrong("the process has too many agents"),
+        })?
     }
 }

@@ -89,14 +89,13 @@ impl Unseen {
         Unseen { labels: goals.iter().flat_map(spoken_of).flatten().collect() }
     }
 
-    /// Strikes out what the states of a labelled transition system offer.
-    pub(crate) fn look_through(&mut self, lts: &Lts) {
-        for transition in lts.all_transitions() {
-            if self.labels.is_empty() {
-                return;
-            }
-            self.labels.remove(&transition.label);
+    /// The labels of which the checks speak and that no state of `lts` offers.
+    pub(crate) fn of(goals: &[Goal], lts: &Lts) -> Unseen {
+        let (mut unseen, mut transitions) = (Unseen::new(goals), lts.all_transitions().iter());
+        while let Some(transition) = transitions.next().filter(|_| !unseen.labels.is_empty()) {
+            unseen.labels.remove(&transition.label);
         }
+        unseen
     }
 
     /// Strikes out what these states offer; `label` is that of a step.

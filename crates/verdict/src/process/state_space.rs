@@ -19,6 +19,7 @@ use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
+use super::Explored;
 use super::inductive::{self, Fault};
 use super::offered::Unseen;
 
@@ -104,12 +105,8 @@ fn of_packed<'a, S: State + 'a>(
 
 /// What the engine found about conditions that must never hold.
 pub(super) struct Search {
-    /// How many states were found.
-    pub(crate) states: usize,
-    /// How many transitions, whoever takes part.
-    pub(crate) transitions: usize,
-    /// Why these are not all.
-    pub(crate) incomplete: Option<Incomplete>,
+    /// The size of the state space that was found.
+    pub(crate) explored: Explored,
     /// Per condition a shortest run to where it holds, if one was found.
     pub(crate) runs: Vec<Option<Vec<RunStep>>>,
     /// Whether the states found are an inductive invariant in which the conditions without a run never hold;
@@ -234,13 +231,8 @@ impl Work<'_> {
             let looked = unseen.look_at(system, found.own_states(), label, self.budget);
             self.job.map_or(looked, |job| unseen.share(job, looked, self.budget)).is_ok()
         };
-        Search {
-            unseen: is_looked_through.then_some(unseen),
-            states: found.states(),
-            transitions: usize::try_from(found.transitions).unwrap_or(usize::MAX),
-            incomplete,
-            runs,
-            recheck,
-        }
+        let transitions = usize::try_from(found.transitions).unwrap_or(usize::MAX);
+        let explored = Explored { states: found.states(), transitions, deadlocks: None, incomplete };
+        Search { explored, runs, recheck, unseen: is_looked_through.then_some(unseen) }
     }
 }

@@ -17,6 +17,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::inductive::{Fault, check_lts, check_set};
 use super::*;
+use crate::{Proof, Status};
 
 mod together;
 
@@ -79,12 +80,16 @@ pub(super) fn decide(cluster: Option<&dyn Cluster>, text: &str, setup: &Setup) -
 }
 
 /// The result for the only check of a text whose triples are changed, by each way to find the states.
-fn with_fault(text: &str, change: fn(&mut Structure)) -> [Checked; 2] {
+fn with_fault(text: &str, change: fn(&mut Structure)) -> [Finding<Execution>; 2] {
     [MAX_LTS_STATES, 1].map(|max_lts_states| {
         decide(None, text, &Setup { max_lts_states, change: Some(change), ..Setup::default() })
             .checks
             .remove(0)
     })
+}
+
+fn is_rejected(finding: &Finding<Execution>) -> bool {
+    finding.status.as_ref().is_err_and(|bug| bug.message.starts_with("the proof is rejected"))
 }
 
 /// The triples with the label of the system's action `b`.
@@ -105,7 +110,7 @@ fn a_wrong_triple_is_found() {
             structure.triples[id].parts = vec![a];
         }
     }) {
-        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
+        assert!(is_rejected(&verdict), "{verdict:?}");
     }
     // It goes back to where it was, so the agent never comes to `b`.
     for verdict in with_fault(NEVER_B, |structure| {
@@ -114,7 +119,7 @@ fn a_wrong_triple_is_found() {
         let exit = start.unwrap().exit.clone();
         structure.triples[first].exit = exit;
     }) {
-        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
+        assert!(is_rejected(&verdict), "{verdict:?}");
     }
 }
 
@@ -127,11 +132,11 @@ fn a_dropped_triple_is_found() {
         structure.triples = kept.map(|(_, triple)| triple.clone()).collect::<IndexVec<_, _>>();
     };
     for verdict in with_fault(NEVER_B, drop_b) {
-        assert!(matches!(verdict.status, Err(InternalBug::Proof(_))), "{verdict:?}");
+        assert!(is_rejected(&verdict), "{verdict:?}");
     }
     // Where the verdict is right all the same, the rules have given it.
     for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can c);", drop_b) {
-        assert!(matches!(verdict.status.unwrap(), Status::Proved(ProcessProof::Explored)));
+        assert!(matches!(verdict.status.unwrap(), Status::Proved(Proof::Explored)));
     }
 }
 
@@ -196,8 +201,9 @@ fn several_processes_decide_as_one_does() {
             let found = decide(cluster, &text, &Setup { max_lts_states, ..Setup::default() });
             let alone: Vec<bool> = found.checks.iter().map(|checked| checked.is_alone).collect();
             assert!(cluster.is_none() || alone == [false, false, false, true, false]);
-            assert_eq!(found.checks[4].never_offered.len(), 1);
-            let verdicts = found.checks.iter().map(|it| (it.status.as_ref().unwrap(), &it.never_offered));
+            assert_eq!(found.never_offered[4].len(), 1);
+            let verdicts =
+                found.checks.iter().map(|it| it.status.as_ref().unwrap()).zip(&found.never_offered);
             let Explored { states, transitions, .. } = found.explored;
             format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
         };
@@ -239,7 +245,7 @@ fn large_models_are_answered_without_transitions() {
 }
 
 /// The length of a counterexample; absent for a proof.
-fn length(status: Status<ProcessProof, Execution, Unknown>) -> Option<usize> {
+fn length(status: Status<Proof, Execution, Unknown>) -> Option<usize> {
     match status {
         Status::Violated(run) => Some(run.steps.len()),
         Status::Proved(_) => None,
@@ -260,7 +266,7 @@ fn turns_are_taken_while_exploring() {
     assert_eq!((run.steps.len(), transitions), (20, 20));
     let stays = text.replace("always !did a19", "always (!terminated | did a19)");
     let (verdict, _) = with(&stays, 1_000, 1_000);
-    assert!(matches!(verdict, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Proved(Proof::Explored)), "{verdict:?}");
     let (verdict, _) = with(&stays, 20, 20);
     assert!(matches!(verdict, Status::Unknown(_)), "{verdict:?}");
 }
@@ -300,7 +306,7 @@ fn triples_are_compared_agent_by_agent() {
 }
 
 /// What is decided about the only check of a text with these options, and how many transitions were seen.
-fn decided(text: &str, setup: Setup) -> (Status<ProcessProof, Execution, Unknown>, usize) {
+fn decided(text: &str, setup: Setup) -> (Status<Proof, Execution, Unknown>, usize) {
     let mut found = decide(None, text, &setup);
     (found.checks.remove(0).status.unwrap(), found.explored.transitions)
 }
@@ -310,7 +316,7 @@ fn an_agent_alone_may_be_larger_than_the_whole() {
     // The first agent alone has 2^24 states, the whole has 301.
     let text = "P = c.P; system ((a.0) ^ 24; P) |[a]| (a.a.0); check far = always !(can c & can a);";
     let (verdict, _) = decided(text, Setup::default());
-    assert!(matches!(verdict, Status::Proved(ProcessProof::Explored)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Proved(Proof::Explored)), "{verdict:?}");
 }
 
 #[test]

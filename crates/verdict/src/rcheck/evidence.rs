@@ -6,100 +6,88 @@
 use std::collections::{BTreeSet, HashMap};
 
 use paramcheck_emulation::rcheck::Engine;
+use paramcheck_interface::{Bug, End};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check::Position;
 use paramcheck_rcheck::semantics::explore::Space;
 use paramcheck_rcheck::semantics::initial::is_initial;
 use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
 use paramcheck_rcheck::semantics::step::{
-    Fault, Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
+    Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
 };
-use paramcheck_temporal::system::{End, Run as FoundRun};
+use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
 use paramcheck_text::limits::Budget;
+
+use super::Violation;
 
 /// The most steps by which a run is continued whose continuation does not matter.
 const MAX_CONTINUED: usize = 1_000;
 
-/// A step of a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RunStep {
-    /// The state in which it is taken.
-    pub state: State,
-    /// What is sent.
-    pub message: Message,
+/// A run of the reference semantics.
+pub type Run = paramcheck_interface::Run<State, Step>;
+
+/// The initial state of a run, and the state after each step.
+pub(super) fn states(run: &Run) -> impl Iterator<Item = &State> {
+    std::iter::once(&run.initial).chain(run.steps.iter().map(|step| &step.target))
 }
 
-/// A run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Run {
-    /// Its steps.
-    pub steps: Vec<RunStep>,
-    /// The state behind them.
-    pub last: State,
-    /// How it goes on.
-    pub end: End,
+pub(super) fn last_state(run: &Run) -> &State {
+    run.steps.last().map_or(&run.initial, |step| &step.target)
 }
 
-/// The run as the rules have it.
+/// Replays a run of the engine.
 ///
 /// # Errors
-/// Where it leaves the rules.
+/// It is no run of the reference semantics.
 pub(super) fn replayed(
     system: &System,
     engine: &Engine<'_>,
     found: &FoundRun<u32, u32>,
-) -> Result<Run, String> {
+) -> Result<Violation, Bug> {
     let run = walked(system, engine, found)?;
-    if run.end == End::Stops && !matches!(steps(system, &run.last), Ok(steps) if steps.is_empty()) {
-        return Err("the run could go on where it stops".to_owned());
+    if run.end == End::Deadlock && !steps(system, last_state(&run)).is_ok_and(|steps| steps.is_empty()) {
+        return Err(Bug::new("the run could go on where it stops"));
     }
-    Ok(run)
+    Ok(Violation { run, fault: None })
 }
 
-/// The run to an error of the model, and the error; `None` if the last state has too many steps to find it.
+/// Replays a run to a runtime error; `None` if the last state has too many steps to find the error.
 ///
 /// # Errors
-/// Where it leaves the rules, or that there is no error.
+/// It is no run of the reference semantics, or there is no error at its end.
 pub(super) fn faulty(
     system: &System,
     engine: &Engine<'_>,
     found: &FoundRun<u32, u32>,
-) -> Result<Option<(Run, Fault)>, String> {
+) -> Result<Option<Violation>, Bug> {
     let run = walked(system, engine, found)?;
-    match steps(system, &run.last) {
-        Err(Halt::Fault(fault)) => Ok(Some((run, fault))),
+    match steps(system, last_state(&run)) {
+        Err(Halt::Fault(fault)) => Ok(Some(Violation { run, fault: Some(fault) })),
         Err(Halt::TooMany) => Ok(None),
-        Ok(_) => Err("by the rules there is no error of the model at the end of the run".to_owned()),
+        Ok(_) => Err(Bug::new("by the rules there is no error of the model at the end of the run")),
     }
 }
 
-fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> Result<Run, String> {
-    let states: Vec<State> = found.positions.iter().map(|(state, _)| engine.state(*state)).collect();
-    let first = states.first().ok_or("the run is empty")?;
-    if !is_initial(system, first) {
-        return Err("the run does not begin in an initial state".to_owned());
-    }
-    let mut taken = Vec::new();
-    for (at, (state, (_, executed))) in states.iter().zip(&found.positions).enumerate() {
-        let Some(executed) = executed else { continue };
-        let next = match found.end {
-            End::Loop(begin) if at + 1 == states.len() => states.get(begin),
-            _ => states.get(at + 1),
-        };
-        let executed = engine.executed(*executed);
-        let Ok(possible) = step_by(system, state, &executed) else {
-            return Err(format!("step {} is an error of the model", at + 1));
-        };
-        let Some(step) = possible.filter(|step| Some(&step.target) == next) else {
-            return Err(format!("step {} is none by the rules", at + 1));
-        };
-        taken.push(RunStep { state: state.clone(), message: step.message });
-    }
-    let last = match found.end {
-        End::Loop(begin) => states.get(begin),
-        End::Stops | End::Open => states.last(),
+fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> Result<Run, Bug> {
+    let mut states: Vec<State> = found.positions.iter().map(|(state, _)| engine.state(*state)).collect();
+    let initial = states.first().filter(|first| is_initial(system, first)).cloned();
+    let initial = initial.ok_or_else(|| Bug::new("the run does not begin in an initial state"))?;
+    let end = match found.end {
+        FoundEnd::Loop(from) => {
+            states.extend(states.get(from).cloned());
+            End::Loop { from }
+        }
+        FoundEnd::Stops => End::Deadlock,
+        FoundEnd::Open => End::Open,
     };
-    Ok(Run { steps: taken, last: last.unwrap_or(first).clone(), end: found.end })
+    let mut run = Run { initial, steps: Vec::new(), end };
+    for (at, (_, executed)) in found.positions.iter().enumerate() {
+        let Some(executed) = executed else { continue };
+        let step = step_by(system, last_state(&run), &engine.executed(*executed)).ok().flatten();
+        let step = step.filter(|step| Some(&step.target) == states.get(at + 1));
+        run.steps.push(step.ok_or_else(|| Bug::new(format!("step {} is none by the rules", at + 1)))?);
+    }
+    Ok(run)
 }
 
 /// The run with its end, whatever that is: one that is open goes on by the first steps that are no error of
@@ -111,22 +99,20 @@ pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<R
     }
     let mut seen: HashMap<State, usize> = HashMap::new();
     for at in run.steps.len()..run.steps.len() + MAX_CONTINUED {
-        if let Some(begin) = seen.insert(run.last.clone(), at) {
-            run.end = End::Loop(begin);
+        if let Some(from) = seen.insert(last_state(&run).clone(), at) {
+            run.end = End::Loop { from };
             return Some(run);
         }
         budget.check().ok()?;
-        let possible = steps_within(system, &run.last, MAX_FEW_VALUES).ok()?;
+        let possible = steps_within(system, last_state(&run), MAX_FEW_VALUES).ok()?;
         if possible.is_empty() {
-            run.end = End::Stops;
+            run.end = End::Deadlock;
             return Some(run);
         }
         let goes_on = |step: &Step| {
             budget.check().is_ok() && steps_within(system, &step.target, MAX_FEW_VALUES).is_ok()
         };
-        let step = possible.into_iter().find(goes_on)?;
-        let state = std::mem::replace(&mut run.last, step.target);
-        run.steps.push(RunStep { state, message: step.message });
+        run.steps.push(possible.into_iter().find(goes_on)?);
     }
     None
 }
@@ -135,13 +121,12 @@ pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<R
 ///
 /// # Errors
 /// It is no run, or the property has no value on it.
-pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, String> {
+pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, Bug> {
     let labels = spec.formula.past_labels();
     // The states of the run, each once, and the steps taken in them.
     let mut numbers: HashMap<&State, usize> = HashMap::new();
     let mut states: Vec<State> = Vec::new();
-    let all = run.steps.iter().map(|step| &step.state).chain([&run.last]);
-    let order: Vec<usize> = all
+    let order: Vec<usize> = self::states(run)
         .map(|state| {
             *numbers.entry(state).or_insert_with(|| {
                 states.push(state.clone());
@@ -153,27 +138,21 @@ pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, 
     let mut positions: Vec<Position> = Vec::new();
     let mut received = BTreeSet::new();
     let mut begins = None;
-    let rounds = match run.end {
-        End::Loop(begin) => (0..run.steps.len()).chain(begin..run.steps.len()),
-        End::Stops | End::Open => (0..run.steps.len()).chain(0..0),
-    };
-    for at in rounds {
+    // The cycle of a lasso is taken twice, so that the labels of the previous step repeat too.
+    let again = if let End::Loop { from } = run.end { from } else { run.steps.len() };
+    for at in (0..run.steps.len()).chain(again..run.steps.len()) {
         if positions.len() == run.steps.len() {
             begins = Some(positions.len());
         }
-        let (Some(step), Some(state), Some(next)) = (run.steps.get(at), order.get(at), order.get(at + 1))
-        else {
-            return Err("the run has a gap".to_owned());
-        };
-        let here = taken.get_mut(*state).ok_or("the run has a gap")?;
-        let one = (step.message.clone(), *next);
+        let (step, state) = (&run.steps[at], order[at]);
+        let (here, one) = (&mut taken[state], (step.message.clone(), order[at + 1]));
         let position = here.iter().position(|known| *known == one).unwrap_or_else(|| {
             here.push(one);
             here.len() - 1
         });
         let heard = step.message.commands().filter(|one| labels.contains(one)).collect();
         let received = std::mem::replace(&mut received, heard);
-        positions.push(Position { state: *state, received, step: Some(position) });
+        positions.push(Position { state, received, step: Some(position) });
     }
     let cycle = match begins {
         Some(begin) => positions.split_off(begin),
@@ -193,10 +172,8 @@ pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, 
     };
     let lasso = Lasso { prefix: positions, cycle };
     if !is_run(system, &space, spec, &lasso) {
-        return Err("the run is none by the rules".to_owned());
+        return Err(Bug::new("the run is none by the rules"));
     }
-    let satisfied = satisfies(system, &space, spec, &lasso);
-    satisfied
-        .map(|satisfied| !satisfied)
-        .map_err(|why| format!("the property has no value: {}", why.message()))
+    Ok(!satisfies(system, &space, spec, &lasso)
+        .map_err(|why| Bug::new(format!("the property has no value: {}", why.message())))?)
 }

@@ -8,6 +8,7 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::rcheck::sequential::{Goal, NotProgrammed, Sequential};
 use paramcheck_emulation::rcheck::{Checked, Engine, Question};
 use paramcheck_emulation::replay::Replayed;
+use paramcheck_interface::Bug;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
 use paramcheck_temporal::replay::{Refusal, violates};
@@ -15,8 +16,9 @@ use paramcheck_temporal::system::Run;
 use paramcheck_text::limits::Budget;
 
 use super::{End, Violation, confirmed, evidence};
+use crate::Finding;
 use crate::labs::share;
-use crate::verifiers::{Reply, Unconfirmed, Verifier};
+use crate::verifiers::Verifier;
 
 /// Another verifier, applied to one system.
 pub struct Foreign<'a> {
@@ -34,7 +36,7 @@ pub struct Foreign<'a> {
 
 impl Foreign<'_> {
     /// Decides `goals`, one per call of the iterator. They share the time, so that a hard one does not starve the rest.
-    pub fn decide(mut self, goals: &[Goal]) -> impl Iterator<Item = Reply<Violation>> {
+    pub fn decide(mut self, goals: &[Goal]) -> impl Iterator<Item = Finding<Violation>> {
         let mut open = goals.iter().filter(|goal| !matches!(goal, Goal::Fault)).count();
         let faults = self.reply(Goal::Fault, &share(self.budget, open.min(1) + 1));
         goals.iter().map(move |&goal| {
@@ -43,38 +45,37 @@ impl Foreign<'_> {
             }
             let budget = share(self.budget, open);
             open -= 1;
-            let reply = self.reply(goal, &budget).unless_faulty(&faults);
-            reply.status.record(&super::name(self.system, goal), &budget);
-            reply
+            self.reply(goal, &budget)
+                .unless_faulty(&faults)
+                .recorded(&super::name(self.system, goal), &budget)
         })
     }
 
-    fn reply(&mut self, goal: Goal, budget: &Budget) -> Reply<Violation> {
+    fn reply(&mut self, goal: Goal, budget: &Budget) -> Finding<Violation> {
         let made = match Sequential::new(&self.engine, goal, budget) {
-            Err(NotProgrammed::Stopped(stop)) => return Reply::unknown(stop.into()),
-            Err(why) => return Reply::unsupported(why),
-            Ok(made) if matches!(goal, Goal::Fault) && !made.may_fail => return Reply::proved(),
+            Err(NotProgrammed::Stopped(stop)) => return Finding::unknown(stop),
+            Err(why) => return Finding::unsupported(why),
+            Ok(made) if matches!(goal, Goal::Fault) && !made.may_fail => return self.verifier.proved(),
             Ok(made) => made,
         };
         let Sequential { structure, question, .. } = &made;
         let (verifier, program) =
             (self.verifier, Program { model: self.name, structure, question, schedule: Schedule::Any });
-        verifier.decide(&program, budget, |run| self.violation(goal, &made, run).map_err(Unconfirmed::Wrong))
+        verifier.decide(&program, budget, |run| Ok(self.violation(goal, &made, run)?))
     }
 
     /// Confirms a run of a program as a violation.
-    fn violation(&mut self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, String> {
-        let mut run = made.run(&mut self.engine, replayed).ok_or("the system has no such steps")?;
+    fn violation(&mut self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Bug> {
+        let mut run =
+            made.run(&mut self.engine, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
         let (spec, fairness) = match goal {
             Goal::Spec(position, fairness) => (&self.system.specs[position], fairness),
             Goal::Deadlock => {
-                let run = evidence::replayed(self.system, &self.engine, &Run { end: End::Stops, ..run })?;
-                return Ok(Violation { run, fault: None });
+                return evidence::replayed(self.system, &self.engine, &Run { end: End::Stops, ..run });
             }
             Goal::Fault => {
-                let (run, fault) = evidence::faulty(self.system, &self.engine, &run)?
-                    .ok_or("its last state has too many steps")?;
-                return Ok(Violation { run, fault: Some(fault) });
+                let found = evidence::faulty(self.system, &self.engine, &run)?;
+                return found.ok_or_else(|| Bug::new("its last state has too many steps"));
             }
         };
         let question = Question::new(&self.engine, &spec.formula, &spec.observations);
@@ -85,9 +86,12 @@ impl Foreign<'_> {
             && violates(&mut checked, question.formula(), &run, fairness, &budget) == Err(Refusal::Satisfies)
             && let Some((last, _)) = run.positions.pop()
         {
-            run =
-                checked.engine.random_run(run.positions, last, 1, &budget).ok_or("no end of it was found")?;
+            run = checked
+                .engine
+                .random_run(run.positions, last, 1, &budget)
+                .ok_or_else(|| Bug::new("no end of it was found"))?;
         }
-        confirmed(self.system, spec, &mut checked, &run, fairness, self.budget)?.map_err(|why| why.text)
+        confirmed(self.system, spec, &mut checked, &run, fairness, self.budget)?
+            .map_err(|why| Bug::new(why.text))
     }
 }

@@ -3,48 +3,43 @@
 //! In: a run whose steps the rules have gone through. Out: the truth of a property on it, and whether it is fair.
 //! Nothing of the search is used.
 
+use paramcheck_interface::End;
 use paramcheck_rcheck::model::{InstanceId, Spec, System};
 use paramcheck_rcheck::semantics::prefix::{Prefix, Truth};
-use paramcheck_rcheck::semantics::step::{State, Step, steps};
-use paramcheck_temporal::system::{End, Fairness};
+use paramcheck_rcheck::semantics::step::{Step, steps};
+use paramcheck_temporal::system::Fairness;
 
-use super::evidence::{Run, violates};
+use super::evidence::{Run, last_state, states, violates};
 
-impl Run {
-    /// The first state, and the one behind each step.
-    pub fn states(&self) -> impl Iterator<Item = &State> {
-        self.steps.iter().map(|step| &step.state).chain([&self.last])
+/// The truth of a property on a run. It is open only if the run is.
+///
+/// # Errors
+/// The reason why the property has no value on it.
+pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Truth, String> {
+    if !matches!(run.end, End::Open | End::Fault { .. }) {
+        return violates(system, spec, run)
+            .map(|is_violated| Truth::from(!is_violated))
+            .map_err(|why| why.message);
     }
+    let positions = states(run).zip(run.steps.iter().map(|step| Some(&step.message)).chain([None])).collect();
+    let progress = steps(system, last_state(run)).map_or(Truth::Open, |all| Truth::from(!all.is_empty()));
+    let truth = Prefix { system, positions, progress }.truth(spec);
+    truth.map_err(|why| format!("the property has no value: {}", why.message()))
+}
 
-    /// The truth of a property on this run. It is open only where the run is.
-    ///
-    /// # Errors
-    /// Why the property has no value on it.
-    pub fn truth(&self, system: &System, spec: &Spec) -> Result<Truth, String> {
-        if self.end != End::Open {
-            return violates(system, spec, self).map(|is_violated| Truth::from(!is_violated));
-        }
-        let taken = self.steps.iter().map(|step| (&step.state, Some(&step.message)));
-        let positions = taken.chain([(&self.last, None)]).collect();
-        let progress = steps(system, &self.last).map_or(Truth::Open, |all| Truth::from(!all.is_empty()));
-        let truth = Prefix { system, positions, progress }.truth(spec);
-        truth.map_err(|why| format!("the property has no value: {}", why.message()))
-    }
-
-    /// An instance to which the loop of this run is unfair. Runs without a loop are fair.
-    pub fn starved(&self, system: &System, fairness: Fairness) -> Option<InstanceId> {
-        let End::Loop(begin) = self.end else { return None };
-        let round = self.steps.get(begin..)?;
-        let possible: Vec<Vec<Step>> =
-            round.iter().map(|at| steps(system, &at.state).unwrap_or_default()).collect();
-        system.instances.indices().find(|id| {
-            let could = |here: &Vec<Step>| here.iter().any(|step| step.message.involves(*id));
-            let is_owed = match fairness {
-                Fairness::None => false,
-                Fairness::Weak => possible.iter().all(could),
-                Fairness::Strong => possible.iter().any(could),
-            };
-            is_owed && !round.iter().any(|step| step.message.involves(*id))
-        })
-    }
+/// An instance to which the cycle of a run is unfair. Runs without a cycle are fair.
+pub fn starved(system: &System, fairness: Fairness, run: &Run) -> Option<InstanceId> {
+    let End::Loop { from } = run.end else { return None };
+    let cycle = run.steps.get(from..)?;
+    let possible: Vec<Vec<Step>> =
+        cycle.iter().map(|step| steps(system, &step.target).unwrap_or_default()).collect();
+    system.instances.indices().find(|id| {
+        let involves = |steps: &[Step]| steps.iter().any(|step| step.message.involves(*id));
+        let is_owed = match fairness {
+            Fairness::None => false,
+            Fairness::Weak => possible.iter().all(|here| involves(here)),
+            Fairness::Strong => possible.iter().any(|here| involves(here)),
+        };
+        is_owed && !involves(cycle)
+    })
 }

@@ -11,32 +11,13 @@ use super::dialect::holds;
 /// The most states of a system whose properties are looked at: it takes a search for each part.
 pub(super) const MAX_STATES: usize = 20_000;
 
-/// Why a property that holds says little.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Vacuous {
-    /// No step satisfies any of its observations.
-    Observations,
-    /// No left side of its implications ever holds.
-    LeftSides,
-}
-
-impl Vacuous {
-    /// The remark in words.
-    pub fn text(self) -> &'static str {
-        match self {
-            Vacuous::Observations => "no step satisfies what it observes: nothing is demanded",
-            Vacuous::LeftSides => "the left side of `->` never holds: nothing is demanded",
-        }
-    }
-}
-
 /// Why a property that holds says little, if it does.
 pub(super) fn vacuous<'a>(
     engine: &mut Engine<'a>,
     reducer: &mut Reducer<'a>,
     spec: &'a Spec,
     budget: &Budget,
-) -> Option<Vacuous> {
+) -> Option<&'static str> {
     let mut parts = Parts::default();
     parts.add(&spec.formula, false);
     let Parts { left_sides, observations } = parts;
@@ -49,14 +30,14 @@ pub(super) fn vacuous<'a>(
         !formulas.is_empty() && formulas.iter().all(never)
     };
     if all(left_sides, &mut never) {
-        return Some(Vacuous::LeftSides);
+        return Some("the left side of `->` never holds: nothing is demanded");
     }
     let unobserved = observations.iter().map(|observation| Formula::Observed {
         is_diamond: false,
         observation: *observation,
         body: Box::new(Formula::State(Term::Constant(0))),
     });
-    all(unobserved.collect(), &mut never).then_some(Vacuous::Observations)
+    all(unobserved.collect(), &mut never).then_some("no step satisfies what it observes: nothing is demanded")
 }
 
 /// What a property makes demands for.

@@ -1,6 +1,6 @@
 //! A trace that is changed in any way is no violation.
 
-use super::{TraceError, recheck};
+use super::recheck;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -44,12 +44,13 @@ fn example() -> (System, Net, [NamedError; 2], Trace) {
 fn traces_are_taken_again() {
     let (system, net, [moved, none], trace) = example();
     assert_eq!(recheck(&system, &net, &moved, &trace), Ok(()));
-    assert_eq!(recheck(&system, &net, &none, &trace), Err(TraceError::WrongEnd));
+    let rejection = |error, trace: &Trace| recheck(&system, &net, error, trace).unwrap_err().message;
+    assert!(rejection(&none, &trace).contains("does not end in the error"));
     let mut twice = trace.clone();
     twice.steps.push(trace.steps[0].clone());
     twice.markings.push(trace.markings[1].clone());
-    assert!(matches!(recheck(&system, &net, &moved, &twice), Err(TraceError::Replay(_))));
+    assert!(rejection(&moved, &twice).contains("does not replay"));
     let mut other = trace;
     other.markings[1] = other.markings[0].clone();
-    assert!(matches!(recheck(&system, &net, &moved, &other), Err(TraceError::Replay(_))));
+    assert!(rejection(&moved, &other).contains("does not replay"));
 }

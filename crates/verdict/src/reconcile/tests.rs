@@ -1,42 +1,52 @@
-use super::*;
-use paramcheck_invariants::outcome::MonaFailure;
-use paramcheck_text::limits::Stop;
+use paramcheck_interface::{Reason, Unknown};
+use paramcheck_model::lower::load;
 
-fn open() -> [Finding; 4] {
-    [
-        Finding::Unknown(Reason::Stopped(Stop::Memory)),
-        Finding::Unknown(Reason::MonaFailed { what: MonaFailure::Nodes, at: None }),
-        Finding::Unknown(Reason::Unsupported("not counted".to_owned())),
-        Finding::Unknown(Reason::NoFormula("too large".to_owned())),
-    ]
+use super::*;
+use crate::{Proved, Tuning, Unresolved, decide};
+
+fn proved(exclusive: usize) -> Status {
+    Status::Proved(Proved { invariants: Vec::new(), dropped: 0, exclusive, certificate: None, vacuous: None })
 }
 
-fn with_candidate() -> [Finding; 3] {
-    [Finding::Violated, Finding::Unknown(Reason::Spurious), Finding::Unknown(Reason::CandidateTooLarge)]
+fn violated() -> Status {
+    let text = "component A { states a, b; init a; a -go-> b; } S() <- new x . <go(x)> (A(x)); error moved = #b >= 1;";
+    let system = load(text).system.unwrap();
+    decide(&system, &system.error_named("moved").unwrap(), &Tuning::default()).unwrap().status
+}
+
+fn unknown(reason: Reason) -> Status {
+    Status::Unknown(Unresolved::because(Unknown::new(reason, "")))
+}
+
+fn open() -> [Status; 3] {
+    [Reason::MemoryLimit, Reason::EngineFailed, Reason::Unsupported].map(unknown)
+}
+
+fn with_candidate() -> [Status; 3] {
+    [violated(), unknown(Reason::Inconclusive), unknown(Reason::StateLimit)]
 }
 
 #[test]
 fn a_proof_contradicts_every_candidate() {
     for other in with_candidate() {
-        assert!(contradict(&Finding::Proved, &other) && contradict(&other, &Finding::Proved), "{other:?}");
+        assert!(contradict(&proved(0), &other) && contradict(&other, &proved(0)), "{other:?}");
     }
 }
 
 #[test]
 fn nothing_else_contradicts() {
-    let mut all = Vec::from(open());
-    all.extend(with_candidate());
+    let all = [open(), with_candidate()].concat();
     for one in &all {
         assert!(all.iter().all(|other| !contradict(one, other)), "{one:?}");
     }
-    for other in open().iter().chain([&Finding::Proved]) {
-        assert!(!contradict(&Finding::Proved, other) && !contradict(other, &Finding::Proved), "{other:?}");
+    for other in open().iter().chain([&proved(0)]) {
+        assert!(!contradict(&proved(0), other) && !contradict(other, &proved(0)), "{other:?}");
     }
 }
 
 #[test]
 fn only_a_reached_error_contradicts_a_proof_beyond_formulas() {
-    assert!(contradict_beyond_formulas(&Finding::Violated));
-    let others = [Finding::Proved, Finding::Unknown(Reason::Spurious)];
-    assert!(open().iter().chain(&others).all(|other| !contradict_beyond_formulas(other)));
+    assert!(contradict(&proved(1), &violated()));
+    let others = [proved(0), unknown(Reason::Inconclusive)];
+    assert!(open().iter().chain(&others).all(|other| !contradict(&proved(1), other)));
 }

@@ -7,7 +7,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Question, engine_budget};
 use crate::scout::Explorer;
-use crate::{Decider, EngineName, Reason, Status, Tuning};
+use crate::{Decider, Status, Tuning};
 
 /// A ring with a token, which reaches its error with three nodes at the least.
 const RING: &str = "component Node { states idle, busy, done; init idle; busy -out-> done; idle -in-> busy; }
@@ -50,7 +50,7 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
         Outcome::<()>::Stopped { reason: Unfinished::Stopped(stop), candidate: None, tried, dropped: vec![] };
     let shared = Decider::new(&system);
     let question = Question { shared: &shared, system: &system, error: &error, options: &options };
-    question.settle(EngineName::Direct, outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
+    question.settle(outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn the_time_that_is_kept_goes_to_small_instances() {
     assert_eq!(found.tree.size(), 3);
     // One that is not there leaves the question open, with what was explored.
     let Status::Unknown(open) = stopped("never", Stop::Time, Budget::unlimited()) else { panic!("decided") };
-    assert_eq!((&open.reason, open.explored.up_to_size), (&Reason::Stopped(Stop::Time), 5));
+    assert_eq!((&open.why, open.explored.up_to_size), (&Stop::Time.into(), 5));
     assert_eq!(open.explored.instances, 4);
 }
 
@@ -71,6 +71,6 @@ fn nothing_is_explored_when_the_whole_run_must_end() {
     let over = Budget::for_duration(Duration::ZERO);
     for (stop, budget) in [(Stop::Time, over), (Stop::Memory, Budget::unlimited())] {
         let Status::Unknown(open) = stopped("two", stop, budget) else { panic!("{stop:?}: decided") };
-        assert_eq!((&open.reason, open.explored.instances), (&Reason::Stopped(stop), 0));
+        assert_eq!((&open.why, open.explored.instances), (&stop.into(), 0));
     }
 }

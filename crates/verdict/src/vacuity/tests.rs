@@ -43,7 +43,8 @@ fn what_never_happens_is_proved_for_every_size() {
     assert_eq!(vacuous.interactions.len(), 4);
     assert!(vacuous.interactions.iter().all(|&(_, up_to)| up_to == UpTo::EverySize), "{vacuous:?}");
     assert!(vacuous.all_interactions);
-    assert_eq!(vacuous.up_to(), Some(UpTo::EverySize));
+    assert!(vacuous.states.iter().all(|(_, up_to)| *up_to == UpTo::EverySize));
+
     // A deadlock speaks of no state, but that nothing happens is worth a remark too.
     let vacuous = found(&system, "deadlock").expect("nothing ever happens");
     assert_eq!((vacuous.states.len(), vacuous.interactions.len()), (0, 4));

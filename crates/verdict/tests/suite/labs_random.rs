@@ -7,8 +7,8 @@ use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Findings, Goal, NoStart, Proof};
+use paramcheck_verdict::labs::{Findings, Goal, NoStart};
+use paramcheck_verdict::{Proof, Status};
 
 use crate::labs_systems as random;
 
@@ -73,12 +73,12 @@ fn no_answer_is_at_odds_with_its_recheck() {
         };
         for (property, finding) in properties.iter().zip(decision.results) {
             match finding.status.unwrap_or_else(|bug| panic!("{what}{}: {bug:?}", property.name)) {
-                Status::Proved(Proof::Rechecked(_)) => proved += 1,
+                Status::Proved(Proof::Rechecked) => proved += 1,
                 Status::Proved(Proof::Values) => values += 1,
                 Status::Violated(violation) => {
                     closed += usize::from(violation.closed.is_some_and(|closed| closed.is_rechecked));
                 }
-                Status::Proved(Proof::Explored(_)) | Status::Unknown(_) => {}
+                Status::Proved(_) | Status::Unknown(_) => {}
             }
         }
     }

@@ -3,15 +3,15 @@
 
 use std::path::Path;
 
-use paramcheck_interface::{Failure, Options, Reason, Unknown};
+use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options as Reading;
 use paramcheck_rcheck::semantics::prefix::Truth;
-use paramcheck_temporal::system::{End, Fairness};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Goal, Outcome, Proof, Run, decide};
+use paramcheck_verdict::rcheck::{Goal, Outcome, Run, decide, starved, truth};
+use paramcheck_verdict::{Proof, Status};
 use serde_json::Value;
 
 use crate::rcheck_systems as random;
@@ -94,8 +94,8 @@ fn evidence_about_random_systems_stands_up() {
             let Ok(decision) = within(&system, fairness, 3_000) else { continue };
             for (answer, spec) in decision.answers.iter().zip(&system.specs) {
                 if let Ok(Status::Violated(found)) = &answer.status {
-                    assert_eq!(found.run.truth(&system, spec), Ok(Truth::False), "seed {seed}:\n{text}");
-                    assert_eq!(found.run.starved(&system, fairness), None, "seed {seed}:\n{text}");
+                    assert_eq!(truth(&system, spec, &found.run), Ok(Truth::False), "seed {seed}:\n{text}");
+                    assert_eq!(starved(&system, fairness, &found.run), None, "seed {seed}:\n{text}");
                     assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
                 }
                 violated += usize::from(word(answer) == "violated");
@@ -110,9 +110,10 @@ fn evidence_about_random_systems_stands_up() {
 
 /// Whether all that a beginning of a run settles is so on the whole run.
 fn prefixes_agree(system: &System, run: &Run) -> bool {
-    run.states().enumerate().all(|(length, last)| {
-        let prefix = Run { steps: run.steps[..length].to_vec(), last: last.clone(), end: End::Open };
-        system.specs.iter().all(|spec| match (prefix.truth(system, spec), run.truth(system, spec)) {
+    (0..=run.steps.len()).all(|length| {
+        let prefix =
+            Run { steps: run.steps[..length].to_vec(), initial: run.initial.clone(), end: End::Open };
+        system.specs.iter().all(|spec| match (truth(system, spec, &prefix), truth(system, spec, run)) {
             (Ok(early), Ok(whole)) => early == Truth::Open || early == whole,
             (_, whole) => whole.is_err(),
         })
@@ -125,7 +126,7 @@ fn a_large_property_of_few_states_is_not_checked_again() {
     let agent = "agent A local: x : bool init: !x repeat: {true} *! (false)()[x := !x]";
     let text = format!("{agent} system = {} SPEC exists k : A . G F k-x", instances.join(" || "));
     let decision = decided(&system(&text, false).unwrap(), Fairness::None);
-    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Searched))));
+    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Explored))));
 }
 
 #[test]
@@ -134,7 +135,7 @@ fn an_implication_between_conditions_may_be_vacuous() {
     let decision =
         decided(&one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", specs), Fairness::None);
     assert_eq!(
-        decision.answers.iter().map(|one| one.vacuous.is_some()).collect::<Vec<_>>(),
+        decision.answers.iter().map(|one| !one.remarks.is_empty()).collect::<Vec<_>>(),
         [true, true, false]
     );
 }

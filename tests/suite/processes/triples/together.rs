@@ -25,13 +25,14 @@ fn several_processes_take_turns_as_one_does() {
                     budget,
                 };
                 let found = checker.decide();
-                let answers = found.checks.into_iter().map(|checked| {
-                    assert!(cluster.is_none() || !checked.is_alone);
-                    match checked.status.unwrap() {
-                        Status::Violated(run) => (false, Some(run.steps.len()), checked.never_offered),
-                        status => (matches!(status, Status::Proved(_)), None, checked.never_offered),
-                    }
-                });
+                let answers =
+                    found.checks.into_iter().zip(found.never_offered).map(|(checked, never_offered)| {
+                        assert!(cluster.is_none() || !checked.is_alone);
+                        match checked.status.unwrap() {
+                            Status::Violated(run) => (false, Some(run.steps.len()), never_offered),
+                            status => (matches!(status, Status::Proved(_)), None, never_offered),
+                        }
+                    });
                 (answers.collect::<Vec<_>>(), (found.explored.states, found.explored.transitions))
             };
             let (right, counts) = decide(None);

@@ -14,29 +14,24 @@ use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::property::{Atom, Property as LtlProperty};
 use paramcheck_nets::explore::Reach;
 use paramcheck_nets::explore::engine::{End, SearchOptions};
-use paramcheck_nets::explore::fair::Outcome;
+use paramcheck_nets::explore::fair::{Graph, Outcome};
 use paramcheck_nets::explore::search::{explore_net_on, find_marking};
 use paramcheck_nets::explore::trace::replay;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{self, Budget, Phase};
 use paramcheck_verdict::instance::check_ltl;
-use paramcheck_verdict::live::{LiveInstance, below, level, strongest};
+use paramcheck_verdict::live::{below, level, search_instance, strongest};
 use paramcheck_verdict::{Status as Found, recheck};
 
-use super::explore::{job, limit, reduction, search_options, undecided, withdraw};
+use super::explore::{job, limit, reduction, search_options, stop_or_state_limit, undecided, withdraw};
 use super::select::Selected;
 use super::{Instance, InstanceModel, Target, missing_component, starvation};
+use crate::concrete::Engine;
 use crate::rewriting::loaded::Goal;
 
 /// The default limit for liveness and LTL properties, whose searches store every state with its transitions.
 const DEFAULT_GRAPH_STATES: usize = 5_000_000;
-
-/// The built-in engine for instances.
-pub(super) struct Explicit<'a> {
-    pub model: &'a InstanceModel,
-    pub options: Options<'a>,
-}
 
 /// The progress on one property.
 struct Task<'a> {
@@ -54,15 +49,14 @@ struct Task<'a> {
     result: Option<Decided>,
 }
 
-/// The result for one property in one instance.
-enum Finding {
-    Holds { states: usize },
-    Violated(Box<Trace>),
-    Unknown(Unknown),
-}
+/// The result for one property in one instance. A proof comes with the number of states.
+type Finding = Found<usize, Box<Trace>, Unknown>;
 
-impl Checker for Explicit<'_> {
+impl Checker for Engine<'_, InstanceModel> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        if let Some(verifier) = &self.verifier {
+            return Ok(properties.iter().map(|&id| self.model.ask(verifier, id, budget)).collect());
+        }
         let mut tasks = properties.iter().map(|&id| self.task(id)).collect::<Result<Vec<_>, _>>()?;
         let signature = Signature::of(tasks.iter().flat_map(|task| conditions(task.goal)));
         let mut instances = self.model.selected.all(&self.model.core.system, signature);
@@ -90,7 +84,7 @@ impl Task<'_> {
     }
 }
 
-impl<'a> Explicit<'a> {
+impl<'a> Engine<'a, InstanceModel> {
     fn task(&self, id: PropertyId) -> Result<Task<'a>, Bug> {
         let core = &self.model.core;
         let (property, goal) = core.get(id)?;
@@ -125,8 +119,7 @@ impl<'a> Explicit<'a> {
             let finding = match task.goal {
                 Goal::Error(_) | Goal::Marking(_) => continue,
                 Goal::Live(live) => {
-                    let graph = graph
-                        .get_or_insert_with(|| LiveInstance::new(system, &instance.net, self.graph_limit()));
+                    let graph = graph.get_or_insert_with(|| Graph::new(&instance.net, self.graph_limit()));
                     self.check_liveness(task, live, instance, graph, budget)
                 }
                 Goal::Ltl(ltl) => match missing_component(system, &instance.net, ltl) {
@@ -172,14 +165,13 @@ impl<'a> Explicit<'a> {
                         remark(task, "with stubborn sets, the counterexample may not be a shortest one");
                     }
                     recheck(&core.system, net, error, sequence)
-                        .map_err(|why| Bug::new(format!("the trace to `{}` {why}", error.name)))
                         .and_then(|()| instance.recorder(core).error(task.property, &error.formula, sequence))
                         .map(violated)
                 }
                 (None, _) if reach.count > 0 && !matches!(found.end, End::Stopped(_)) => {
                     Err(Bug::new(format!("`{}` is reached without a trace", error.name)))
                 }
-                (None, Reach::Unreached) => Ok(Finding::Holds { states: found.states }),
+                (None, Reach::Unreached) => Ok(Finding::Proved(found.states)),
                 (None, _) => Ok(Finding::Unknown(
                     limit(found.end, self.options.state_limit()).unwrap_or_else(undecided),
                 )),
@@ -201,12 +193,8 @@ impl<'a> Explicit<'a> {
                 instance.recorder(&self.model.core).run(property, &sequence, None).map(violated)
             }
             (_, Some(_)) => Err(Bug::new(format!("the trace to `{}` does not reach it", target.name))),
-            (Reach::Unreached, None) => Ok(Finding::Holds { states: 0 }),
-            (_, None) => {
-                let limit =
-                    budget.check().map_or_else(Unknown::from, |()| Unknown::state_limit(options.max_states));
-                Ok(Finding::Unknown(limit))
-            }
+            (Reach::Unreached, None) => Ok(Finding::Proved(0)),
+            (_, None) => Ok(Finding::Unknown(stop_or_state_limit(budget, options.max_states))),
         }
     }
 
@@ -217,18 +205,19 @@ impl<'a> Explicit<'a> {
         task: &mut Task<'_>,
         live: &NamedLive,
         instance: &Instance,
-        graph: &mut LiveInstance<'_>,
+        graph: &mut Graph<'_>,
         budget: &Budget,
     ) -> Result<Finding, Bug> {
         let (core, granted) = (&self.model.core, self.model.core.fairness());
         loop {
-            match graph.search(live, task.weaker.first().unwrap_or(&granted), budget).map_err(Bug::new)? {
+            let fairness = task.weaker.first().unwrap_or(&granted);
+            match search_instance(&core.system, &instance.net, graph, live, fairness, budget)? {
                 Outcome::Violated(lasso) if task.weaker.is_empty() => {
                     task.remarks.push(starvation(live, &instance.net, &lasso));
                     return instance.recorder(core).lasso(task.property, &lasso).map(violated);
                 }
                 Outcome::Violated(_) => drop(task.weaker.remove(0)),
-                Outcome::Holds => return Ok(Finding::Holds { states: graph.states() }),
+                Outcome::Holds => return Ok(Finding::Proved(graph.states())),
                 Outcome::StateLimit => return Ok(Finding::Unknown(Unknown::state_limit(self.graph_limit()))),
                 Outcome::Stopped(stop) => return Ok(Finding::Unknown(stop.into())),
             }
@@ -246,7 +235,7 @@ impl<'a> Explicit<'a> {
         let options = Options { max_states: Some(self.graph_limit()), ..self.options };
         let fairness = core.settings.fairness.unwrap_or_default();
         match check_ltl(&core.system, &instance.net, ltl, fairness, &options, budget)? {
-            Found::Proved(states) => Ok(Finding::Holds { states }),
+            Found::Proved(states) => Ok(Finding::Proved(states)),
             Found::Violated(run) => {
                 instance.recorder(core).run(property, &run.trace, run.loop_start).map(violated)
             }
@@ -261,7 +250,7 @@ impl<'a> Explicit<'a> {
     /// Adds the result for one instance to a task.
     fn note(&self, task: &mut Task<'_>, instance: &Instance, finding: Result<Finding, Bug>, budget: &Budget) {
         match finding {
-            Ok(Finding::Holds { states }) => {
+            Ok(Finding::Proved(states)) => {
                 task.instances += 1;
                 task.states += states;
             }

@@ -1,13 +1,15 @@
 //! The comparison of results for all sizes with the exhaustive exploration of small instances.
 
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Answer, Comparison, Crosscheck, Options, Reason, SizeCount, Unknown, Verdict};
+use paramcheck_interface::{
+    Answer, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Verdict,
+};
 use paramcheck_nets::explore::Reach;
 use paramcheck_nets::explore::sweep::SizeTotal;
 use paramcheck_text::limits::{Budget, Phase};
-use paramcheck_verdict::crosscheck::{Agreement, Plan, compare, live, sweep};
+use paramcheck_verdict::crosscheck::{Plan, Seen, compare, compare_liveness, sweep};
 
-use super::explore::limit;
+use super::explore::{limit, stop_or_state_limit};
 use crate::rewriting::Evidence;
 use crate::rewriting::loaded::Core;
 
@@ -48,26 +50,20 @@ pub(in crate::rewriting) fn crosscheck(
                     Some(Reach::Undecided) | None => Verdict::Unknown,
                 });
                 position += 1;
-                (outcome.map(describe).map_err(|contradiction| contradiction.to_string()), by_size)
+                (outcome.map(|seen| describe(answer, seen)), by_size)
             }
-            Some(Evidence::Liveness(verdict)) => match live::sweep(system, verdict, &plan, budget) {
-                Ok(seen) => {
-                    let smallest = seen.smallest.as_ref().map(|violation| violation.tree.size());
-                    if smallest.is_none() && seen.holds_up_to < max_size {
-                        let limit =
-                            budget.check().map_or_else(Unknown::from, |()| Unknown::state_limit(max_states));
-                        incomplete.get_or_insert(limit);
-                    }
-                    let by_size = by_size(&|total| match total.size {
-                        size if size <= seen.holds_up_to => Verdict::Proved,
-                        size if Some(size) == smallest => Verdict::Violated,
-                        _ => Verdict::Unknown,
-                    });
-                    let outcome = live::compare(verdict, &seen);
-                    (outcome.map(describe).map_err(|contradiction| contradiction.to_string()), by_size)
+            Some(Evidence::Liveness(verdict)) => {
+                let outcome = compare_liveness(system, verdict, &plan, budget);
+                if outcome.as_ref().is_ok_and(|seen| seen.smallest.is_none() && seen.holds_up_to < max_size) {
+                    incomplete.get_or_insert(stop_or_state_limit(budget, max_states));
                 }
-                Err(bug) => (Err(bug.to_string()), by_size(&|_| Verdict::Unknown)),
-            },
+                let by_size = by_size(&|total| match outcome {
+                    Ok(seen) if total.size <= seen.holds_up_to => Verdict::Proved,
+                    Ok(Seen { smallest: Some((size, _)), .. }) if total.size == size => Verdict::Violated,
+                    _ => Verdict::Unknown,
+                });
+                (outcome.map(|seen| describe(answer, seen)), by_size)
+            }
             None => {
                 let text = format!("`{}` has no result for all sizes to compare", answer.property.name);
                 incomplete.get_or_insert(Unknown::new(Reason::Unsupported, text));
@@ -79,7 +75,7 @@ pub(in crate::rewriting) fn crosscheck(
             verdict: answer.verdict(),
             by_size,
             agrees: outcome.is_ok(),
-            text: outcome.unwrap_or_else(|contradiction| contradiction),
+            text: outcome.unwrap_or_else(|contradiction| contradiction.message),
         });
     }
     let count = |total: &&SizeTotal| SizeCount {
@@ -91,34 +87,32 @@ pub(in crate::rewriting) fn crosscheck(
     Crosscheck { sizes: complete.iter().map(count).collect(), comparisons, incomplete }
 }
 
-fn describe(agreement: Agreement) -> String {
+/// The phrase for a result that is consistent with exploration.
+fn describe(answer: &Answer, seen: Seen) -> String {
     let components = |size: usize| plural(size, "component");
-    let none = |up_to: usize| match up_to {
-        0 => "no size was explored completely".to_owned(),
-        up_to => format!("exploration finds no counterexample with up to {}", components(up_to)),
+    let (verdict, violation) = match (&answer.scope.extent, answer.trace()) {
+        (&Extent::Instance { size, .. }, Some(trace)) => {
+            (format!("violated with {}", components(size)), Some((size, trace.steps.len())))
+        }
+        _ => (answer.verdict().name().to_owned(), None),
     };
-    match agreement {
-        Agreement::ProvedAndUnreached { up_to } => format!("proved, and {}", none(up_to)),
-        Agreement::ViolatedAndReached { size, steps } => {
-            format!(
-                "violated with {} in {}, as exploration confirms",
-                components(size),
-                plural(steps, "step")
-            )
+    let steps = |count: usize| plural(count, "step");
+    match (violation, seen.smallest) {
+        (Some((size, length)), Some((smallest, _))) if smallest == size => {
+            format!("{verdict} in {}, as exploration confirms", steps(length))
         }
-        Agreement::ViolatedButSmaller { size, smallest } => {
-            format!(
-                "violated with {}, and exploration finds a counterexample with {smallest}",
-                components(size)
-            )
+        (Some((size, _)), Some((smallest, _))) if smallest < size => {
+            format!("{verdict}, and exploration finds a counterexample with {smallest}")
         }
-        Agreement::ViolatedBeyond { size, up_to } => {
-            format!("violated with {}, and {}", components(size), none(up_to))
-        }
-        Agreement::UnknownAndUnreached { up_to } => format!("unknown, and {}", none(up_to)),
-        Agreement::UnknownButReached { size, steps } => {
-            let (size, steps) = (components(size), plural(steps, "step"));
-            format!("unknown, but exploration finds a counterexample with {size} in {steps}")
-        }
+        (None, Some((size, length))) => format!(
+            "{verdict}, but exploration finds a counterexample with {} in {}",
+            components(size),
+            steps(length)
+        ),
+        _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was explored completely"),
+        _ => format!(
+            "{verdict}, and exploration finds no counterexample with up to {}",
+            components(seen.holds_up_to)
+        ),
     }
 }

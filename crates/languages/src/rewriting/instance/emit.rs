@@ -6,9 +6,9 @@ use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::instance::encode;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
-use paramcheck_emulation::states;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_emulation::{dot, states, table};
+use paramcheck_interface::{About, Bug, Failure, Output};
 use paramcheck_model::collective::print::print_interaction;
 use paramcheck_model::error::NamedError;
 use paramcheck_process::semantics::check::Schedule;
@@ -27,18 +27,8 @@ const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// The formats of an instance.
 pub(in crate::rewriting) const FORMATS: [Output; 13] = [
-    Output {
-        name: "pnml",
-        help: "The Petri net, in PNML",
-        extensions: &["pnml", "xml"],
-        needs: Needs::Instance,
-    },
-    Output {
-        name: "dot",
-        help: "The Petri net, for Graphviz",
-        extensions: &["dot", "gv"],
-        needs: Needs::Instance,
-    },
+    export::format("pnml", &["pnml", "xml"], "The Petri net, in PNML"),
+    export::format("dot", &["dot", "gv"], "The Petri net, for Graphviz"),
     Output { help: "A model for Spin, with the error conditions", ..export::PROMELA },
     Output { help: "A model for NuSMV, with the error conditions", ..export::SMV },
     export::C,
@@ -107,7 +97,8 @@ pub(super) fn emit(
             let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
             export::lts(format, &states::explore(&evolution, initial, max_states, budget).lts, budget)
         }
-        _ => export::triples(format, &structure()?, model, budget),
+        "triples" => Ok(table::table(&structure()?, budget)?),
+        _ => Ok(dot::dot(&structure()?, model, budget)?),
     }
 }
 

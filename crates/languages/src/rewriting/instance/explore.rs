@@ -134,6 +134,11 @@ pub(super) fn limit(end: End, max_states: usize) -> Option<Unknown> {
     }
 }
 
+/// The reason why a search has ended early, if it reports none itself.
+pub(super) fn stop_or_state_limit(budget: &Budget, max_states: usize) -> Unknown {
+    budget.check().map_or_else(Unknown::from, |()| Unknown::state_limit(max_states))
+}
+
 pub(super) fn undecided() -> Unknown {
     Unknown::new(Reason::Inconclusive, "the error condition is too expensive to evaluate in some states")
 }

@@ -16,6 +16,7 @@ use serde_json::json;
 use super::select::{Selected, not_enumerated};
 use super::{Instance, components};
 use crate::rewriting::loaded::Core;
+use crate::rewriting::words;
 
 /// Implements [`paramcheck_interface::Family::instances`]. Of a single instance, `limit` bounds each list of parts.
 pub(in crate::rewriting) fn list(
@@ -75,19 +76,13 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
         format!("{} starts in {}, at {}", component.name, state(id, component.initial), paths.of(component))
     });
     let mut transitions = net.transitions().iter().map(|transition| {
-        let mut moves = transition.moves.iter().map(|taken| {
-            let id = taken.component;
-            format!("{} {} -> {}", name(id), state(id, taken.from), state(id, taken.to))
-        });
         let (rule, label) = (&system.rules[transition.rule].label, net.step_name(system, transition));
-        format!("{rule}: {label}  ({})", moves.join(", "))
+        format!("{rule}: {label}  ({})", words::moves(system, net, transition))
     });
     let mut quantified = net.collectives().iter().map(|collective| {
         let mut participants = collective.participants(system).map(|(quantifier, port, members)| {
-            let quantifier =
-                quantifier.map_or_else(String::new, |quantifier| format!("{} ", quantifier.word()));
             let members = members.iter().map(|menu| name(menu.component)).join(", ");
-            format!("{quantifier}{}({members})", system.ports[port])
+            format!("{}({members})", words::participant(quantifier, &system.ports[port]))
         });
         format!("{}: {}", system.rules[collective.rule].label, participants.join(" "))
     });

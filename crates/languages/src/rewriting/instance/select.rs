@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
 use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{Extent, Failure, Reason, Scope, Selection, Unknown};
+use paramcheck_interface::{Failure, Reason, Scope, Selection, Unknown};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{
@@ -20,7 +20,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;
 
-use super::{Recorder, components, extent};
+use super::{Recorder, extent};
 use crate::rewriting::loaded::Core;
 
 /// The largest size that can be selected. A larger instance can be selected by its tree.
@@ -107,21 +107,6 @@ impl Selected {
         };
         Enumeration { system, signature, single, sizes, trees: None, size: 0 }
     }
-
-    pub(super) fn extent(&self, system: &System) -> Extent {
-        match self {
-            Selected::One(instance) => extent(system, &instance.tree, &instance.net),
-            Selected::Sizes(sizes) => Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end() },
-        }
-    }
-
-    /// A phrase such as `3 Phil and 3 Fork` or `up to 8 components`.
-    pub(super) fn describe(&self, system: &System) -> String {
-        match self {
-            Selected::One(instance) => components(system, &instance.net),
-            Selected::Sizes(sizes) => describe_sizes(sizes),
-        }
-    }
 }
 
 /// The instances of a [`Selected`], unfolded one at a time.
@@ -206,7 +191,8 @@ fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget)
     Err(Failure::input(&NO_INSTANCE, message, help))
 }
 
-fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
+/// A phrase such as `up to 8 components`.
+pub(super) fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
     let largest = plural(*sizes.end(), "component");
     match *sizes.start() {
         first if first == *sizes.end() => largest,

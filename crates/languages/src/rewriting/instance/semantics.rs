@@ -19,7 +19,7 @@ use paramcheck_nets::instance::net::{ComponentId, Move, NetTransition};
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::instance::{InstanceRun, RunRefusal, violates};
+use paramcheck_verdict::instance::{InstanceRun, judge};
 use paramcheck_verdict::live::granted;
 use rustc_hash::FxHashMap;
 
@@ -341,11 +341,7 @@ impl Semantics for Reference<'_> {
             ),
             Goal::Ltl(ltl) => {
                 let run = InstanceRun { trace, loop_start: loop_from };
-                Ok(match violates(system, net, ltl, &run, settings.fairness.unwrap_or_default()) {
-                    Ok(()) => Truth::Violated,
-                    Err(why @ RunRefusal::Undecided) => Truth::Undecided(format!("the run {why}")),
-                    Err(why) => Truth::NotViolated(format!("the run {why}")),
-                })
+                Ok(judge(system, net, ltl, &run, settings.fairness.unwrap_or_default()))
             }
         }
     }

@@ -25,7 +25,6 @@ use placement::Placement;
 use table::Table;
 
 pub(super) use diagram::links;
-pub(super) use table::participant_label;
 
 /// The advice for an instance that is too large to draw.
 pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";

@@ -10,7 +10,8 @@ use paramcheck_text::dot::Graph;
 use paramcheck_text::index::Idx;
 
 use super::Scene;
-use super::architecture::{links, participant_label};
+use super::architecture::links;
+use crate::rewriting::words;
 
 /// The architecture, for `neato`, `fdp` or `circo`. A quantified interaction is a diamond.
 pub(super) fn architecture(scene: Scene<'_>) -> String {
@@ -43,7 +44,7 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
         let tooltip = print_interaction(system, rule, &rule.interactions[collective.interaction]);
         graph.node(&diamond, &[("shape", "diamond"), ("label", &rule.label), ("tooltip", &tooltip)]);
         for (quantifier, port, members) in collective.participants(system) {
-            let label = participant_label(quantifier, &system.ports[port]);
+            let label = words::participant(quantifier, &system.ports[port]);
             let style = match quantifier {
                 None => "bold",
                 Some(Quantifier::All) => "solid",

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_explanation::{Explained, Place, ShownSet};
-use paramcheck_interface::{About, Answer, Failure, Verdict};
+use paramcheck_interface::{About, Answer, Failure, Selection, Verdict};
 use paramcheck_invariants::direct::live::Limit;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{Comparison, ErrorFormula, NamedError};
@@ -15,10 +15,8 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Net};
-use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::structure::ground;
-use paramcheck_nets::instance::term::parse_term;
-use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
 use paramcheck_text::limits::Budget;
@@ -27,6 +25,7 @@ use paramcheck_verdict::Status;
 use super::{Chip, Scene, View, architecture};
 use crate::rewriting::Evidence;
 use crate::rewriting::explain::explained;
+use crate::rewriting::instance::Instance;
 
 /// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
 /// evaluate.
@@ -209,9 +208,7 @@ pub(super) fn draw_proof(
     };
     let term = family.elsewhere.as_ref().map_or(&explanation.instance, |elsewhere| &elsewhere.instance);
     if family.elsewhere.is_some() {
-        let too_large = || undrawable(format!("the instance of invariant {number} is too large"), HELP);
-        tree = parse_term(system, term).map_err(|_| too_large())?;
-        net = unfold_within(system, &tree, MAX_TRANSITIONS).ok_or_else(too_large)?;
+        Instance { tree, net, .. } = Instance::select(system, &Selection::Tree(term.clone()), budget)?;
     }
     let Some(member) = member(number, nth) else {
         let count = plural(family.spelled_out().len(), "member");
@@ -245,7 +242,7 @@ fn draw_members(
     for (color, Member { number, family, places }) in members.iter().enumerate() {
         for (component, known) in net.components().enumerate() {
             let own = places.iter().filter(|place| place.component == known.name);
-            let states = own.filter_map(|place| scene.state_named(component, &place.state));
+            let states = own.filter_map(|place| scene.type_of(component).state_named(&place.state));
             view.chips.extend(states.map(|state| Chip { component, state, color }));
         }
         let mut entry = format!("invariant {number} of {total} ({})", family.kind);

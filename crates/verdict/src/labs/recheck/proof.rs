@@ -1,11 +1,12 @@
 //! What the search claims to hold, held against the rules of the language.
 //!
-//! In: a property that holds by the search. Out: whether the rules on process terms agree ([`Recheck`]). They explore
+//! In: a property that holds by the search. Out: whether the rules on process terms agree. They explore
 //! all states again, if those are few, and decide the property as it is defined; and there must be as many different
 //! stores as the search has. What implies a property without a search is checked to be inductive
 //! ([`implies`](paramcheck_labs::semantics::inductive::implies)).
 
 use paramcheck_emulation::labs::values::Values;
+use paramcheck_interface::Bug;
 use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs::semantics::check::{Answer, decide};
 use paramcheck_labs::semantics::domain::Domain;
@@ -14,6 +15,8 @@ use paramcheck_labs::semantics::inductive::implies;
 use paramcheck_labs::semantics::step::{Rules, Stepper};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_text::limits::Budget;
+
+use crate::Proof;
 
 /// The most states that are explored again.
 pub const MAX_RECHECKED_STATES: usize = 5_000;
@@ -27,17 +30,6 @@ const MAX_PARTS: u64 = 1 << 23;
 
 /// The evaluation of so many parts of formulas, or a store of so many values, is as much work as a transition.
 const PARTS_OF_A_LOOK: u64 = 64;
-
-/// What the rules say.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::labs) enum Recheck {
-    /// The property holds, and there are as many stores.
-    Agrees,
-    /// Nothing: there are too many states.
-    TooLarge,
-    /// The search is wrong, and how.
-    Wrong(String),
-}
 
 /// The rechecks of the properties of a system.
 pub(in crate::labs) struct Rechecks<'a> {
@@ -61,46 +53,44 @@ impl<'a> Rechecks<'a> {
     }
 
     /// Whether the rules agree that a property holds; `stores` counts those of the search, going on behind states in
-    /// which a formula is true or not.
+    /// which a formula is true or not. With too many states, the proof is not rechecked.
     pub(in crate::labs) fn holds(
         &mut self,
         property: &Property,
         stores: impl FnOnce(Option<&Expr>) -> Option<usize>,
-    ) -> Recheck {
+    ) -> Result<Proof, Bug> {
         let ends = match property.modality {
             // What lies behind the formula does not matter, and may be very much.
             Modality::Eventually { .. } | Modality::Fairly => Some(&property.formula),
             Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. } | Modality::Ltl(_) => None,
         };
         let (system, rules) = (self.system, self.rules);
-        let Some(Known { space, stores: counted }) = self.space(ends) else { return Recheck::TooLarge };
+        let Some(Known { space, stores: counted }) = self.space(ends) else { return Ok(Proof::Explored) };
         let parts = formulas(property).map(|formula| system.size(formula)).fold(0, u64::saturating_add);
         if parts.saturating_mul(space.states.len() as u64) > MAX_PARTS {
-            return Recheck::TooLarge;
+            return Ok(Proof::Explored);
         }
         // The search does not go on where a temporal formula is settled, so a fault may lie behind.
         let is_temporal = matches!(property.modality, Modality::Ltl(_));
         if let Some((_, _, fault)) = &space.fault {
             if is_temporal {
-                return Recheck::TooLarge;
+                return Ok(Proof::Explored);
             }
-            return Recheck::Wrong(format!("by the rules a run leaves the language: {fault}"));
+            return Err(Bug::new(format!("by the rules a run leaves the language: {fault}")));
         }
         match decide(system, space, property, &rules) {
             Ok(Answer::Holds) => {}
-            Ok(Answer::Violated(_)) => {
-                return Recheck::Wrong("by the rules a run violates it".to_owned());
-            }
-            Ok(Answer::TooLarge) => return Recheck::TooLarge,
-            Err(_) if is_temporal => return Recheck::TooLarge,
-            Err(halt) => return Recheck::Wrong(format!("by the rules its formula has no value: {halt:?}")),
+            Ok(Answer::Violated(_)) => return Err(Bug::new("by the rules a run violates it")),
+            Ok(Answer::TooLarge) => return Ok(Proof::Explored),
+            Err(_) if is_temporal => return Ok(Proof::Explored),
+            Err(halt) => return Err(Bug::new(format!("by the rules its formula has no value: {halt:?}"))),
         }
         match *counted.get_or_insert_with(|| (space.stores(), stores(ends))) {
-            (own, Some(stores)) if stores == own => Recheck::Agrees,
+            (own, Some(stores)) if stores == own => Ok(Proof::Rechecked),
             (own, Some(stores)) => {
-                Recheck::Wrong(format!("by the rules there are {own} stores, and {stores} were found"))
+                Err(Bug::new(format!("by the rules there are {own} stores, and {stores} were found")))
             }
-            (_, None) => Recheck::TooLarge,
+            (_, None) => Ok(Proof::Explored),
         }
     }
 
@@ -176,7 +166,7 @@ mod tests {
     }
 
     /// What the rules say to the claim that a property holds, by a search that has so many stores.
-    fn claimed(formula: &str, stores: Option<usize>) -> Recheck {
+    fn claimed(formula: &str, stores: Option<usize>) -> Result<Proof, Bug> {
         let system = system(formula);
         let mut rechecks = Rechecks::new(&system, Rules::default(), &Budget::unlimited());
         rechecks.holds(&system.properties[0], |_| stores)
@@ -184,18 +174,18 @@ mod tests {
 
     #[test]
     fn wrong_claims_are_found() {
-        let is_wrong = |recheck: Recheck, of: &str| match &recheck {
-            Recheck::Wrong(reason) => assert!(reason.contains(of), "{reason}"),
-            _ => panic!("{recheck:?}"),
+        let is_wrong = |recheck: Result<Proof, Bug>, of: &str| {
+            let message = recheck.unwrap_err().message;
+            assert!(message.contains(of), "{message}");
         };
-        assert_eq!(claimed("always forall A a, x of a < 4", Some(4)), Recheck::Agrees);
-        assert_eq!(claimed("finally forall A a, x of a = 2", Some(3)), Recheck::Agrees);
-        assert_eq!(claimed("fairly_inf forall A a, x of a = 3", Some(4)), Recheck::Agrees);
-        assert_eq!(claimed("always forall A a, x of a < 4", None), Recheck::TooLarge);
+        assert_eq!(claimed("always forall A a, x of a < 4", Some(4)), Ok(Proof::Rechecked));
+        assert_eq!(claimed("finally forall A a, x of a = 2", Some(3)), Ok(Proof::Rechecked));
+        assert_eq!(claimed("fairly_inf forall A a, x of a = 3", Some(4)), Ok(Proof::Rechecked));
+        assert_eq!(claimed("always forall A a, x of a < 4", None), Ok(Proof::Explored));
         is_wrong(claimed("always forall A a, x of a < 4", Some(5)), "4 stores, and 5");
         is_wrong(claimed("always forall A a, x of a < 3", Some(4)), "violates");
         is_wrong(claimed("finally forall A a, x of a = 4", Some(4)), "violates");
-        assert_eq!(claimed("ltl F G x of 0 = 3", Some(4)), Recheck::Agrees);
+        assert_eq!(claimed("ltl F G x of 0 = 3", Some(4)), Ok(Proof::Rechecked));
         is_wrong(claimed("ltl G F x of 0 = 2", Some(4)), "violates");
         is_wrong(claimed("fairly forall A a, x of a = 4", Some(4)), "violates");
         is_wrong(claimed("fairly_inf forall A a, x of a = 2", Some(4)), "violates");

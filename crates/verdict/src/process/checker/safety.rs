@@ -10,7 +10,7 @@ use paramcheck_process::semantics::check::{Finding, Schedule, find};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::limits::Stop;
 
-use super::{Fault, Known, ProcessChecker, Space, Unseen};
+use super::{Explored, Fault, Known, ProcessChecker, Space, Unseen};
 use crate::process::state_space::{Search, StateSpace, Work};
 
 impl ProcessChecker<'_> {
@@ -44,10 +44,10 @@ impl ProcessChecker<'_> {
             budget,
         };
         let Some(mut found) = work.search()? else { return Ok(None) };
-        if work.takes_turns && matches!(found.incomplete, Some(Incomplete::States(_))) {
+        if work.takes_turns && matches!(found.explored.incomplete, Some(Incomplete::States(_))) {
             match without_counting_turns(work) {
                 Ok(whole) => found = whole.unwrap_or(found),
-                Err(stop) => found.incomplete = Some(stop.into()),
+                Err(stop) => found.explored.incomplete = Some(stop.into()),
             }
         }
         Ok(Some((found, searched)))
@@ -63,9 +63,10 @@ impl ProcessChecker<'_> {
             Ok(found) => found?,
             Err(stop) => return Some(Known::new(Some(structure), empty(stop.into()), None)),
         };
-        let (is_small, takes_turns) = (found.states <= max_lts_states, schedule == Schedule::RoundRobin);
+        let (is_small, takes_turns) =
+            (found.explored.states <= max_lts_states, schedule == Schedule::RoundRobin);
         let wants_transitions = is_small || searched.len() < goals.len();
-        let space = match (found.incomplete, found.recheck) {
+        let space = match (found.explored.incomplete, found.recheck) {
             (Some(Incomplete::Stopped(stop)), _) | (_, Err(Fault::Stopped(stop))) => empty(stop.into()),
             _ if wants_transitions && takes_turns => self.explore(structure, goals).space,
             _ if wants_transitions => triples(max_states),
@@ -77,24 +78,18 @@ impl ProcessChecker<'_> {
         let lts = known.lts();
         let is_whole = takes_turns && lts.incomplete.is_none();
         if is_whole {
-            if found.incomplete.is_some() {
+            if found.explored.incomplete.is_some() {
                 // The rules have fewer states than the triples.
                 return Some(known);
             }
             // These are the states that one machine counts.
-            let mut unseen = Unseen::new(goals);
-            unseen.look_through(lts);
-            found = Search {
-                states: lts.states(),
-                transitions: lts.transition_count(),
-                unseen: Some(unseen),
-                ..found
-            };
+            (found.explored.states, found.explored.transitions) = (lts.states(), lts.transition_count());
+            found.unseen = Some(Unseen::of(goals, lts));
         }
         // One machine reads its runs off these transitions, and so picks others among the shortest.
         for (check, run) in searched.iter().zip(&mut found.runs) {
             if (is_small || is_whole)
-                && (run.is_some() || found.incomplete.is_some())
+                && (run.is_some() || found.explored.incomplete.is_some())
                 && let Ok(Finding::Violated(path)) =
                     find(lts, &goals[*check], known.schedule(schedule), budget)
             {
@@ -110,8 +105,10 @@ impl ProcessChecker<'_> {
 /// the limit, one machine has an answer. So the search in turn is then taken to its end. `None` where they are not.
 fn without_counting_turns(work: Work<'_>) -> Result<Option<Search>, Stop> {
     let whole = |work: Work<'_>| match work.search()? {
-        Some(Search { incomplete: Some(Incomplete::Stopped(stop)), .. }) => Err(stop),
-        found => Ok(found.filter(|found| found.incomplete.is_none())),
+        Some(Search { explored: Explored { incomplete: Some(Incomplete::Stopped(stop)), .. }, .. }) => {
+            Err(stop)
+        }
+        found => Ok(found.filter(|found| found.explored.incomplete.is_none())),
     };
     let Some(all) = whole(Work { conditions: &[], takes_turns: false, ..work })? else { return Ok(None) };
     let options = SearchOptions { max_states: usize::MAX, ..work.options };

@@ -17,13 +17,12 @@ fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
     for max_lts_states in [MAX_LTS_STATES, 1] {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {
             let options = Setup { max_lts_states, schedule, ..Setup::default() };
-            let verdicts = decide(None, text, &options).checks;
-            found.push(verdicts.into_iter().map(|verdict| names(verdict.never_offered)).collect());
+            found.push(decide(None, text, &options).never_offered.into_iter().map(names).collect());
         }
     }
     let budget = Budget::unlimited();
     let by_rules = ProcessChecker::new(process, Schedule::Any, &<_>::default(), &budget).decide_from(None);
-    found.push(by_rules.checks.into_iter().map(|checked| names(checked.never_offered)).collect());
+    found.push(by_rules.never_offered.into_iter().map(names).collect());
     found
 }
 
@@ -55,6 +54,5 @@ fn actions_that_no_state_offers_are_found_in_every_way() {
 fn where_not_all_states_are_known_nothing_is_said() {
     let text = "A = a.A; B = b.c.d.0; system A | B; check never = always !did d;";
     let options = Setup { max_states: 2, ..Setup::default() };
-    let verdicts = decide(None, text, &options).checks;
-    assert!(verdicts.iter().all(|verdict| verdict.never_offered.is_empty()), "{verdicts:?}");
+    assert_eq!(decide(None, text, &options).never_offered, [Vec::<super::ActionLabels>::new()]);
 }

@@ -70,7 +70,7 @@ fn wrong_triples_prove_nothing_in_turn() {
                 NEVER_B,
                 &Setup { max_lts_states, change: Some(change), ..in_turn(100) },
             );
-            assert!(matches!(found.checks[0].status, Err(InternalBug::Proof(_))));
+            assert!(is_rejected(&found.checks[0]));
         });
     }
 }
@@ -80,7 +80,7 @@ fn where_an_agent_is_too_large_to_compare_the_rules_take_turns() {
     let text = "P = c.P; system (((a.0) ^ 12; P) |[a]| a.0) | (b.0) ^ 12; check far = always !can c;";
     let found = simulate(1, 2, |cluster| decide(Some(cluster), text, &in_turn(500)));
     let status = found[0].checks[0].status.as_ref().unwrap();
-    assert!(matches!(status, Status::Proved(ProcessProof::Explored)), "{status:?}");
+    assert!(matches!(status, Status::Proved(Proof::Explored)), "{status:?}");
 }
 
 #[test]

@@ -6,8 +6,8 @@ use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_nets::explore::cluster::{Cluster, simulate};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Goal, Proof, count, decide};
+use paramcheck_verdict::labs::{Goal, count, decide};
+use paramcheck_verdict::{Proof, Status};
 use serde_json::Value;
 
 use super::random::{Failing, of_labs};
@@ -65,9 +65,7 @@ fn answer(
             format!("fault in {}", fault.run.labels.len() + usize::from(fault.property.is_none()))
         }
         (Status::Proved(Proof::Values), _) => "proved".to_owned(),
-        (Status::Proved(Proof::Explored(states) | Proof::Rechecked(states)), _) => {
-            format!("proved, {states} states")
-        }
+        (Status::Proved(_), _) => format!("proved, {} states", found.results[0].states),
         (Status::Violated(found), _) => {
             let stops = if found.run.ending == Ending::Stuck { ", stops" } else { "" };
             format!("violated in {}{stops}", found.run.labels.len())

@@ -61,7 +61,9 @@ fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let answers = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
         Status::Proved(_) => "proved".to_owned(),
         // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
-        Status::Violated(found) if at < system.specs.len() && found.run.end == rcheck::End::Stops => {
+        Status::Violated(found)
+            if at < system.specs.len() && found.run.end == paramcheck_interface::End::Deadlock =>
+        {
             STOPS.to_owned()
         }
         Status::Violated(found) => found.run.steps.len().to_string(),

@@ -22,6 +22,7 @@ use paramcheck_text::index::Idx;
 use super::diagram::Diagram;
 use crate::rewriting::pictures::repetitions::ellipsis;
 use crate::rewriting::pictures::{Scene, quantified_key};
+use crate::rewriting::words;
 
 const ALL_ROWS: Bound = Bound { things: "quantified interactions", max: 300, help: super::HELP };
 /// The maximum number of rows, unless the picture is drawn in full.
@@ -57,14 +58,6 @@ struct Band {
     label: String,
     /// The quantifier; absent for a named participant.
     quantifier: Option<Quantifier>,
-}
-
-/// A participant of a quantified interaction, as in `write` or `all kill`.
-pub(in crate::rewriting::pictures) fn participant_label(
-    quantifier: Option<Quantifier>,
-    port: &str,
-) -> String {
-    quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
 }
 
 impl Table {
@@ -177,7 +170,7 @@ impl Table {
 fn lines(system: &System, collective: &Collective, column: impl Fn(&Menu) -> usize) -> Vec<Vec<Band>> {
     let mut lines: Vec<Vec<Band>> = Vec::new();
     for (quantifier, port, members) in collective.participants(system) {
-        let label = participant_label(quantifier, &font::shortened(&system.ports[port]));
+        let label = words::participant(quantifier, &font::shortened(&system.ports[port]));
         let columns = members.iter().map(&column).sorted().dedup().collect_vec();
         let intervals = columns.chunk_by(|column, next| column + 1 == *next);
         let bands = intervals.map(|run| Band {

@@ -1,0 +1,76 @@
+//! The checker of concrete systems and of instances: the built-in search, or another verifier.
+
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{
+    Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope, Trace,
+};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use paramcheck_verdict::verifiers::{EXPLICIT, Verifier};
+use paramcheck_verdict::{self as verdict, Finding, Status};
+
+/// An engine, applied to a model of type `M`. Each language implements [`Checker`] for its own `M`.
+pub(crate) struct Engine<'a, M> {
+    pub model: &'a M,
+    pub options: Options<'a>,
+    /// Absent for the built-in engine.
+    pub verifier: Option<Verifier<'a>>,
+}
+
+/// Implements [`paramcheck_interface::Model::checker`].
+pub(crate) fn checker<'a, M>(
+    model: &'a M,
+    engine: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure>
+where
+    Engine<'a, M>: Checker,
+{
+    let verifier = (engine != EXPLICIT).then(|| Verifier::new(engine, options)).transpose()?;
+    Ok(Box::new(Engine { model, options: *options, verifier }))
+}
+
+/// The part of `scope` that affects `property`. Fairness excludes no finite run.
+pub(crate) fn relevant(mut scope: Scope, property: &Property) -> Scope {
+    scope.settings.fairness.take_if(|_| matches!(property.kind, Kind::Error | Kind::Invariant));
+    scope
+}
+
+/// The result for `property`, whose verdict is recorded in the progress of `budget`. `trace` converts a
+/// counterexample.
+pub(crate) fn answer<V>(
+    finding: Finding<V>,
+    property: &Property,
+    scope: Scope,
+    budget: &Budget,
+    trace: impl FnOnce(V) -> Result<Trace, Bug>,
+) -> Decided {
+    let Finding { status, states, by_symmetry, is_alone, elapsed, remarks, mut details, warning, transcript } =
+        finding;
+    let search = plural(states, "state") + if by_symmetry { " up to symmetry" } else { "" };
+    let status = match status.inspect(|status| status.record(&property.name, budget))? {
+        Status::Proved(found) => proof(found, search).into(),
+        Status::Violated(violation) => trace(violation)?.into(),
+        Status::Unknown(unknown) => unknown.into(),
+    };
+    details.extend(is_alone.then(Detail::not_distributed));
+    let (answer, warnings) = (Answer::new(property.clone(), scope, status), Vec::from_iter(warning));
+    Ok(Answer { remarks, details, elapsed, warnings, transcript, ..answer })
+}
+
+/// The remark that locates a runtime error. A trace has no line numbers, so that it survives edits.
+pub(crate) fn fault_position(source: &SourceFile, span: Span) -> String {
+    format!("the runtime error is in line {}", source.line_column(span.start).0)
+}
+
+fn proof(found: verdict::Proof, search: String) -> Proof {
+    match found {
+        verdict::Proof::Rechecked => Proof::new(search, CheckedBy::ReferenceSemantics),
+        verdict::Proof::Explored => Proof::new(search, CheckedBy::Nobody),
+        verdict::Proof::Values => Proof::new("value analysis", CheckedBy::ReferenceSemantics),
+        verdict::Proof::Verifier(title, is_tested) => {
+            let untested = if is_tested { "" } else { ", untested" };
+            Proof::new(format!("by {title}{untested}"), CheckedBy::OtherVerifier)
+        }
+    }
+}

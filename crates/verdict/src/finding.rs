@@ -1,0 +1,111 @@
+//! The result for one property of a concrete system, whatever its language and the engine.
+
+use std::fmt::Display;
+use std::time::Duration;
+
+use paramcheck_interface::{Bug, Detail, Reason, Unknown};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+
+use crate::Status;
+
+/// A verdict with its evidence, or the evidence that failed its recheck. `V` is the language's counterexample.
+pub type Rechecked<V> = Result<Status<Proof, V, Unknown>, Bug>;
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub struct Finding<V> {
+    /// The verdict.
+    pub status: Rechecked<V>,
+    /// The number of states that the search has visited.
+    pub states: usize,
+    /// Whether symmetric states were counted once.
+    pub by_symmetry: bool,
+    /// Whether each process of the cluster decided the property alone.
+    pub is_alone: bool,
+    /// The time taken, or zero if it is that of the whole search.
+    pub elapsed: Duration,
+    /// Observations that help to interpret the verdict, one sentence each.
+    pub remarks: Vec<String>,
+    /// Results that only this engine has.
+    pub details: Vec<Detail>,
+    /// A warning about the model.
+    pub warning: Option<Diagnostic>,
+    /// The input and output of another verifier.
+    pub transcript: String,
+}
+
+/// The evidence that a property holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Proof {
+    /// An exhaustive search, which was checked against the reference semantics.
+    Rechecked,
+    /// An exhaustive search, which was not repeated.
+    Explored,
+    /// The possible values of the variables are an inductive invariant that implies the property.
+    Values,
+    /// The word of the verifier with this title; the flag is whether its back end is tested.
+    Verifier(&'static str, bool),
+}
+
+impl<V> Finding<V> {
+    /// A result without annotations.
+    pub fn new(status: Rechecked<V>) -> Self {
+        Finding {
+            status,
+            states: 0,
+            by_symmetry: false,
+            is_alone: false,
+            elapsed: Duration::ZERO,
+            remarks: Vec::new(),
+            details: Vec::new(),
+            warning: None,
+            transcript: String::new(),
+        }
+    }
+
+    /// An unknown result without annotations.
+    pub fn unknown(why: impl Into<Unknown>) -> Self {
+        Finding::new(Ok(Status::Unknown(why.into())))
+    }
+
+    /// The result for a property that an engine does not support.
+    pub fn unsupported(why: impl Display) -> Self {
+        Finding::unknown(Unknown::new(Reason::Unsupported, why.to_string()))
+    }
+
+    /// A violation without annotations.
+    pub fn violated(violation: V) -> Self {
+        Finding::new(Ok(Status::Violated(violation)))
+    }
+
+    /// Whether the property is proved.
+    pub fn is_proved(&self) -> bool {
+        matches!(self.status, Ok(Status::Proved(_)))
+    }
+
+    /// Records the verdict; see [`Status::record`].
+    #[must_use]
+    pub fn recorded(self, property: &str, budget: &Budget) -> Self {
+        self.status.iter().for_each(|status| status.record(property, budget));
+        self
+    }
+
+    /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them.
+    pub(crate) fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
+        let doubt = match &faults.status {
+            _ if !self.is_proved() || faults.is_proved() => return self,
+            Ok(Status::Unknown(Unknown { reason, text })) => Unknown::new(
+                *reason,
+                format!("it holds unless the model has a runtime error, which is unknown: {text}"),
+            ),
+            _ => crate::labs::runtime_error(),
+        };
+        Finding { status: Ok(Status::Unknown(doubt)), ..self }
+    }
+
+    /// The counterexample, if the property is violated.
+    pub fn violation(&self) -> Option<&V> {
+        if let Ok(Status::Violated(violation)) = &self.status { Some(violation) } else { None }
+    }
+}
