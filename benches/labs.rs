@@ -30,25 +30,18 @@ fn main() {
 /// The rows of the papers' tables.
 fn rows(wanted: &str) {
     let folder = measure::root().join("tests/cases/labs");
-    let text = std::fs::read_to_string(folder.join("rows.json")).expect("the rows are there");
-    let rows: Vec<Value> = serde_json::from_str(&text).expect("they are JSON");
     println!("| model and parameters | question | published, best | exit | s | MiB |");
     println!("| --- | --- | ---: | ---: | ---: | ---: |");
-    for row in &rows {
-        let name = row["file"].as_str().expect("a file");
-        let mut words: Vec<String> = vec![path(&folder.join("examples").join(name))];
-        let parameters = row["params"].as_object().expect("parameters");
-        words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
+    for case in measure::cases(&folder) {
+        let (name, settings) = (case.file.trim_start_matches("examples/"), &case.configuration.settings);
+        let (row, schedule) = (&case.configuration.notes, settings.schedule.name());
+        let mut words: Vec<String> = vec![path(&folder.join(&case.file))];
+        words.extend(settings.parameters.iter().map(|(name, value)| format!("{name}={value}")));
         let shown = words[1..].join(" ");
-        let schedule = row["schedule"].as_str().expect("a schedule");
-        if schedule != "free" {
-            words.extend(["--schedule".to_owned(), "round-robin".to_owned()]);
-        }
         let property = row["property"].as_str().expect("a property");
-        let question = row["text"].as_str().map(|text| format!("{property} = {text}"));
-        words.extend(["--quiet".to_owned(), "--property".to_owned()]);
-        words.push(question.unwrap_or_else(|| property.to_owned()));
-        if let Some(steps) = row["steps"].as_u64() {
+        let request = case.configuration.properties.first().map_or(property, String::as_str);
+        words.extend(["--schedule", schedule, "--quiet", "--property", request].map(str::to_owned));
+        if let Some(steps) = row["max-steps"].as_u64() {
             words.extend(["--max-steps".to_owned(), steps.to_string()]);
         }
         let title = format!("| {name} {shown}, {schedule} | `{property}` |");

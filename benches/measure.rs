@@ -8,6 +8,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use paramcheck::SourceFile;
+use paramcheck::cli::expected::{Case, FILE_NAME, read};
+
 /// One run of the program.
 #[derive(Clone, Copy, Debug)]
 pub struct Run {
@@ -98,10 +101,12 @@ fn peak(process: u32) -> Option<u64> {
 
 /// The files that the `expected.toml` of a folder lists, each with the names of its properties.
 pub fn expected(folder: &Path) -> Vec<(String, Vec<String>)> {
-    let text = fs::read_to_string(folder.join("expected.toml")).expect("the cases are there");
-    let document: toml_edit::DocumentMut = text.parse().expect("valid TOML");
-    let names = |item: &toml_edit::Item| {
-        item.as_table().expect("a table").iter().map(|(name, _)| name.to_owned()).collect()
-    };
-    document.iter().map(|(file, results)| (file.to_owned(), names(results))).collect()
+    let names = |case: Case| (case.file, case.results.into_iter().map(|result| result.property).collect());
+    cases(folder).into_iter().map(names).collect()
+}
+
+/// The cases in the `expected.toml` of a folder.
+pub fn cases(folder: &Path) -> Vec<Case> {
+    let text = fs::read_to_string(folder.join(FILE_NAME)).expect("the folder has expectations");
+    read(&SourceFile::new(FILE_NAME, text)).expect("they are valid").cases
 }

@@ -40,7 +40,7 @@ mod serve;
 mod session;
 mod step;
 mod supervisor;
-mod test;
+pub mod test;
 mod trace;
 mod watch;
 

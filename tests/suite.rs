@@ -45,6 +45,7 @@ mod suite {
     mod picture;
     mod processes;
     mod rankings;
+    mod rcheck;
     mod relations;
     mod replay;
     mod runs;

@@ -1,5 +1,6 @@
 //! The format of `expected.toml`, which `paramcheck test` reads. It is described in `docs/testing.md`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
@@ -12,13 +13,18 @@ use paramcheck_text::diagnostic::codes::input::BAD_EXPECTATIONS;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::{SourceFile, Span};
 use serde_json::Value as Json;
-use toml_edit::{Document, Item, Key, TableLike};
+use toml_edit::{Array, Document, Item, Key, TableLike};
 
 /// The name of the file.
 pub const FILE_NAME: &str = "expected.toml";
 /// The key of a [`Configuration`].
-pub(super) const CONFIGURATION: &str = "*";
+const STAR: &str = "*";
+/// The key of the expected diagnostic codes.
+pub const DIAGNOSTICS: &str = "diagnostics";
 
+/// The keys of a [`Configuration`], for hints.
+const SETTINGS: &str = "parameters schedule fairness options time-limit max-states invariants \
+                        partial properties counts diagnostics notes";
 const VERDICTS: [Verdict; 3] = [Verdict::Proved, Verdict::Violated, Verdict::Unknown];
 
 /// The contents of an `expected.toml`.
@@ -43,7 +49,7 @@ pub struct Case {
     pub results: Vec<Expectation>,
 }
 
-/// The settings and limits of a [`Case`].
+/// The settings and limits of a [`Case`], and the expectations about its model as a whole.
 #[derive(Clone, Debug, Default)]
 pub struct Configuration {
     /// The settings.
@@ -54,6 +60,12 @@ pub struct Configuration {
     pub max_states: Option<usize>,
     /// The value of `--invariants`.
     pub invariants: Option<String>,
+    /// Whether models and properties that are not listed are skipped.
+    pub is_partial: bool,
+    /// Declarations of further properties, as for `--property`.
+    pub properties: Vec<String>,
+    /// The expected counts of the state space, and under [`DIAGNOSTICS`] the expected codes, as they are printed.
+    pub facts: BTreeMap<String, String>,
     /// Free-form data about the model. It is not compared.
     pub notes: Json,
 }
@@ -118,7 +130,7 @@ impl Outcome {
     }
 
     /// The parts of this outcome that `pattern` has.
-    pub(super) fn restricted_to(&self, pattern: &Outcome) -> Self {
+    fn restricted_to(&self, pattern: &Outcome) -> Self {
         Outcome {
             verdict: self.verdict,
             or: None,
@@ -160,24 +172,23 @@ impl fmt::Display for Outcome {
 pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
     let document = Document::parse(source.text.as_str()).map_err(|error| {
         let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
-        vec![problem(error.span(), message, "docs/testing.md describes the format")]
+        vec![problem(span(error.span()), message, "docs/testing.md describes the format")]
     })?;
-    let mut reader = Reader::default();
-    let mut expectations = Expectations::default();
-    let (defaults, files): (Vec<_>, Vec<_>) = entries(document.as_table()).partition(Entry::is_configuration);
-    defaults.iter().for_each(|entry| reader.configuration(entry, &mut expectations.defaults));
+    let (mut expectations, mut errors) = (Expectations::default(), Vec::new());
+    let (defaults, files): (Vec<_>, Vec<_>) = entries(document.as_table()).partition(|it| it.key == STAR);
+    errors.extend(defaults.iter().flat_map(|entry| expectations.defaults.read(entry)));
     for entry in files {
         let tables: Vec<&dyn TableLike> = match entry.item.as_array_of_tables() {
             Some(tables) => tables.iter().map(|table| table as &dyn TableLike).collect(),
-            None => Vec::from_iter(reader.keep(entry.table(r#"["ring.rws"]"#))),
+            None => Vec::from_iter(entry.table(r#"["ring.rws"]"#).map_err(|error| errors.push(error))),
         };
         for (position, table) in tables.into_iter().enumerate() {
             let mut case = Case { position, ..Case::new(entry.key, &expectations.defaults) };
-            reader.case(table, &mut case);
+            errors.extend(entries(table).flat_map(|entry| case.read(&entry)));
             expectations.cases.push(case);
         }
     }
-    if reader.diagnostics.is_empty() { Ok(expectations) } else { Err(reader.diagnostics) }
+    if errors.is_empty() { Ok(expectations) } else { Err(errors) }
 }
 
 impl Case {
@@ -185,10 +196,24 @@ impl Case {
     pub(super) fn new(file: &str, configuration: &Configuration) -> Self {
         Case { file: file.to_owned(), position: 0, configuration: configuration.clone(), results: Vec::new() }
     }
+
+    /// Adds the configuration or result in `entry`, and returns its errors.
+    fn read(&mut self, entry: &Entry<'_>) -> Vec<Diagnostic> {
+        if entry.key == STAR {
+            return self.configuration.read(entry);
+        }
+        let (property, span) = (entry.key.to_owned(), entry.span);
+        let notes = entry.item.get("notes").map(json).unwrap_or_default();
+        let result = outcome(entry).map(|outcome| Expectation { property, span, outcome, notes });
+        Vec::from_iter(result.map(|result| self.results.push(result)).err())
+    }
 }
 
-fn problem(span: Option<Range<usize>>, message: String, help: impl Into<String>) -> Diagnostic {
-    let span = span.map(|span| Span::new(span.start, span.end)).unwrap_or_default();
+fn span(range: Option<Range<usize>>) -> Span {
+    range.map(|range| Span::new(range.start, range.end)).unwrap_or_default()
+}
+
+fn problem(span: Span, message: String, help: impl Into<String>) -> Diagnostic {
     Diagnostic::new(&BAD_EXPECTATIONS, message, span, "").help(help)
 }
 
@@ -196,26 +221,19 @@ fn problem(span: Option<Range<usize>>, message: String, help: impl Into<String>)
 struct Entry<'a> {
     key: &'a str,
     item: &'a Item,
-    span: Option<Range<usize>>,
+    span: Span,
 }
 
 fn entries(table: &dyn TableLike) -> impl Iterator<Item = Entry<'_>> {
-    table.iter().map(|(key, item)| Entry {
-        key,
-        item,
-        span: table.key(key).and_then(Key::span).or(item.span()),
-    })
+    let position = |key, item: &Item| span(table.key(key).and_then(Key::span).or(item.span()));
+    table.iter().map(move |(key, item)| Entry { key, item, span: position(key, item) })
 }
 
 impl<'a> Entry<'a> {
-    fn is_configuration(&self) -> bool {
-        self.key == CONFIGURATION
-    }
-
     /// Returns `value`, or else the error that the entry must be `what`.
     fn require<T>(&self, value: Option<T>, what: &str, example: &str) -> Result<T, Diagnostic> {
         let message = || format!("`{}` must be {what}", self.key);
-        value.ok_or_else(|| problem(self.span.clone(), message(), format!("for example: {example}")))
+        value.ok_or_else(|| problem(self.span, message(), format!("for example: {example}")))
     }
 
     fn table(&self, example: &str) -> Result<&'a dyn TableLike, Diagnostic> {
@@ -231,16 +249,23 @@ impl<'a> Entry<'a> {
         self.require(self.item.as_str().map(str::to_owned), "a string", example)
     }
 
+    fn strings(&self, example: &str) -> Result<Vec<String>, Diagnostic> {
+        let strings = |array: &Array| array.iter().map(|value| value.as_str().map(str::to_owned)).collect();
+        self.require(self.item.as_array().and_then(strings), "a list of strings", example)
+    }
+
     /// The one of `choices` whose name is the value.
     fn choice<T: Copy>(&self, choices: [T; 3], name: fn(T) -> &'static str) -> Result<T, Diagnostic> {
         choices.into_iter().find(|&choice| self.item.as_str() == Some(name(choice))).ok_or_else(|| {
             let help = one_of(self.item.as_str().unwrap_or_default(), &choices.map(name));
-            problem(self.item.span(), format!("invalid value for `{}`", self.key), help)
+            problem(span(self.item.span()), format!("invalid value for `{}`", self.key), help)
         })
     }
 
-    fn unknown(&self, keys: &[&str]) -> Diagnostic {
-        problem(self.span.clone(), format!("unknown key `{}`", self.key), one_of(self.key, keys))
+    /// The error that the key is none of `keys`, which are separated by spaces.
+    fn unknown(&self, keys: &str) -> Diagnostic {
+        let help = one_of(self.key, &keys.split(' ').collect_vec());
+        problem(self.span, format!("unknown key `{}`", self.key), help)
     }
 }
 
@@ -251,71 +276,58 @@ fn one_of(word: &str, words: &[&str]) -> String {
     }
 }
 
-/// Collects errors, so that all are reported at once.
-#[derive(Default)]
-struct Reader {
-    diagnostics: Vec<Diagnostic>,
-}
-
-impl Reader {
-    fn keep<T>(&mut self, result: Result<T, Diagnostic>) -> Option<T> {
-        result.map_err(|diagnostic| self.diagnostics.push(diagnostic)).ok()
+impl Configuration {
+    /// Applies the table in `entry`, and returns its errors.
+    fn read(&mut self, entry: &Entry<'_>) -> Vec<Diagnostic> {
+        match entry.table(r#""*" = { fairness = "weak" }"#) {
+            Ok(table) => entries(table).filter_map(|entry| self.set(&entry).err()).collect(),
+            Err(error) => vec![error],
+        }
     }
 
-    fn case(&mut self, table: &dyn TableLike, case: &mut Case) {
-        for entry in entries(table) {
-            if entry.is_configuration() {
-                self.configuration(&entry, &mut case.configuration);
-            } else if let Some(outcome) = self.keep(outcome(&entry)) {
-                let span = entry.span.map(|span| Span::new(span.start, span.end)).unwrap_or_default();
-                let notes = entry.item.get("notes").map(json).unwrap_or_default();
-                case.results.push(Expectation { property: entry.key.to_owned(), span, outcome, notes });
+    fn set(&mut self, entry: &Entry<'_>) -> Result<(), Diagnostic> {
+        match entry.key {
+            "parameters" => {
+                for entry in entries(entry.table("parameters = { n = 3 }")?) {
+                    let value = entry.require(entry.item.as_integer(), "an integer", "n = 3")?;
+                    self.settings.parameters.insert(entry.key.to_owned(), value);
+                }
             }
-        }
-    }
-
-    fn configuration(&mut self, entry: &Entry<'_>, configuration: &mut Configuration) {
-        let table = self.keep(entry.table(r#""*" = { fairness = "weak" }"#));
-        for entry in table.into_iter().flat_map(entries) {
-            self.keep(configure(&entry, configuration));
-        }
-    }
-}
-
-fn configure(entry: &Entry<'_>, configuration: &mut Configuration) -> Result<(), Diagnostic> {
-    const KEYS: [&str; 8] =
-        ["parameters", "schedule", "fairness", "options", "time-limit", "max-states", "invariants", "notes"];
-    let settings = &mut configuration.settings;
-    match entry.key {
-        "parameters" => {
-            for entry in entries(entry.table("parameters = { n = 3 }")?) {
-                let value = entry.require(entry.item.as_integer(), "an integer", "n = 3")?;
-                settings.parameters.insert(entry.key.to_owned(), value);
+            "schedule" => self.settings.schedule = entry.choice(Schedule::ALL, Schedule::name)?,
+            "fairness" => self.settings.fairness = Some(entry.choice(Fairness::ALL, Fairness::name)?),
+            "options" => {
+                for entry in entries(entry.table("options = { wrap = true }")?) {
+                    let value = match json(entry.item) {
+                        scalar @ (Json::Bool(_) | Json::Number(_)) => scalar.to_string(),
+                        _ => entry.string(r#"name = "value""#)?,
+                    };
+                    self.settings.options.insert(entry.key.to_owned(), value);
+                }
             }
-        }
-        "schedule" => settings.schedule = entry.choice(Schedule::ALL, Schedule::name)?,
-        "fairness" => settings.fairness = Some(entry.choice(Fairness::ALL, Fairness::name)?),
-        "options" => {
-            for entry in entries(entry.table("options = { wrap = true }")?) {
-                let item = entry.item;
-                let other =
-                    item.as_bool().map(|flag| flag.to_string()).or(item.as_integer().map(|n| n.to_string()));
-                let value = other.map_or_else(|| entry.string(r#"name = "value""#), Ok)?;
-                settings.options.insert(entry.key.to_owned(), value);
+            "time-limit" => {
+                let limit = json(entry.item).as_f64().and_then(|time| Duration::try_from_secs_f64(time).ok());
+                self.time_limit = Some(entry.require(limit, "a number of seconds", "time-limit = 2.5")?);
             }
+            "max-states" => self.max_states = Some(entry.count()?),
+            "invariants" => self.invariants = Some(entry.string(r#"invariants = "trap,mutex""#)?),
+            "partial" => {
+                self.is_partial = entry.require(entry.item.as_bool(), "a Boolean", "partial = true")?
+            }
+            "properties" => self.properties = entry.strings(r#"properties = ["served = idle ~> busy"]"#)?,
+            "counts" => {
+                for entry in entries(entry.table("counts = { states = 12 }")?) {
+                    self.facts.insert(entry.key.to_owned(), entry.count()?.to_string());
+                }
+            }
+            DIAGNOSTICS => {
+                let codes = entry.strings(r#"diagnostics = ["E0203"]"#)?;
+                self.facts.insert(DIAGNOSTICS.to_owned(), format!("[{}]", codes.join(", ")));
+            }
+            "notes" => self.notes = json(entry.item),
+            _ => return Err(entry.unknown(SETTINGS)),
         }
-        "time-limit" => {
-            let seconds = entry.item.as_float().or(entry.item.as_integer().map(|seconds| seconds as f64));
-            let limit = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
-            configuration.time_limit =
-                Some(entry.require(limit, "a number of seconds", "time-limit = 2.5")?);
-        }
-        "max-states" => configuration.max_states = Some(entry.count()?),
-        "invariants" => configuration.invariants = Some(entry.string(r#"invariants = "trap,mutex""#)?),
-        "notes" => configuration.notes = json(entry.item),
-        _ => return Err(entry.unknown(&KEYS)),
+        Ok(())
     }
-    Ok(())
 }
 
 /// Converts notes. The TOML parser bounds their depth.
@@ -326,8 +338,9 @@ fn json(item: &Item) -> Json {
     if let Some(array) = item.as_array() {
         return array.iter().map(|value| json(&Item::Value(value.clone()))).collect();
     }
-    let scalar = item.as_bool().map(Json::from).or(item.as_integer().map(Json::from));
-    scalar.or(item.as_str().map(Json::from)).unwrap_or_else(|| item.to_string().trim().into())
+    let number = item.as_integer().map(Json::from).or(item.as_float().map(Json::from));
+    let scalar = number.or(item.as_bool().map(Json::from)).or(item.as_str().map(Json::from));
+    scalar.unwrap_or_else(|| item.to_string().trim().into())
 }
 
 fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
@@ -345,28 +358,19 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
             "size" => outcome.size = Some(part.count()?),
             "steps" => outcome.steps = Some(part.count()?),
             "fairness" => outcome.fairness = Some(part.choice(Fairness::ALL, Fairness::name)?),
-            "kinds" => {
-                let kinds =
-                    part.item.as_array().into_iter().flatten().map(|kind| kind.as_str().map(str::to_owned));
-                let kinds = kinds.sorted().collect::<Option<Vec<_>>>().filter(|_| part.item.is_array());
-                outcome.kinds =
-                    Some(part.require(kinds, "a list of strings", r#"kinds = ["trap", "linear:4"]"#)?);
-            }
-            _ => {
-                return Err(part
-                    .unknown(&["verdict", "or", "violated", "size", "steps", "kinds", "fairness", "notes"]));
-            }
+            "kinds" => outcome.kinds = Some(part.strings(r#"kinds = ["trap", "linear:4"]"#)?),
+            _ => return Err(part.unknown("verdict or violated size steps kinds fairness notes")),
         }
     }
+    outcome.kinds.iter_mut().for_each(|kinds| kinds.sort());
     outcome.verdict = entry.require(verdict, "a result with a verdict", EXAMPLE)?;
-    let has_counterexample = outcome.size.is_some() || outcome.steps.is_some();
-    let has_proof = outcome.kinds.is_some() || outcome.fairness.is_some();
-    if has_counterexample && outcome.verdict != Verdict::Violated
-        || has_proof && outcome.verdict != Verdict::Proved
+    let is_misplaced = |is_set: bool, verdict| is_set && outcome.verdict != verdict;
+    if is_misplaced(outcome.size.or(outcome.steps).is_some(), Verdict::Violated)
+        || is_misplaced(outcome.kinds.is_some() || outcome.fairness.is_some(), Verdict::Proved)
     {
         let message = format!("a key does not apply to the verdict `{}`", outcome.verdict.name());
         let help = "`size` and `steps` belong to `violated`, `kinds` and `fairness` to `proved`";
-        return Err(problem(entry.span.clone(), message, help));
+        return Err(problem(entry.span, message, help));
     }
     Ok(outcome)
 }

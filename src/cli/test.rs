@@ -2,32 +2,35 @@
 
 mod update;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Instant;
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
-use paramcheck_driver as driver;
 use paramcheck_driver::text::{self, plural};
+use paramcheck_driver::{self as driver, Request};
 use paramcheck_files::Mode;
-use paramcheck_interface::{Answer, Inclusion, Options, Property, PropertyId};
+use paramcheck_interface::{
+    Answer, Bug, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
+};
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Stop;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
+use toml_edit::DocumentMut;
 
-use self::update::Edit;
 use super::command::{Command, Run};
 use super::document::{Checked, Difference};
 use super::error::Error;
 use super::exit::Exit;
-use super::expected::{self, Case, Expectation, FILE_NAME, Outcome};
-use super::model::{Input, Subject};
+use super::expected::{self, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use super::options::{Limits, Presentation};
 use super::session::Session;
-use super::{files, folders, supervisor};
+use super::{Languages, files, folders, supervisor};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("test", "Compare the results for a folder of models with its expected.toml");
@@ -60,27 +63,17 @@ impl Run for Arguments {
                 files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
             return Err(missing.help(format!("`paramcheck test {name} --update` creates it")).into());
         }
-        let mut tester =
-            Tester { arguments: self, matches: 0, differences: 0, written: 0, edits: Vec::new() };
+        let mut tally = Tally::default();
         for folder in all.iter().take_while(|_| !supervisor::is_interrupted()) {
-            let result = tester.folder(session, folder);
+            let result = self.test(session, folder, &mut tally);
             session.recover(result)?;
         }
-        if self.presentation.quiet {
-            return Ok(());
-        }
-        let Tester { matches, differences, written, .. } = tester;
-        let counts = [(written, "updated"), (differences - written, "not")];
-        let counts = counts
-            .iter()
-            .filter(|(count, _)| *count > 0)
-            .map(|(count, word)| format!(", {count} {word}"))
-            .join("");
-        let (matches, folders) = (plural(matches, "result"), plural(all.len(), "folder"));
-        session.print(&format!(
-            "{matches} as expected{counts}, in {folders}  ({})\n",
-            text::time(begin.elapsed())
-        ))
+        let count = |count, word| if count > 0 { format!(", {count} {word}") } else { String::new() };
+        let others = count(tally.written, "updated") + &count(tally.differences - tally.written, "not");
+        let (matches, folders) = (plural(tally.matches, "result"), plural(all.len(), "folder"));
+        let line =
+            format!("{matches} as expected{others}, in {folders}  ({})\n", text::time(begin.elapsed()));
+        if self.presentation.quiet { Ok(()) } else { session.print(&line) }
     }
 }
 
@@ -89,126 +82,203 @@ fn exists(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
 }
 
-/// The state of a call.
-struct Tester<'a> {
-    arguments: &'a Arguments,
+/// The numbers of results in a call.
+#[derive(Default)]
+struct Tally {
     matches: usize,
     differences: usize,
-    /// The number of differences that `--update` has resolved.
+    /// The differences that `--update` has resolved.
     written: usize,
-    /// The changes that `--update` will make in the current folder.
-    edits: Vec<Edit>,
 }
 
-impl Tester<'_> {
-    fn folder(&mut self, session: &mut Session, folder: &Path) -> Result<(), Error> {
+/// The test of one folder.
+struct Tester<'a> {
+    is_update: bool,
+    tally: &'a mut Tally,
+    /// The folder's `expected.toml`.
+    source: &'a SourceFile,
+    /// The same, with the changes of `--update`.
+    document: DocumentMut,
+    changes: usize,
+}
+
+impl Arguments {
+    fn test(&self, session: &mut Session, folder: &Path, tally: &mut Tally) -> Result<(), Error> {
         let path = folder.join(FILE_NAME);
         session.begin_file(&path);
-        let source = match (exists(&path), self.arguments.update) {
+        let source = &match (exists(&path), self.update) {
             (false, _) => SourceFile::new(files::name(&path), ""),
             (true, false) => files::read(&path, files::MODEL_BYTES)?,
             // The file will be written, so a symbolic link must not lead out of the folder.
-            (true, true) => files::read_within(&self.arguments.folder, &path, files::MODEL_BYTES)?,
+            (true, true) => files::read_within(&self.folder, &path, files::MODEL_BYTES)?,
         };
-        let expectations = expected::read(&source).map_err(|diagnostics| {
-            diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
+        let expectations = expected::read(source).map_err(|diagnostics| {
+            diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(source)));
             Error::Reported
         })?;
         let (mut cases, mut unlisted) = (expectations.cases, folders::models(session.languages, folder));
-        unlisted.retain(|name| cases.iter().all(|case| case.file != *name));
+        unlisted.retain(|name| !expectations.defaults.is_partial && cases.iter().all(|it| it.file != *name));
         cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
+        let document = source.text.parse().map_err(Bug::new)?;
+        let mut tester = Tester { is_update: self.update, tally, source, document, changes: 0 };
         for case in cases.iter().take_while(|_| !supervisor::is_interrupted()) {
-            let result = self.case(session, &folder.join(&case.file), case, &source);
+            let result = tester.test(session, &folder.join(&case.file), case);
             session.recover(result)?;
         }
-        let edits = std::mem::take(&mut self.edits);
-        if !edits.is_empty() && !supervisor::is_interrupted() {
-            files::write(&path, Mode::RewriteInput, &update::apply(&source.text, &edits)?)
+        if tester.changes > 0 && !supervisor::is_interrupted() {
+            files::write(&path, Mode::RewriteInput, &update::text(&tester.document, &source.text))
                 .map_err(|error| files::unwritable(&format!("`{}`", source.name), &error))?;
-            self.written += edits.len();
+            tester.tally.written += tester.changes;
             session.print(&format!("{}: written\n", source.name))?;
         }
         Ok(())
     }
+}
 
-    fn case(
-        &mut self,
-        session: &mut Session,
-        path: &Path,
-        case: &Case,
-        source: &SourceFile,
-    ) -> Result<(), Error> {
+impl Tester<'_> {
+    fn test(&mut self, session: &mut Session, path: &Path, case: &Case) -> Result<(), Error> {
         let name = files::name(path);
-        if self.arguments.update && !exists(path) {
-            self.differences += 1;
-            self.edits.push(Edit::RemoveFile(case.file.clone()));
+        if self.is_update && !exists(path) {
+            self.tally.differences += 1;
+            self.changes += 1;
+            self.document.remove(&case.file);
             return session.print(&format!("{name}: the file does not exist; removing its results\n"));
         }
-        let listed: BTreeMap<&str, &Expectation> =
-            case.results.iter().map(|result| (&*result.property, result)).collect();
-        let answers = check(session, path, case, &|property| {
-            listed.contains_key(&*property.name)
-                || case.position == 0 && property.inclusion == Inclusion::Default
-        })?;
-        let found: BTreeMap<&str, &Answer> =
-            answers.iter().map(|answer| (&*answer.property.name, answer)).collect();
-        let properties = answers.iter().map(|answer| &*answer.property.name).chain(listed.keys().copied());
-        for property in properties.unique() {
-            let (expectation, answer) = (listed.get(property).copied(), found.get(property).copied());
-            let (expected, outcome) = (expectation.map(|result| &result.outcome), answer.map(Outcome::of));
-            if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
-                self.matches += 1;
-                continue;
-            }
-            self.differences += 1;
-            let outcome = outcome.map(|outcome| outcome.replacing(expected));
-            let difference = Difference {
-                property: property.to_owned(),
-                expected: expected.map(ToString::to_string),
-                line: expectation.map(|result| source.line_column(result.span.start).0),
-                found: outcome.as_ref().map(ToString::to_string),
-            };
-            let stop = answer.and_then(Answer::stop).filter(|stop| *stop != Stop::Work);
-            session.print(&format!("{name}: {}\n", describe(&difference, &source.name, stop)))?;
-            session.add(|document| &mut document.differences, difference);
-            match (self.arguments.update, stop) {
-                (false, _) => session.raise(Exit::Violated),
-                // The expectation may well be right.
-                (true, Some(_)) => session.raise(Exit::Unknown),
-                (true, None) => {
-                    let (file, property) = (case.file.clone(), property.to_owned());
-                    self.edits.push(Edit::Result { file, case: case.position, property, outcome });
-                }
+        session.begin_file(path);
+        session.describe(|file| file.parameters = case.configuration.settings.parameters.clone());
+        let model = Arc::new(files::read(path, files::MODEL_BYTES)?);
+        session.source = Some(Arc::clone(&model));
+        let Findings { diagnostics, answers, facts } =
+            session.search(|session, budget| run(session.languages, case, Arc::clone(&model), budget))?;
+        let is_unexpected = case.configuration.facts.get(DIAGNOSTICS) != facts.get(DIAGNOSTICS);
+        if is_unexpected {
+            diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&model)));
+        }
+        for (key, expected) in &case.configuration.facts {
+            let (expected, found) = (Some(expected.clone()), facts.get(key).cloned());
+            if expected == found {
+                self.tally.matches += 1;
+            } else {
+                session.raise(Exit::Violated);
+                self.report(
+                    session,
+                    &name,
+                    Difference { property: key.clone(), expected, line: None, found },
+                    "",
+                )?;
             }
         }
+        // A model with an error has no results, and `--update` must not remove the expected ones.
+        if is_unexpected && diagnostics.iter().any(Diagnostic::is_error) {
+            return Ok(());
+        }
+        self.compare(session, &name, case, &answers)?;
         for answer in answers {
             session.add(|document| &mut document.results, Checked { answer, explanation: None });
         }
         Ok(())
     }
+
+    fn compare(&mut self, session: &Session, name: &str, case: &Case, all: &[Answer]) -> Result<(), Error> {
+        let listed: BTreeMap<_, &Expectation> = case.results.iter().map(|it| (&it.property, it)).collect();
+        let found: BTreeMap<_, &Answer> = all.iter().map(|answer| (&answer.property.name, answer)).collect();
+        for property in all.iter().map(|answer| &answer.property.name).chain(listed.keys().copied()).unique()
+        {
+            let (expectation, answer) = (listed.get(property).copied(), found.get(property).copied());
+            let (expected, outcome) = (expectation.map(|result| &result.outcome), answer.map(Outcome::of));
+            if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
+                self.tally.matches += 1;
+                continue;
+            }
+            let outcome = outcome.map(|outcome| outcome.replacing(expected));
+            let difference = Difference {
+                property: property.clone(),
+                expected: expected.map(ToString::to_string),
+                line: expectation.map(|result| self.source.line_column(result.span.start).0),
+                found: outcome.as_ref().map(ToString::to_string),
+            };
+            let stop = answer.and_then(Answer::stop).filter(|stop| *stop != Stop::Work);
+            self.report(session, name, difference, &stop.map(|it| format!(" ({it})")).unwrap_or_default())?;
+            match (self.is_update, stop) {
+                (false, _) => session.raise(Exit::Violated),
+                // The expectation may well be right.
+                (true, Some(_)) => session.raise(Exit::Unknown),
+                (true, None) => {
+                    update::set(&mut self.document, case, property, outcome.as_ref().map(update::value))?;
+                    self.changes += 1;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports a difference for the model `name`, followed by the text `why`.
+    fn report(&mut self, session: &Session, name: &str, entry: Difference, why: &str) -> Result<(), Error> {
+        self.tally.differences += 1;
+        let (file, line) = (&self.source.name, entry.line.map(|line| format!(":{line}")).unwrap_or_default());
+        let expected = match &entry.expected {
+            Some(expected) => format!("expected {expected} ({file}{line})"),
+            None => format!("not listed in {file}"),
+        };
+        let absent = if entry.line.is_some() { "no such property" } else { "no exact count" };
+        let found = entry.found.as_deref().unwrap_or(absent);
+        let text = printable::escape(&format!("{}: {expected}, found {found}{why}", entry.property));
+        session.add(|document| &mut document.differences, entry);
+        session.print(&format!("{name}: {text}\n"))
+    }
 }
 
-/// Loads the model of a case, and checks the wanted properties.
-fn check(
-    session: &mut Session,
-    path: &Path,
-    case: &Case,
-    is_wanted: &dyn Fn(&Property) -> bool,
-) -> Result<Vec<Answer>, Error> {
-    let configuration = &case.configuration;
-    let language = driver::language_of(session.languages, &case.file, None)?;
-    let input = Input {
-        path: path.to_owned(),
-        language,
-        is_language_known: true,
-        settings: configuration.settings.clone(),
+/// The actual results of a [`Case`].
+#[derive(Debug, Default)]
+pub struct Findings {
+    /// The model's errors and warnings.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The results for the listed properties, and for those that should be listed.
+    pub answers: Vec<Answer>,
+    /// The actual values for [`expected::Configuration::facts`].
+    pub facts: BTreeMap<String, String>,
+}
+
+/// Loads the model of a case from `text`, checks its properties, and counts its states if counts are expected.
+///
+/// # Errors
+/// The model was loaded but cannot be checked, and the case expects no diagnostics; or a limit was reached while
+/// loading; or there is a bug.
+pub fn run(all: Languages, case: &Case, text: Arc<SourceFile>, budget: &Budget) -> Result<Findings, Failure> {
+    let language = driver::language_of(all, &case.file, None)?;
+    let loaded = driver::load(all, language, text, &case.configuration.settings, budget);
+    let is_expected = case.configuration.facts.contains_key(DIAGNOSTICS);
+    let mut findings = match loaded.model.map(|mut model| check(&mut *model, language.info(), case, budget)) {
+        Some(Err(Failure::Input(error))) if is_expected => {
+            Findings { diagnostics: vec![error], ..Findings::default() }
+        }
+        Some(result) => result?,
+        None => budget.check().map(|()| Findings::default())?,
     };
-    session.begin(&input);
-    let Subject { info, model, .. } = Subject::load(session, &input)?;
+    findings.diagnostics.splice(..0, loaded.diagnostics);
+    let codes = findings.diagnostics.iter().map(|diagnostic| diagnostic.code.id).join(", ");
+    findings.facts.insert(DIAGNOSTICS.to_owned(), format!("[{codes}]"));
+    Ok(findings)
+}
+
+fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Result<Findings, Failure> {
+    let configuration = &case.configuration;
+    for text in &configuration.properties {
+        let problems = driver::select(model, &[Request { text: text.clone(), kind: None }]).problems;
+        if let Some(error) = problems.iter().find(|problem| problem.diagnostic.is_error()) {
+            return Err(Failure::invalid(format!("invalid property `{text}`"), &error.diagnostic.message));
+        }
+    }
+    let listed: BTreeSet<_> = case.results.iter().map(|result| &result.property).collect();
+    let needs_all = case.position == 0 && !configuration.is_partial;
+    let is_wanted =
+        |it: &Property| listed.contains(&it.name) || needs_all && it.inclusion == Inclusion::Default;
     let properties = model.properties().iter().positions(is_wanted).map(PropertyId::new).collect_vec();
-    let searches =
-        model.properties().iter().filter(|property| is_wanted(property)).map(|property| property.group);
-    let searches = u32::try_from(searches.unique().count()).unwrap_or(u32::MAX);
+    let has_counts = configuration.facts.keys().any(|key| key != DIAGNOSTICS);
+    let searches = properties.iter().unique_by(|id| model.properties()[id.index()].group).count();
+    let searches = u32::try_from(searches + usize::from(has_counts)).unwrap_or(u32::MAX);
+    let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
+    let budget = limited.as_ref().unwrap_or(budget);
     let options = Options {
         max_states: configuration.max_states,
         // The value may come from the settings for all models, whatever their language.
@@ -217,18 +287,19 @@ fn check(
         memory: supervisor::memory_left(),
         ..Options::default()
     };
-    Ok(session.search(|_, budget| {
-        let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
-        driver::answers(&*model, &properties, &options, limited.as_ref().unwrap_or(budget))
-    })?)
+    let (answers, mut spaces) = (driver::answers(model, &properties, &options, budget)?, Vec::new());
+    if has_counts {
+        model.explore(&options, budget, &mut |space| spaces.push(space))?;
+    }
+    // The counts of an incomplete search are only lower bounds.
+    let facts = spaces.iter().filter(|space| space.incomplete.is_none()).flat_map(counts).collect();
+    Ok(Findings { diagnostics: Vec::new(), answers, facts })
 }
 
-fn describe(difference: &Difference, file: &str, stop: Option<Stop>) -> String {
-    let expected = match difference.expected.as_ref().zip(difference.line) {
-        Some((expected, line)) => format!("expected {expected} ({file}:{line})"),
-        None => format!("not listed in {file}"),
-    };
-    let found = difference.found.as_deref().unwrap_or("no such property");
-    let reason = stop.map(|stop| format!(" ({stop})")).unwrap_or_default();
-    printable::escape(&format!("{}: {expected}, found {found}{reason}", difference.property))
+/// The values that `paramcheck explore` prints, by name.
+fn counts(space: &StateSpace) -> Vec<(String, String)> {
+    let others = [("transitions", &space.transitions), ("deadlocks", &space.deadlocks)];
+    let others = others.into_iter().filter_map(|(key, count)| Some((key.to_owned(), count.clone()?)));
+    let details = space.details.iter().map(|detail| (detail.key.to_owned(), detail.value.to_string()));
+    details.chain(others).chain([("states".to_owned(), space.states.clone())]).collect()
 }

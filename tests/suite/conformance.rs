@@ -1,231 +1,180 @@
-//! The conformance suite: what every language must do, tested on every example through the interface alone.
+//! The conformance suite: what every language must do, tested on the whole corpus through the interface alone.
 //!
-//! [`commands`] does the same through the program, on one model per language, including a toy language.
+//! [`commands`] does the same through the program, on one model per language, including a toy language. The long run
+//! adds the slow entries, and tries every format and picture on every model.
 
 mod commands;
+mod outputs;
+mod traces;
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use paramcheck::cli::expected::{self, Case, Outcome};
-use paramcheck::{
-    Answer, Budget, Failure, Language, Model, Options, Plan, Request, Selection, Settings, SourceFile, Trace,
-};
-use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
-use paramcheck_interface::{About, Change, End, Needs, Truth, Value};
+use itertools::Itertools;
+use paramcheck::cli::expected::{Expectation, Outcome};
+use paramcheck::cli::test::{self, Findings};
+use paramcheck::{Answer, Budget, Diagnostic, Fairness, Model, Settings, SourceFile};
 use paramcheck_languages::ALL;
-use paramcheck_picture::{ChartStyle, chart};
+use serde_json::Value;
 
-/// A model with its expected results under one configuration.
-struct Example {
-    language: &'static dyn Language,
-    source: Arc<SourceFile>,
-    case: Case,
+use super::support::corpus::{self, Entry};
+use super::support::scale;
+
+/// The valid entries at or below the folder `top` that are in one language.
+fn entries_in(top: &str, language: &str) -> Vec<Entry> {
+    let all = corpus::folders(top).into_iter().flat_map(|folder| corpus::entries(&folder));
+    all.filter(|entry| entry.language.info().name == language && !entry.is_rejected()).collect()
 }
 
-fn folders(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    entries.filter(|path| path.is_dir()).flat_map(|path| folders(&path)).chain([folder.to_owned()]).collect()
+fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings) -> Box<dyn Model> {
+    let loaded = paramcheck::load(ALL, entry.language, Arc::clone(source), settings, &Budget::unlimited());
+    loaded.model.unwrap_or_else(|| panic!("{}: {:?}", entry.name(), loaded.diagnostics))
 }
 
-fn read(path: &Path) -> SourceFile {
-    SourceFile::new(path.display().to_string(), fs::read_to_string(path).unwrap())
+fn run(entry: &Entry) -> Findings {
+    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), &Budget::unlimited());
+    findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
 }
 
-/// The examples in the language with this name.
-fn examples(name: &str) -> Vec<Example> {
-    let mut examples = Vec::new();
-    for folder in folders(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")) {
-        for case in expected::read(&read(&folder.join(expected::FILE_NAME))).unwrap().cases {
-            let language = paramcheck::language_of(ALL, &case.file, None).unwrap();
-            if language.info().name == name {
-                examples.push(Example { language, source: Arc::new(read(&folder.join(&case.file))), case });
-            }
+/// Checks the positions and hints of diagnostics against the notes `lines`, `line` and `hint`.
+fn compare_diagnostics(entry: &Entry, diagnostics: &[Diagnostic]) {
+    let (name, notes) = (entry.name(), &entry.case.configuration.notes);
+    let labels = diagnostics.iter().flat_map(|diagnostic| &diagnostic.labels);
+    let lines = labels.map(|label| Value::from(entry.source.line_column(label.span.start).0)).collect_vec();
+    for line in notes["lines"].as_array().into_iter().flatten() {
+        assert!(lines.contains(line), "{name}: line {line} is not among {lines:?}");
+    }
+    if !notes["line"].is_null() {
+        let Diagnostic { message, help, labels, .. } = diagnostics.iter().find(|it| it.is_error()).unwrap();
+        assert_eq!(notes["line"], entry.source.line_column(labels[0].span.start).0, "{name}");
+        // A message that names the right spelling needs no help.
+        assert!(help.is_some() || message.contains("is written"), "{name}: {message}");
+        let text = format!("{message} {}", help.as_deref().unwrap_or_default());
+        assert!(notes["hint"].as_str().is_none_or(|hint| text.contains(hint)), "{name}: {text}");
+    }
+}
+
+/// Compares a result with its expectation, and with the notes `shortest`, `granted` and `violated-at`.
+fn compare_result(name: &str, answer: &Answer, Expectation { outcome, notes, .. }: &Expectation) {
+    let found = Outcome::of(answer);
+    assert!(outcome.admits(&found), "{name}: expected {outcome}, found {found}");
+    if let Some(shortest) = notes["shortest"].as_u64() {
+        let steps = found.steps.unwrap() as u64;
+        let may_be_longer = answer.remarks.iter().any(|remark| remark.contains("shorter counterexample"));
+        assert!(steps == shortest || steps > shortest && may_be_longer, "{name}: {steps} steps");
+    }
+    let is_liveness = !notes["truth-up-to"].is_null();
+    if is_liveness && outcome.or.is_none() {
+        let fairness = outcome.fairness.map(Fairness::name).or(notes["granted"].as_str());
+        assert_eq!(answer.scope.settings.fairness.map(Fairness::name), fairness, "{name}");
+        let sizes = answer.details.iter().find(|detail| detail.key == "violated");
+        assert_eq!(sizes.map_or(&Value::Null, |detail| &detail.value), &notes["violated-at"], "{name}");
+    }
+}
+
+fn conforms(entry: &Entry) {
+    let (name, case) = (entry.name(), &entry.case);
+    let Findings { diagnostics, answers, facts } = run(entry);
+    for (key, expected) in &case.configuration.facts {
+        assert_eq!(facts.get(key), Some(expected), "{name}: {key}");
+    }
+    assert_eq!(diagnostics.iter().any(Diagnostic::is_error), entry.is_rejected(), "{name}: {diagnostics:?}");
+    compare_diagnostics(entry, &diagnostics);
+    let listed = case.results.iter().sorted_by_key(|result| &result.property).collect_vec();
+    let found = answers.iter().sorted_by_key(|answer| &answer.property.name).collect_vec();
+    let names = found.iter().map(|answer| &answer.property.name).collect_vec();
+    assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
+    for (answer, expectation) in found.into_iter().zip(listed) {
+        compare_result(&format!("{name}: {}", expectation.property), answer, expectation);
+        answer.trace().into_iter().for_each(|trace| traces::examine(entry, trace));
+    }
+    if scale::is_long() && case.position == 0 && !entry.is_slow() {
+        let one_per_verdict = answers.iter().unique_by(|answer| answer.verdict().name());
+        one_per_verdict.for_each(|answer| outputs::try_all(entry, answer));
+    }
+}
+
+fn folders_conform(folders: &[&str]) {
+    let entries = folders.iter().flat_map(|folder| corpus::entries(folder));
+    let entries = entries.filter(Entry::is_included).collect_vec();
+    assert!(entries.len() >= 3);
+    entries.iter().for_each(conforms);
+}
+
+/// Defines one test for each group of folders, and `FOLDERS` as all of them.
+macro_rules! groups {
+    ($($name:ident: $top:literal, [$($folder:literal),*];)*) => {
+        const FOLDERS: &[&str] = &[$($(concat!($top, $folder)),*),*];
+
+        mod results {
+            $(#[test]
+            fn $name() {
+                super::folders_conform(&[$(concat!($top, $folder)),*]);
+            })*
         }
-    }
-    assert!(examples.len() >= 3, "{name} has too few examples");
-    examples.sort_by(|first, second| first.source.name.cmp(&second.source.name));
-    examples
-}
-
-impl Example {
-    fn load(&self, settings: &Settings) -> Box<dyn Model> {
-        let loaded =
-            paramcheck::load(ALL, self.language, Arc::clone(&self.source), settings, &Budget::unlimited());
-        loaded.model.unwrap_or_else(|| panic!("{}: {:?}", self.source.name, loaded.diagnostics))
-    }
-
-    fn answers(&self) -> Vec<Answer> {
-        let configuration = &self.case.configuration;
-        let mut model = self.load(&configuration.settings);
-        let requests: Vec<_> = self
-            .case
-            .results
-            .iter()
-            .map(|result| Request { text: result.property.clone(), kind: None })
-            .collect();
-        let selected = paramcheck::select(&mut *model, &requests);
-        assert!(!selected.has_errors(), "{}: {:?}", self.source.name, selected.problems);
-        let (max_states, invariants) = (configuration.max_states, configuration.invariants.as_deref());
-        let options = Options { max_states, invariants, ..Options::default() };
-        let results = paramcheck::check_all(
-            &*model,
-            &selected.properties,
-            &Plan::default(),
-            &options,
-            &Budget::unlimited(),
-        );
-        results.unwrap().into_iter().map(|result| result.unwrap()).collect()
-    }
-
-    /// Checks that a counterexample survives JSON, replays, steps and draws, and that its forgeries do not replay.
-    fn examine(&self, found: &Trace) {
-        let (budget, name) = (&Budget::unlimited(), format!("{}: {:?}", self.source.name, found.property));
-        let trace: Trace = serde_json::from_str(&serde_json::to_string(found).unwrap()).unwrap();
-        let model = prepare(self.load(&trace.settings), &trace, budget).unwrap();
-        let Replayed { trace: replayed, truth } =
-            replay_on(&*model, &trace, budget).unwrap_or_else(|error| panic!("{name}: {error:?}"));
-        assert_eq!(truth, Some(Truth::Violated), "{name}");
-        assert_eq!((&replayed.initial, &replayed.steps), (&trace.initial, &trace.steps), "{name}");
-        with_simulator(&*model, budget, |simulator| {
-            simulator.load(&trace, budget).unwrap();
-            for position in (0..=trace.steps.len()).rev() {
-                simulator.go_to(position).unwrap();
-                assert_eq!(simulator.values(), Some(trace.values_after(position)), "{name}");
-            }
-        })
-        .unwrap();
-        roxmltree::Document::parse(&chart(&replayed, &ChartStyle::default()).unwrap()).unwrap();
-        for (forgery, forged) in forgeries(&trace) {
-            let result = replay_on(&*model, &forged, budget);
-            assert!(matches!(result, Err(ReplayError::Invalid { .. })), "{name}: {forgery}: {result:?}");
-        }
-    }
-}
-
-/// Variants of a trace that are no runs of its model.
-fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
-    let mut all = Vec::new();
-    let mut forge = |name, edit: &dyn Fn(&mut Trace)| {
-        let mut forged = trace.clone();
-        edit(&mut forged);
-        all.push((name, forged));
     };
-    let value = || Value::Text("forged".to_owned());
-    forge("another language", &|trace| trace.language.push('x'));
-    forge("an initial value", &|trace| trace.initial[0] = value());
-    forge("a missing variable", &|trace| drop((trace.variables.pop(), trace.initial.pop())));
-    forge("an empty cycle", &|trace| trace.end = End::Loop { from: trace.steps.len() });
-    forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
-    for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
-        forge("a label", &|trace| trace.steps[position].event.label.push('x'));
-        forge("a change", &|trace| {
-            trace.steps[position].changes.push(Change { variable: 0, value: value() })
-        });
-        if !trace.steps[position].changes.is_empty() {
-            forge("a missing change", &|trace| drop(trace.steps[position].changes.pop()));
-        }
-    }
-    all
 }
 
-fn results_are_as_expected_and_counterexamples_replay(name: &str) {
-    let mut counterexamples = 0;
-    for example in examples(name) {
-        for (answer, expected) in example.answers().iter().zip(&example.case.results) {
-            let found = Outcome::of(answer);
-            assert!(
-                expected.outcome.admits(&found),
-                "{}: {}: {found}",
-                example.source.name,
-                expected.property
-            );
-            if let Some(trace) = answer.trace() {
-                example.examine(trace);
-                counterexamples += 1;
-            }
-        }
-    }
-    assert!(counterexamples > 0);
+groups! {
+    example_tutorials: "examples", ["", "/modelling", "/unknown"];
+    example_topologies: "examples/", ["chains", "hierarchies", "philosophers", "rings", "stars", "trees"];
+    example_protocols: "examples/", ["classic", "structure"];
+    example_processes: "examples/", ["ccs", "chor"];
+    example_labs: "examples/", ["labs"];
+    example_rcheck: "examples/", ["rcheck"];
+    topologies: "tests/cases/", ["table1", "more", "classic"];
+    collectives: "tests/cases/", ["collectives"];
+    structure: "tests/cases/", ["structure"];
+    liveness: "tests/cases/", ["liveness"];
+    far: "tests/cases/", ["far"];
+    processes: "tests/cases/", ["emulation"];
+    labs_examples: "tests/cases/labs", ["", "/examples"];
+    labs_points: "tests/cases/labs/", ["points"];
+    rcheck: "tests/cases/rcheck/", ["models", "upstream"];
+    bad: "tests/cases/", ["bad", "collectives/bad", "structure/bad", "liveness/bad", "emulation/bad", "labs/bad", "rcheck/bad"];
 }
 
-fn formatting_is_idempotent_and_keeps_the_properties(name: &str) {
-    for example in examples(name) {
-        let settings = &example.case.configuration.settings;
+#[test]
+fn every_model_is_listed_and_every_folder_is_tested() {
+    let folders = [corpus::folders("examples"), corpus::folders("tests/cases")].concat();
+    assert!(folders.len() >= FOLDERS.len());
+    for folder in folders {
+        let expectations = corpus::expectations(&folder);
+        assert_eq!(FOLDERS.contains(&&*folder), !expectations.cases.is_empty(), "{folder}");
+        let listed: BTreeSet<_> = expectations.cases.into_iter().map(|case| case.file).collect();
+        let unlisted =
+            corpus::models(&folder).into_iter().filter(|model| !listed.contains(model)).collect_vec();
+        assert!(expectations.defaults.is_partial || unlisted.is_empty(), "{folder}: {unlisted:?}");
+    }
+}
+
+fn formatting_is_idempotent_and_keeps_the_properties(language: &str) {
+    let mut entries =
+        ["examples", "tests/cases"].into_iter().flat_map(|top| entries_in(top, language)).collect_vec();
+    entries.retain(|entry| entry.case.position == 0);
+    assert!(entries.len() >= 10);
+    for entry in &entries {
+        let settings = &entry.case.configuration.settings;
         let format = |source: &SourceFile| {
-            SourceFile::new(&source.name, example.language.format(source, settings).unwrap())
+            Arc::new(SourceFile::new(&source.name, entry.language.format(source, settings).unwrap()))
         };
-        let once = format(&example.source);
+        let once = format(&entry.source);
         pretty_assertions::assert_eq!(format(&once), once);
-        let formulas = |model: Box<dyn Model>| {
-            model.properties().iter().map(|it| it.formula.clone()).collect::<Vec<_>>()
+        // R-CHECK keeps the spacing of the text.
+        let formulas = |source| {
+            load(entry, source, settings)
+                .properties()
+                .iter()
+                .map(|it| it.formula.replace(' ', ""))
+                .collect_vec()
         };
-        let formatted = Example { source: Arc::new(once), case: example.case.clone(), ..example };
-        assert_eq!(
-            formulas(formatted.load(settings)),
-            formulas(example.load(settings)),
-            "{}",
-            example.source.name
-        );
+        assert_eq!(formulas(&once), formulas(&entry.source), "{}", entry.name());
     }
 }
 
-/// Whether a format or picture is produced, for the whole model or for the property of `answer`.
-fn is_produced(example: &Example, answer: &Answer, name: &str, is_picture: bool) -> bool {
-    let (info, budget) = (example.language.info(), &Budget::unlimited());
-    let outputs = if is_picture { info.pictures } else { info.formats };
-    let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
-    let mut model = example.load(&example.case.configuration.settings);
-    if let (Needs::Instance, Some(family)) = (needs, model.family()) {
-        model = family.select(&Selection::Typical, None, budget).unwrap();
-    }
-    let request = Request { text: answer.property.name.clone(), kind: None };
-    let selected = paramcheck::select(&mut *model, &[request]).properties;
-    let trace = answer.trace().filter(|_| needs == Needs::Trace);
-    let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
-    let about = About { properties: &selected, trace, answer: Some(answer), ..About::default() };
-    [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
-        match if is_picture { model.draw(name, about, budget) } else { model.emit(name, about, budget) } {
-            Ok(text) => {
-                assert!(!text.is_empty() && (!is_picture || roxmltree::Document::parse(&text).is_ok()))
-            }
-            Err(Failure::Input(_)) => return false,
-            Err(failure) => panic!("{}: {name}: {failure}", example.source.name),
-        }
-        true
-    })
-}
-
-/// Each declared format and picture is produced for some example. For the others, it may be rejected with a message.
-fn every_declared_output_works(name: &str) {
-    let examples = examples(name);
-    let info = examples[0].language.info();
-    let formats = info.formats.iter().map(|format| (format.name, false));
-    let mut missing: BTreeSet<_> =
-        formats.chain(info.pictures.iter().map(|picture| (picture.name, true))).collect();
-    // It shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
-    missing.remove(&("limit", true));
-    for example in &examples {
-        for answer in &example.answers() {
-            missing.retain(|&(name, is_picture)| !is_produced(example, answer, name, is_picture));
-        }
-        if missing.is_empty() {
-            return;
-        }
-    }
-    panic!("never produced: {missing:?}");
-}
-
-macro_rules! conformance {
+macro_rules! languages {
     ($($language:ident),*) => {
         $(mod $language {
-            #[test]
-            fn results() {
-                super::results_are_as_expected_and_counterexamples_replay(stringify!($language));
-            }
-
             #[test]
             fn formatting() {
                 super::formatting_is_idempotent_and_keeps_the_properties(stringify!($language));
@@ -233,7 +182,7 @@ macro_rules! conformance {
 
             #[test]
             fn outputs() {
-                super::every_declared_output_works(stringify!($language));
+                super::outputs::each_is_produced(stringify!($language));
             }
         })*
 
@@ -245,4 +194,4 @@ macro_rules! conformance {
     };
 }
 
-conformance!(rewriting, ccs, chor, labs, rcheck);
+languages!(rewriting, ccs, chor, labs, rcheck);

@@ -1,11 +1,10 @@
-//! Verdicts on LAbS systems through the library: models with known results, evidence, and limits.
+//! Verdicts on LAbS systems through the library: evidence, and limits.
 
 use std::time::Duration;
 
 use paramcheck_interface::{Options, Reason, Unknown};
-use paramcheck_labs::model::{Modality, System};
+use paramcheck_labs::model::System;
 use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs::{Parameters, load};
@@ -15,13 +14,13 @@ use paramcheck_verdict::labs::{self as verdict, ClosedSet, Findings, Goal, NoSta
 use paramcheck_verdict::{Finding, Proof, Status};
 
 mod deadlock;
+mod engine;
 mod forged;
-
-#[path = "../../crates/labs/tests/support/known.rs"]
 pub(super) mod known;
-
-use known::{each_run, rules};
-use serde_json::Value;
+mod programs;
+#[path = "../../crates/labs/tests/support/random.rs"]
+pub(super) mod random;
+mod reference;
 
 /// Decides all properties of a system.
 fn decide_within(
@@ -49,88 +48,6 @@ fn reason(finding: &Finding<Violation>) -> Option<Reason> {
         Status::Unknown(unknown) => Some(unknown.reason),
         Status::Proved(_) | Status::Violated(_) => None,
     }
-}
-
-/// Whether a violation shows what it claims, as far as its stores tell.
-fn assert_shown(what: &str, system: &System, rules: &Rules, number: usize, violation: &Violation) {
-    let property = &system.properties[number];
-    let run = &violation.run;
-    let holds = |at: usize| holds_in(system, &property.formula, &run.stores[at].cells, rules).unwrap();
-    let length = run.labels.len();
-    let has_closed_set = violation.closed.is_some_and(|closed| closed.states > 0 && closed.is_rechecked);
-    assert_eq!((run.stores.len(), run.places.len()), (length + 1, length), "{what}");
-    match property.modality {
-        Modality::Always => assert!(!holds(length) && (0..length).all(holds), "{what}"),
-        Modality::Eventually { .. } => {
-            assert!(!(0..=length).any(holds), "{what}");
-            assert!(matches!(run.ending, Ending::Stuck | Ending::BackTo(_)), "{what}: {:?}", run.ending);
-        }
-        Modality::Fairly => assert!(!(0..=length).any(holds) && has_closed_set, "{what}"),
-        Modality::FairlyInfinite => assert!(!holds(length) && has_closed_set, "{what}"),
-        Modality::Ltl(_) => assert!(!has_closed_set, "{what}"),
-        Modality::Scope { .. } => assert!(length > 0, "{what}"),
-    }
-}
-
-/// The states are as many as expected; they are counted where nothing is asked.
-fn assert_counted(what: &str, system: &System, run: &Value, rules: Rules) {
-    let counted = verdict::count(system, rules, &Options::default(), &Budget::unlimited()).unwrap();
-    let counts = counted.counts.unwrap();
-    assert!(counted.incomplete.is_none() && counts.fault.is_none(), "{what}");
-    let found =
-        [("initial", counts.initial), ("stores", counts.stores), ("stuck_stores", counts.stuck_stores)];
-    for (key, found) in found {
-        if let Some(right) = run[key].as_u64() {
-            assert_eq!(found, right, "{what}: {key}");
-        }
-    }
-}
-
-fn assert_folder(name: &str) -> usize {
-    let mut compared = 0;
-    each_run(name, |what, system, run| {
-        for rules in rules(run) {
-            let decision = decide(system, rules, &Options::default());
-            if run["error"] == "no initial state" {
-                assert_eq!(decision.unwrap_err(), NoStart::NoInitialState, "{what}");
-                continue;
-            }
-            let decision = decision.unwrap();
-            assert!(decision.fault.is_none(), "{what}");
-            // Some runs have no end behind a property.
-            if !run["until"].is_string() {
-                assert_counted(what, system, run, rules);
-            }
-            for (number, answer) in decision.results.iter().enumerate() {
-                let name = &system.properties[number].name;
-                let (what, expected) = (format!("{what}: {name}"), &run["properties"][name]);
-                match (checked(answer), expected["verdict"].as_str()) {
-                    (_, None) => continue,
-                    (Status::Proved(_), Some("holds")) => {}
-                    (Status::Violated(violation), Some("violated")) => {
-                        assert_shown(&what, system, &rules, number, violation);
-                        let is_always = system.properties[number].modality == Modality::Always;
-                        if let Some(shortest) = expected["shortest"].as_u64().filter(|_| is_always) {
-                            assert_eq!(violation.run.labels.len() as u64, shortest, "{what}");
-                        }
-                    }
-                    (status, right) => panic!("{what}: {status:?}, not {right:?}"),
-                }
-                compared += 1;
-            }
-        }
-    });
-    compared
-}
-
-#[test]
-fn the_authors_models_are_decided_with_evidence() {
-    assert!(assert_folder("examples") > 60);
-}
-
-#[test]
-fn each_rule_is_decided_with_evidence() {
-    assert!(assert_folder("points") > 100);
 }
 
 /// A system without parameters.

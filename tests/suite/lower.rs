@@ -56,27 +56,6 @@ fn a_model_with_every_feature_has_a_good_system() {
     invariants::check(&loaded.system.unwrap());
 }
 
-#[test]
-fn bad_cases_give_what_they_are_bad_for() {
-    let expected = [
-        ("bad-arity.rs", vec!["E0211"]),
-        ("bad-duplicate-rule.rs", vec!["W0201"]),
-        ("bad-no-rule.rs", vec!["E0202"]),
-        ("bad-nonproductive.rs", vec!["E0227"]),
-        ("bad-port-of-other-type.rs", vec!["E0218"]),
-        ("bad-unknown-port.rs", vec!["E0203"]),
-        ("bad-unreachable-pred.rs", vec!["W0204"]),
-        ("bad-variable-twice.rs", vec!["E0216"]),
-    ];
-    let found: Vec<(String, Vec<&str>)> = models("bad")
-        .into_iter()
-        .map(|(path, text)| (path.file_name().unwrap().to_string_lossy().into_owned(), codes_of(&text)))
-        .collect();
-    let expected: Vec<(String, Vec<&str>)> =
-        expected.into_iter().map(|(name, codes)| (name.to_owned(), codes)).collect();
-    assert_eq!(found, expected);
-}
-
 /// The codes of the errors in `model` with one of its atoms changed, for each atom that `change` can change.
 fn codes_with_a_changed_atom(
     model: &Model,

@@ -38,23 +38,6 @@ fn is_reached(system: &System, error: &NamedError) -> bool {
 }
 
 #[test]
-fn every_known_verdict_comes_out() {
-    let expected = support::expected("collectives");
-    for (model, error, entry) in &expected {
-        let system = support::case(model);
-        let named = system.error_named(error).expect("it is defined");
-        match decide(&system, &named, &Tuning::default()).expect("no bug").status {
-            Status::Proved(_) => assert_eq!(entry.outcome.verdict.name(), "proved", "{model} {error}"),
-            Status::Violated(reached) => {
-                assert_eq!(entry.outcome.size, Some(reached.tree.size()), "{model} {error}")
-            }
-            Status::Unknown(_) => panic!("{model} {error} is unknown"),
-        }
-    }
-    assert!(expected.len() > 110);
-}
-
-#[test]
 fn traps_and_mutexes_prove_what_they_are_known_to() {
     let mut compared = 0;
     for (model, error, entry) in support::expected("collectives") {

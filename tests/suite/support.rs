@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use paramcheck::cli::expected::{self, Case, Expectation};
+use paramcheck::cli::expected::{Case, Expectation};
 pub(super) use paramcheck_invariants::outcome::NoScout;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
@@ -12,8 +12,8 @@ use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::SourceFile;
 
+pub(super) mod corpus;
 pub(super) mod dialogue;
 pub(super) mod evaluate;
 pub(super) mod flow;
@@ -57,9 +57,7 @@ pub(super) fn case(name: &str) -> System {
 
 /// The cases in the `expected.toml` of a folder of `tests/cases`.
 pub(super) fn cases(folder: &str) -> Vec<Case> {
-    let name = format!("{folder}/{}", expected::FILE_NAME);
-    let source = SourceFile::new(name.as_str(), read(&name));
-    expected::read(&source).unwrap_or_else(|problems| panic!("{name}: {problems:#?}")).cases
+    corpus::expectations(&format!("tests/cases/{folder}")).cases
 }
 
 /// The expected results of a folder, each with the name of its model, as in `table1/star.rs`, and of its property.

@@ -34,35 +34,6 @@ fn proof(system: &System, error: &str, kinds: &str) -> Option<Certificate> {
 }
 
 #[test]
-fn every_known_verdict_comes_out() {
-    let expected = support::expected("structure");
-    for (model, error, entry) in &expected {
-        let system = support::case(model);
-        let mut options = Tuning::default();
-        if entry.outcome.verdict.name() == "unknown" {
-            options.budget = options.budget.with_work(5_000);
-        }
-        match decide(&system, &system.error_named(error).expect("it is defined"), &options)
-            .expect("no bug")
-            .status
-        {
-            Status::Proved(_) => {
-                assert!(
-                    entry.outcome.verdict.name() == "proved"
-                        || entry.outcome.or == Some(paramcheck::Verdict::Proved),
-                    "{model} {error}"
-                )
-            }
-            Status::Violated(reached) => {
-                assert_eq!(entry.outcome.size, Some(reached.tree.size()), "{model} {error}")
-            }
-            Status::Unknown(_) => assert_eq!(entry.outcome.verdict.name(), "unknown", "{model} {error}"),
-        }
-    }
-    assert!(expected.len() > 80);
-}
-
-#[test]
 fn traps_and_mutexes_prove_what_they_do_with_mona() {
     let mut compared = 0;
     for (model, error, entry) in support::expected("structure") {

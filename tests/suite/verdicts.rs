@@ -1,9 +1,8 @@
-//! Every model with a known answer gets it: verdict, size of the smallest violation, and which
-//! invariants suffice alone.
+//! Verdicts on rewriting systems: the invariants that suffice alone, determinism, and the search for violations.
 
 use std::collections::BTreeSet;
 
-use paramcheck::cli::expected::{Expectation, Outcome};
+use paramcheck::cli::expected::Expectation;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
@@ -48,64 +47,6 @@ impl Case {
         let (system, error) = self.load();
         decide(&system, &error, &options).unwrap_or_else(|bug| panic!("{}: {bug:?}", self.name()))
     }
-}
-
-impl Case {
-    /// Whether this is an answer that is expected.
-    fn check(&self, found: &str) {
-        let Outcome { verdict, or, .. } = self.expected.outcome;
-        let is_allowed = verdict.name() == found || or.is_some_and(|other| other.name() == found);
-        assert!(is_allowed, "{}: {found}, expected {:?}", self.name(), self.expected);
-    }
-}
-
-fn word(status: &Status) -> &'static str {
-    match status {
-        Status::Proved(_) => "proved",
-        Status::Violated(_) => "violated",
-        Status::Unknown(_) => "unknown",
-    }
-}
-
-fn check_verdicts(folder: &str) {
-    for case in cases(folder) {
-        let verdict = case.decide(InvariantChoice::default(), 20_000);
-        case.check(word(&verdict.status));
-        if let Status::Violated(violated) = &verdict.status {
-            assert_eq!(Some(violated.tree.size()), case.expected.outcome.size, "{}", case.name());
-        }
-    }
-}
-
-#[test]
-fn violations_far_away_are_found() {
-    let mut violations = 0;
-    for case in cases("far") {
-        let verdict = case.decide(InvariantChoice::default(), 1_000_000);
-        case.check(word(&verdict.status));
-        let Status::Violated(violated) = &verdict.status else { continue };
-        violations += 1;
-        assert_eq!(case.expected.outcome.size, Some(violated.tree.size()), "{}", case.name());
-        let Some(shortest) = case.expected.notes["shortest"].as_u64() else { continue };
-        let steps = violated.trace.steps.len() as u64;
-        assert!(steps == shortest || steps > shortest && !violated.is_shortest, "{}: {steps}", case.name());
-    }
-    assert_eq!(violations, 11);
-}
-
-#[test]
-fn table1_verdicts() {
-    check_verdicts("table1");
-}
-
-#[test]
-fn more_verdicts() {
-    check_verdicts("more");
-}
-
-#[test]
-fn classic_verdicts() {
-    check_verdicts("classic");
 }
 
 /// A set of invariants suffices alone exactly where the corpus states it.
@@ -256,10 +197,25 @@ fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
 
 #[cfg(feature = "mona")]
 mod with_mona {
+    use paramcheck::cli::expected::Outcome;
     use paramcheck_verdict::{EngineChoice, MonaSetup, reconcile};
     use paramcheck_wsks::mona::Worker;
 
     use super::*;
+
+    impl Case {
+        #[track_caller]
+        fn check(&self, status: &Status) {
+            let found = match status {
+                Status::Proved(_) => "proved",
+                Status::Violated(_) => "violated",
+                Status::Unknown(_) => "unknown",
+            };
+            let Outcome { verdict, or, .. } = self.expected.outcome;
+            let is_allowed = verdict.name() == found || or.is_some_and(|other| other.name() == found);
+            assert!(is_allowed, "{}: {found}, expected {:?}", self.name(), self.expected);
+        }
+    }
 
     fn by_mona(program: impl Into<std::path::PathBuf>) -> Tuning {
         let setup = MonaSetup { worker: Worker { program: program.into() }, memory: None };
@@ -272,8 +228,8 @@ mod with_mona {
         for case in cases("table1") {
             let direct = case.decide(InvariantChoice::default(), 20_000);
             let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_paramcheck")));
-            case.check(word(&direct.status));
-            case.check(word(&mona.status));
+            case.check(&direct.status);
+            case.check(&mona.status);
             reconcile(&direct, &mona).unwrap();
         }
     }

@@ -14,7 +14,7 @@ use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::verifiers::{Replies, Translation};
 use paramcheck_verdict::labs::{Goal, decide};
 
-use crate::suite::labs::known::{each_run, rules};
+use crate::suite::labs::known::{each_run, holds, rules, stores};
 use crate::suite::support::dialogue::{Function, said_within};
 
 /// A back end whose tools are run here.
@@ -76,14 +76,10 @@ fn known(tool: &Tool, most_stores: u64) -> Count {
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {
-            if run["error"].is_string() || run["stores"].as_u64().is_none_or(|stores| stores > most_stores) {
+            if stores(run) > most_stores {
                 return;
             }
-            let expected = |property: &Property| match run["properties"][&property.name]["verdict"].as_str() {
-                Some("holds") => Some(true),
-                Some("violated") => Some(false),
-                _ => None,
-            };
+            let expected = |property: &Property| holds(run, &property.name);
             let asked: Vec<Property> =
                 system.properties.iter().filter(|one| expected(one).is_some()).cloned().collect();
             compare((what, system, &asked), tool, rules(run)[0], None, expected, &mut count);
@@ -122,7 +118,7 @@ fn esbmc_agrees_on_bounded_runs() {
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {
-            if run["error"].is_string() || run["stores"].as_u64().is_none_or(|stores| stores > 12) {
+            if stores(run) > 12 {
                 return;
             }
             let is_bounded =

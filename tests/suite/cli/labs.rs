@@ -4,8 +4,8 @@ use std::fs;
 
 use serde_json::Value;
 
-use super::{Run, file, folder, run, run_with};
-use crate::suite::labs::known::{self, parameters};
+use super::{file, folder, run, run_with};
+use crate::suite::support::corpus;
 
 /// The results of a call that exits with `code`.
 #[track_caller]
@@ -108,34 +108,6 @@ fn simulation_reports_only_rechecked_violations() {
 }
 
 #[test]
-fn wrong_models_are_rejected() {
-    let expected: Value =
-        serde_json::from_str(&fs::read_to_string("tests/cases/labs/bad/expected.json").unwrap()).unwrap();
-    for (file, one) in expected.as_object().unwrap() {
-        let mut call = vec!["check".to_owned(), format!("tests/cases/labs/bad/{file}")];
-        call.extend(parameters(one).into_iter().map(|(name, value)| format!("{name}={value}")));
-        let exit = i32::try_from(one["exit"].as_i64().unwrap()).unwrap();
-        if one["kind"] == "fault" {
-            let run = run(&call);
-            assert_eq!(run.code, exit, "{file}: {}", run.errors);
-            assert!(run.output.contains("  violated  fault is reachable"), "{file}: {}", run.output);
-            assert!(!run.output.contains("  proved "), "{file}: {}", run.output);
-            continue;
-        }
-        let Run { errors, code, .. } = run(&call);
-        assert_eq!(code, exit, "{file}: {errors}");
-        assert_eq!(errors.matches("error[E0").count(), 1, "{file}: {errors}");
-        let place = format!("{file}:{}:", one["line"]);
-        assert!(errors.contains(&place), "{file}: not {place}: {errors}");
-        let is_helped = errors.contains("= help: ") || errors.contains("is written");
-        assert!(is_helped && errors.contains('^'), "{file}: {errors}");
-        if let Some(hint) = one["hint"].as_str() {
-            assert!(errors.contains(hint), "{file}: {errors}");
-        }
-    }
-}
-
-#[test]
 fn rare_initial_values_are_found_for_simulation() {
     let text = "system { environment = e: 0..1000; f: 0..1000; g: undef  spawn = A: 20 }\n\
         agent A { interface = x: 0..1000; y: 0..1000  Behavior = x <- y; Behavior }\n\
@@ -183,9 +155,10 @@ fn every_case_is_emitted_and_walked_or_rejected() {
     let (folder, mut saved) = (folder("labs-walks"), 0);
     let path = folder.join("walk.json");
     for name in ["examples", "points", "bad"] {
-        for (number, (model, runs)) in known::expected(name).as_object().unwrap().iter().enumerate() {
-            let values = parameters(runs.as_array().and_then(|runs| runs.first()).unwrap_or(runs));
-            let mut model = vec![format!("tests/cases/labs/{name}/{model}")];
+        let cases = corpus::entries(&format!("tests/cases/labs/{name}"));
+        for (number, entry) in cases.iter().filter(|entry| entry.case.position == 0).enumerate() {
+            let values = &entry.case.configuration.settings.parameters;
+            let mut model = vec![entry.source.name.clone()];
             model.extend(values.iter().map(|(name, value)| format!("{name}={value}")));
             let call = |command: &str, options: &[&str]| -> Vec<String> {
                 let options = options.iter().map(|option| (*option).to_owned());

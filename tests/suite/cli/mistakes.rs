@@ -12,6 +12,7 @@ fn mistakes_of_newcomers_are_met_with_messages_that_help() {
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .collect();
+    names.retain(|name| name != "expected.toml");
     names.sort();
     assert_eq!(names.len(), 101);
     let mut text = String::new();

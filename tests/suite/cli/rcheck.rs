@@ -1,10 +1,9 @@
-//! R-CHECK on the command line: known results, traces and the texts of `emit`. See also `tests/transcripts/rcheck.md`.
+//! R-CHECK on the command line: traces and the texts of `emit`. See also `tests/transcripts/rcheck.md`.
 
 use std::fs;
 
 use serde_json::{Value, json};
 
-use super::json::document_of;
 use super::{file, folder, run, run_with};
 
 const ALLOCATION: &str = "tests/cases/rcheck/models/allocation-seed.rcp";
@@ -29,69 +28,6 @@ fn the_articles_syntax_is_converted() {
     let path = file(&folder("rcheck-fmt"), "today.rcp", &today);
     assert_eq!(run(&["fmt", "--check", &path]).output_of(0), "");
     assert_eq!(run(&["fmt", "--to", "today", &path]).output_beside_warnings(0), today);
-}
-
-/// The models with what is known of each.
-fn known() -> Vec<(String, Value)> {
-    let mut known = Vec::new();
-    for name in ["models", "upstream"] {
-        let folder = format!("tests/cases/rcheck/{name}");
-        let text = fs::read_to_string(format!("{folder}/expected.json")).unwrap();
-        let expected: Value = serde_json::from_str(&text).unwrap();
-        let of_folder = expected.as_object().unwrap().iter();
-        known.extend(of_folder.map(|(file, entry)| (format!("{folder}/{file}"), entry.clone())));
-    }
-    known
-}
-
-#[test]
-fn verdicts_are_the_known_ones_and_counterexamples_replay() {
-    let (mut count, trace) = (0, folder("rcheck-known").join("trace.json"));
-    for (path, entry) in known() {
-        let properties = entry["properties"].as_array().unwrap();
-        for (option, key) in [("-q", "verdict"), ("--fairness=weak", "fair"), ("--as-rcheck", "as_rcheck")] {
-            if !properties.iter().any(|property| property[key].is_string()) {
-                continue;
-            }
-            let holds =
-                |property: &Value| property[key].as_str().or(property["verdict"].as_str()) == Some("holds");
-            let code = i32::from(!properties.iter().all(holds));
-            let document = document_of("check", &run(&[&path, "--json", option]), code);
-            let results = document["results"].as_array().unwrap();
-            assert_eq!(results.len(), properties.len(), "{path}");
-            for (result, property) in results.iter().zip(properties) {
-                assert_eq!(
-                    result["verdict"],
-                    if holds(property) { "proved" } else { "violated" },
-                    "{path}: {property}"
-                );
-                if !holds(property) {
-                    fs::write(&trace, result["trace"].to_string()).unwrap();
-                    assert_eq!(
-                        run(&["replay", &path, trace.to_str().unwrap()]).code,
-                        0,
-                        "{path}: {property}"
-                    );
-                }
-                count += usize::from(property[key].is_string());
-            }
-        }
-    }
-    assert!(count > 100, "{count}");
-}
-
-#[test]
-fn state_counts_are_the_known_ones() {
-    let mut count = 0;
-    for (path, entry) in known() {
-        let space = &document_of("explore", &run(&["explore", &path, "--json"]), 0)["state_spaces"][0];
-        for key in ["states", "transitions", "deadlocks"].into_iter().filter(|key| !entry[key].is_null()) {
-            assert_eq!(space[key], entry[key].to_string(), "{path}: {key}");
-            count += 1;
-        }
-        assert!(entry["initial"].is_null() || space["details"][0]["value"] == entry["initial"], "{path}");
-    }
-    assert!(count > 30, "{count}");
 }
 
 #[test]

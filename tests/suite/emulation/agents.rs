@@ -19,7 +19,7 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::program::triple;
-use crate::suite::labs::known::{each_run, rules};
+use crate::suite::labs::known::{each_run, rules, stores};
 use crate::suite::support::tools::{Scratch, output, program as tool};
 
 /// Two agents, one of which says a number, and the other repeats it.
@@ -129,7 +129,7 @@ fn programs_in_c_run_as_the_rules_say() {
     for models in ["points", "examples"] {
         each_run(models, |what, system, run| {
             // What is very large takes long to compile, and shows nothing new.
-            if !run["error"].is_string() && run["stores"].as_u64().is_some_and(|stores| stores < 3_000) {
+            if stores(run) < 3_000 {
                 let rules = rules(run)[0];
                 check(what, system, rules);
                 // Turns have conditions that nothing else has.
@@ -259,12 +259,9 @@ fn texts_for_cadp_have_the_form_they_claim() {
     let (mut modules, mut formulas) = (0, 0);
     for models in ["points", "examples"] {
         each_run(models, |what, system, run| {
-            if run["error"].is_string() {
-                return;
-            }
             let rules = rules(run)[0];
             // Very large ones take long to write without optimization, and show nothing new.
-            let is_small = run["stores"].as_u64().is_some_and(|stores| stores < 3_000);
+            let is_small = stores(run) < 3_000;
             if is_small && let Ok(text) = cadp::lnt(system, "", what, rules, &Budget::unlimited()) {
                 assert!(text.contains("-- not tested with CADP"), "{what}");
                 let branches = read_lnt(&text);

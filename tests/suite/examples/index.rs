@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use itertools::Itertools;
-use paramcheck::cli::expected::{self, Case, Expectation};
-use paramcheck::{Fairness, SourceFile, Verdict};
+use paramcheck::cli::expected::{Case, Expectation};
+use paramcheck::{Fairness, Verdict};
 
-use super::{examples, folders};
+use super::examples;
+use crate::suite::support::corpus;
 
 /// The errors and checks that the index lists as not proved, per model.
 fn listed(text: &str) -> BTreeMap<String, Vec<String>> {
@@ -56,14 +57,11 @@ fn cell(cases: &[&Case]) -> String {
 #[test]
 fn the_index_names_each_model_once_with_what_is_not_proved() {
     let mut right = BTreeMap::new();
-    for folder in
-        folders().into_iter().chain(["ccs", "chor", "labs", "rcheck"].map(|name| examples().join(name)))
-    {
-        let text = fs::read_to_string(folder.join(expected::FILE_NAME)).unwrap();
-        let cases = expected::read(&SourceFile::new(expected::FILE_NAME, text)).unwrap().cases;
+    for folder in corpus::folders("examples") {
+        let cases = corpus::expectations(&folder).cases;
         for (model, cases) in cases.iter().into_group_map_by(|case| &case.file) {
-            let name = folder.strip_prefix(examples()).unwrap().join(model);
-            right.insert(name.to_str().unwrap().replace('\\', "/"), vec![cell(&cases)]);
+            let path = format!("{folder}/{model}");
+            right.insert(path["examples/".len()..].to_owned(), vec![cell(&cases)]);
         }
     }
     let index = fs::read_to_string(examples().join("README.md")).unwrap();

@@ -6,7 +6,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::labs::{Findings, Goal, count, decide};
 use paramcheck_verdict::{Proof, Status};
 
-use super::known::{each_run, rules};
+use super::known::{each_run, rules, until};
 use super::{LONG, checked, counting, reason, small};
 
 fn search(behavior: &str, options: &Options<'_>) -> Findings {
@@ -56,7 +56,7 @@ fn limits_and_runtime_errors_leave_no_proof() {
 fn a_deadlock_is_a_state_in_which_the_engine_is_stuck() {
     let (options, budget, mut deadlocks) = (Options::default(), Budget::unlimited(), 0);
     each_run("points", |what, system, run| {
-        for rules in rules(run).into_iter().filter(|_| run["stores"].is_u64() && !run["until"].is_string()) {
+        for rules in rules(run).into_iter().filter(|_| until(run, system).is_none()) {
             let stuck = count(system, rules, &options, &budget).unwrap().counts.unwrap().stuck_stores;
             let found = decide(system, &[Goal::Deadlock], rules, &options, &budget).unwrap();
             let is_found = matches!(checked(&found.results[0]), Status::Violated(_));

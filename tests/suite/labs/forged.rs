@@ -3,44 +3,42 @@
 
 use std::sync::Arc;
 
+use paramcheck::cli::expected::Case;
 use paramcheck_driver::{Plan, ReplayError, Request, check_all, language_of, load, replay_on, select};
-use paramcheck_interface::{End, Model, Options, Schedule, Settings, Trace, Truth, Value};
-use paramcheck_labs::semantics::step::{self, Rules, Semantics};
+use paramcheck_interface::{End, Model, Options, Settings, Trace, Truth, Value};
+use paramcheck_labs::semantics::step::{Rules, Semantics};
 use paramcheck_languages::ALL;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::known::{each_run, folder, parameters, rules};
+use super::known::{each_run, folder, rules, until};
+use crate::suite::support::scale;
 
-fn settings(run: &serde_json::Value, rules: Rules) -> Settings {
-    let schedule = match rules.schedule {
-        step::Schedule::Free => Schedule::Any,
-        step::Schedule::RoundRobin => Schedule::RoundRobin,
-        step::Schedule::StrictTurns => Schedule::StrictTurns,
-    };
+fn settings(case: &Case, rules: Rules) -> Settings {
     let semantics = if rules.semantics == Semantics::Sliver { "sliver" } else { "paper" };
-    let options = [("semantics", semantics.to_owned()), ("sync", rules.is_sync.to_string())];
-    let options = options.map(|(name, value)| (name.to_owned(), value)).into();
-    Settings { parameters: parameters(run), schedule, fairness: None, options }
+    let mut settings = case.configuration.settings.clone();
+    settings.options.insert("semantics".to_owned(), semantics.to_owned());
+    settings
 }
 
 /// Passes each counterexample of a folder to `examine`, after a round trip through JSON.
 fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str, &dyn Model, Trace)) {
     let (language, budget) = (language_of(ALL, "", Some("labs")).unwrap(), Budget::unlimited());
     each_run(name, |what, system, run| {
-        let file = what.split(' ').next().unwrap();
+        let file = &run.file;
         let source =
             Arc::new(SourceFile::new(file, std::fs::read_to_string(folder(name).join(file)).unwrap()));
-        let request = |name: &String| match run["properties"][name]["text"].as_str() {
-            Some(formula) => Request { text: format!("{name} = {formula}"), kind: None },
-            None => Request { text: name.clone(), kind: None },
-        };
-        let mut requests: Vec<_> = system.properties.iter().map(|property| request(&property.name)).collect();
-        // Other systems are infinite.
-        requests.extend((!run["until"].is_string()).then(|| request(&"deadlock".to_owned())));
-        for rules in rules(run).into_iter().filter(|_| !run["error"].is_string()) {
+        let names = system.properties.iter().map(|property| property.name.as_str());
+        // The search for a deadlock would not end in an infinite system.
+        let names = names.chain(until(run, system).is_none().then_some("deadlock"));
+        let request = |text: &str| Request { text: text.to_owned(), kind: None };
+        let requests: Vec<_> = names.map(request).collect();
+        for rules in rules(run) {
             let mut model =
                 load(ALL, language, Arc::clone(&source), &settings(run, rules), &budget).model.unwrap();
+            for declaration in &run.configuration.properties {
+                select(&mut *model, &[request(declaration)]);
+            }
             let properties = select(&mut *model, &requests).properties;
             assert_eq!(properties.len(), requests.len(), "{what}");
             let options = Options { max_steps, ..Options::default() };
@@ -63,9 +61,11 @@ fn rejected_after(model: &dyn Model, trace: &Trace) -> Option<usize> {
     }
 }
 
+/// Unlike the conformance suite, this includes deadlocks, bounded runs and both semantics.
 #[test]
 fn counterexamples_replay_and_violate() {
-    for (name, max_steps) in [("examples", None), ("points", None), ("points", Some(2))] {
+    let long = scale::is_long().then_some(("examples", None));
+    for (name, max_steps) in [("points", None), ("points", Some(2))].into_iter().chain(long) {
         let mut count = 0;
         each_trace(name, max_steps, |what, model, trace| {
             let what = format!("{what}: {:?}", trace.property);

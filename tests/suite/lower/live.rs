@@ -76,24 +76,6 @@ fn what_is_printed_of_the_cases_means_the_same() {
 }
 
 #[test]
-fn bad_cases_give_what_they_are_bad_for() {
-    let found = models("liveness/bad")
-        .into_iter()
-        .map(|(path, text)| format!("{} {}", path.file_stem().unwrap().display(), codes_of(&text).join(" ")));
-    let expected = [
-        "bad-fair-and-unfair E0240",
-        "bad-form E0133",
-        "bad-no-such-step E0241",
-        "bad-types-differ E0242",
-        "bad-unknown-port E0203",
-        "bad-unknown-state E0204",
-        "warn-fair-unused W0221",
-        "warn-never-entered W0215 W0219",
-    ];
-    assert_eq!(found.collect_vec(), expected);
-}
-
-#[test]
 fn a_mistake_gives_one_message_that_helps() {
     for (text, code, help) in [
         ("live a = open ~> shutt;", "E0204", "did you mean `shut`"),

@@ -46,8 +46,8 @@ fn each_model(is_sync: bool, mut check: impl FnMut(&str, Texts<'_>, &dyn Model))
     let mut count = 0;
     for part in ["examples", "points"] {
         let mut previous = String::new();
-        each_run(part, |name, system, _| {
-            let file = name.split(' ').next().unwrap();
+        each_run(part, |name, system, case| {
+            let file = case.file.as_str();
             if std::mem::replace(&mut previous, file.to_owned()) == file {
                 return;
             }

@@ -2,15 +2,11 @@
 
 #![allow(clippy::disallowed_methods, clippy::expect_used, clippy::panic, clippy::unwrap_used)]
 
-#[path = "../../../labs/tests/support/known.rs"]
-mod known;
 #[path = "../../../labs/tests/support/random.rs"]
 mod labs_systems;
 #[path = "../../../rcheck/tests/support/random.rs"]
 mod rcheck_systems;
 
-mod labs;
-mod labs_program;
 mod labs_random;
 mod labs_values;
 mod rcheck;

@@ -5,4 +5,3 @@
 mod bad;
 mod codes;
 mod docs;
-mod expected;

@@ -1,7 +1,4 @@
-//! R-CHECK: every known answer comes out, with evidence that the rules as they are written accept; errors of
-//! the model are answers.
-
-use std::path::Path;
+//! Verdicts on R-CHECK systems: the reference semantics accepts their evidence, and runtime errors are results.
 
 use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::load;
@@ -12,7 +9,6 @@ use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::rcheck::{Goal, Outcome, Run, decide, starved, truth};
 use paramcheck_verdict::{Proof, Status};
-use serde_json::Value;
 
 use crate::rcheck_systems as random;
 
@@ -20,10 +16,9 @@ fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system
 }
 
-/// The outcomes of all goals of a system.
+/// The outcomes for the specifications of a system, and for its runtime errors.
 struct Decision {
     answers: Vec<Outcome>,
-    deadlock: Outcome,
     fault: Outcome,
 }
 
@@ -33,7 +28,7 @@ fn within(system: &System, fairness: Fairness, max_states: usize) -> Result<Deci
     let options = Options { max_states: Some(max_states), ..Options::default() };
     let mut answers = decide(system, &goals, &options, &Budget::unlimited())?;
     assert!(answers.iter().all(|answer| answer.status.is_ok()), "{answers:?}");
-    Ok(Decision { deadlock: answers.remove(0), fault: answers.remove(0), answers })
+    Ok(Decision { answers: answers.split_off(2), fault: answers.remove(1) })
 }
 
 fn decided(system: &System, fairness: Fairness) -> Decision {
@@ -46,41 +41,6 @@ fn word(answer: &Outcome) -> &'static str {
         Status::Violated(_) => "violated",
         Status::Unknown(_) => "unknown",
     }
-}
-
-#[test]
-fn every_known_answer_comes_out() {
-    let mut counts = [0; 3];
-    for name in ["models", "upstream"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck").join(name);
-        let expected: Value =
-            serde_json::from_str(&std::fs::read_to_string(folder.join("expected.json")).unwrap()).unwrap();
-        for (file, entry) in expected.as_object().unwrap() {
-            let text = std::fs::read_to_string(folder.join(file)).unwrap();
-            let plain = decided(&system(&text, false).unwrap(), Fairness::None);
-            let deadlocks = entry["deadlocks"].as_u64().unwrap();
-            let is_stuck = word(&plain.deadlock) == "violated";
-            assert_eq!(is_stuck, deadlocks > 0, "{file}");
-            let fair = decided(&system(&text, false).unwrap(), Fairness::Weak);
-            let theirs = system(&text, true).map(|system| decided(&system, Fairness::None));
-            let properties = entry["properties"].as_array().unwrap();
-            assert_eq!(plain.answers.len(), properties.len(), "{file}");
-            for (at, property) in properties.iter().enumerate() {
-                let what = format!("{file}: {}", property["text"]);
-                assert_eq!(word(&plain.answers[at]), property["verdict"], "{what}");
-                counts[0] += 1;
-                if let Some(verdict) = property["fair"].as_str() {
-                    assert_eq!(word(&fair.answers[at]), verdict, "{what}");
-                    counts[1] += 1;
-                }
-                if let Some(verdict) = property["as_rcheck"].as_str() {
-                    assert_eq!(word(&theirs.as_ref().unwrap().answers[at]), verdict, "{what}");
-                    counts[2] += 1;
-                }
-            }
-        }
-    }
-    assert!(counts[0] > 100 && counts[1] > 0 && counts[2] > 0, "{counts:?}");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use paramcheck_verdict::labs::{Goal, count, decide};
 use paramcheck_verdict::{Proof, Status};
 use serde_json::Value;
 
-use super::random::{Failing, of_labs};
+use super::random::Failing;
 use super::{FAULTY_LABS, assert_same, essence, examples, together};
 use crate::suite::cli::{file, folder, run};
 use crate::suite::support::scale::seeds;
@@ -143,7 +143,7 @@ fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
 
 /// A random system, with safety properties in `ltl` beside its own.
 fn with_ltl(seed: u64) -> String {
-    let text = of_labs::system(seed);
+    let text = crate::suite::labs::random::system(seed);
     let own = text.split_once("check {").unwrap().1.trim_end().trim_end_matches('}');
     let atoms: Vec<&str> = own.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).collect();
     let [p, q, r, ..] = atoms[..] else { panic!("{own}") };

@@ -16,9 +16,6 @@ use super::{ALIKE_RCHECK, FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK};
 use crate::suite::emulation::rcheck::random::Systems;
 use crate::suite::support::scale::seeds;
 
-#[path = "../../../../../crates/labs/tests/support/random.rs"]
-pub(super) mod of_labs;
-
 const MAX_STATES: usize = 2_000;
 /// In place of the length of a run that stops.
 const STOPS: &str = "stops";
@@ -97,7 +94,7 @@ fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<&dyn Cluster>, &
 
 #[test]
 fn systems_of_labs_have_the_same_answers() {
-    assert_same(of_labs::system, labs_answers);
+    assert_same(crate::suite::labs::random::system, labs_answers);
 }
 
 #[test]

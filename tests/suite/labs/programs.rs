@@ -18,8 +18,7 @@ use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
-use crate::known;
-use crate::labs_systems as random;
+use super::{known, random};
 
 /// How many states are listed by the rules; larger systems are left out.
 const MOST_STATES: usize = 1_000;

@@ -1,0 +1,80 @@
+//! The formats and pictures that a language declares are produced, or rejected with a message.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use paramcheck::{Answer, Budget, Failure, Options, Request, Selection};
+use paramcheck_interface::{About, Info, Needs};
+
+use super::{entries_in, load, run};
+use crate::suite::support::corpus::Entry;
+
+/// The time after which [`try_all`] gives up on one output. Some list all states.
+const MAX_TIME: Duration = Duration::from_secs(2);
+
+/// A format or a picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Output {
+    name: &'static str,
+    is_picture: bool,
+}
+
+fn declared(info: &Info) -> BTreeSet<Output> {
+    let formats = info.formats.iter().map(|format| Output { name: format.name, is_picture: false });
+    formats
+        .chain(info.pictures.iter().map(|picture| Output { name: picture.name, is_picture: true }))
+        .collect()
+}
+
+/// Whether an output is produced, for the whole model or for the property of `answer`.
+fn is_produced(entry: &Entry, answer: &Answer, Output { name, is_picture }: Output, budget: &Budget) -> bool {
+    let (info, configuration) = (entry.language.info(), &entry.case.configuration);
+    let outputs = if is_picture { info.pictures } else { info.formats };
+    let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
+    let mut model = load(entry, &entry.source, &configuration.settings);
+    if let (Needs::Instance, Some(family)) = (needs, model.family()) {
+        model = family.select(&Selection::Typical, None, &Budget::unlimited()).unwrap();
+    }
+    let mut select =
+        |text: &String| paramcheck::select(&mut *model, &[Request { text: text.clone(), kind: None }]);
+    configuration.properties.iter().for_each(|declaration| drop(select(declaration)));
+    let selected = select(&answer.property.name).properties;
+    let trace = answer.trace().filter(|_| needs == Needs::Trace);
+    let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
+    let about = About { properties: &selected, trace, answer: Some(answer), ..About::default() };
+    [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
+        match if is_picture { model.draw(name, about, budget) } else { model.emit(name, about, budget) } {
+            Ok(text) => {
+                let is_valid = !text.is_empty() && (!is_picture || roxmltree::Document::parse(&text).is_ok());
+                assert!(is_valid, "{}: {name}", entry.name());
+                true
+            }
+            Err(Failure::Input(_) | Failure::Stopped(_)) => false,
+            Err(failure) => panic!("{}: {name}: {failure}", entry.name()),
+        }
+    })
+}
+
+/// Tries every output on one result.
+pub(super) fn try_all(entry: &Entry, answer: &Answer) {
+    for output in declared(entry.language.info()) {
+        is_produced(entry, answer, output, &Budget::for_duration(MAX_TIME));
+    }
+}
+
+/// Checks that each output of a language is produced for some example.
+pub(super) fn each_is_produced(language: &str) {
+    let examples = entries_in("examples", language);
+    let mut missing = declared(examples[0].language.info());
+    // It shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
+    missing.remove(&Output { name: "limit", is_picture: true });
+    for entry in &examples {
+        for answer in &run(entry).answers {
+            missing.retain(|&output| !is_produced(entry, answer, output, &Budget::unlimited()));
+        }
+        if missing.is_empty() {
+            return;
+        }
+    }
+    panic!("never produced: {missing:?}");
+}

@@ -1,0 +1,58 @@
+//! Every counterexample survives JSON, replays, steps and draws. Its forgeries do not replay.
+
+use paramcheck::{Budget, Trace};
+use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
+use paramcheck_interface::{Change, End, Truth, Value};
+use paramcheck_picture::{ChartStyle, chart};
+
+use super::load;
+use crate::suite::support::corpus::Entry;
+
+pub(super) fn examine(entry: &Entry, found: &Trace) {
+    let (budget, name) = (&Budget::unlimited(), format!("{}: {:?}", entry.name(), found.property));
+    let trace: Trace = serde_json::from_str(&serde_json::to_string(found).unwrap()).unwrap();
+    let model = prepare(load(entry, &entry.source, &trace.settings), &trace, budget).unwrap();
+    let Replayed { trace: replayed, truth } =
+        replay_on(&*model, &trace, budget).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+    assert_eq!(truth, Some(Truth::Violated), "{name}");
+    assert_eq!((&replayed.initial, &replayed.steps), (&trace.initial, &trace.steps), "{name}");
+    with_simulator(&*model, budget, |simulator| {
+        simulator.load(&trace, budget).unwrap();
+        for position in (0..=trace.steps.len()).rev() {
+            simulator.go_to(position).unwrap();
+            assert_eq!(simulator.values(), Some(trace.values_after(position)), "{name}");
+        }
+    })
+    .unwrap();
+    roxmltree::Document::parse(&chart(&replayed, &ChartStyle::default()).unwrap()).unwrap();
+    for (forgery, forged) in forgeries(&trace) {
+        let result = replay_on(&*model, &forged, budget);
+        assert!(matches!(result, Err(ReplayError::Invalid { .. })), "{name}: {forgery}: {result:?}");
+    }
+}
+
+/// Variants of a trace that are not runs of its model.
+fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
+    let mut all = Vec::new();
+    let mut forge = |name, edit: &dyn Fn(&mut Trace)| {
+        let mut forged = trace.clone();
+        edit(&mut forged);
+        all.push((name, forged));
+    };
+    let value = || Value::Text("forged".to_owned());
+    forge("another language", &|trace| trace.language.push('x'));
+    forge("an initial value", &|trace| trace.initial[0] = value());
+    forge("a missing variable", &|trace| drop((trace.variables.pop(), trace.initial.pop())));
+    forge("an empty cycle", &|trace| trace.end = End::Loop { from: trace.steps.len() });
+    forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
+    for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
+        forge("a label", &|trace| trace.steps[position].event.label.push('x'));
+        forge("a change", &|trace| {
+            trace.steps[position].changes.push(Change { variable: 0, value: value() })
+        });
+        if !trace.steps[position].changes.is_empty() {
+            forge("a missing change", &|trace| drop(trace.steps[position].changes.pop()));
+        }
+    }
+    all
+}

@@ -1,0 +1,92 @@
+//! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
+
+use paramcheck::cli::expected::Expectation;
+use paramcheck_rcheck::format::format_to_today;
+use paramcheck_rcheck::load;
+use paramcheck_rcheck::model::{Spec, System};
+use paramcheck_rcheck::parser::Options;
+use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
+use paramcheck_rcheck::semantics::explore::{Space, explore};
+use paramcheck_rcheck::semantics::lasso::{is_run, satisfies};
+use paramcheck_rcheck::vocabulary::Syntax;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+
+use super::support::corpus::{self, Entry};
+
+fn explored(system: &System) -> Space {
+    explore(system, 100_000, &Budget::unlimited()).expect("small enough")
+}
+
+/// The verdict on a specification. A counterexample is replayed.
+fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> &'static str {
+    match check(system, space, spec, fairness) {
+        Answer::Holds => "proved",
+        Answer::Violated(lasso) => {
+            assert!(is_run(system, space, spec, &lasso), "{what}: {lasso:?}");
+            assert_eq!(satisfies(system, space, spec, &lasso), Ok(false), "{what}: {lasso:?}");
+            "violated"
+        }
+        other => panic!("{what}: {other:?}"),
+    }
+}
+
+/// Compares an entry with the reference semantics, and returns the number of its specifications.
+fn compare(entry: &Entry) -> usize {
+    let (name, case) = (entry.name(), &entry.case);
+    let (settings, notes) = (&case.configuration.settings, &case.configuration.notes);
+    let system = load(&entry.source.text, Options { as_rcheck: settings.flag("as-rcheck") }).system.unwrap();
+    if let Some(syntax) = notes["syntax"].as_str() {
+        assert_eq!(system.syntax == Syntax::Article, syntax == "article", "{name}");
+    }
+    let space = explored(&system);
+    let expected = |property: &str| case.results.iter().find(|result| result.property == property);
+    assert_eq!(space.fault, None, "{name}");
+    let counts = [space.initial, space.states.len(), space.transitions(), space.deadlocks().len()];
+    for (key, found) in ["initial", "states", "transitions", "deadlocks"].into_iter().zip(counts) {
+        assert_eq!(found as u64, corpus::count(case, key).unwrap_or(found as u64), "{name}: {key}");
+    }
+    let fairness = match settings.fairness.unwrap_or_default() {
+        paramcheck::Fairness::None => Fairness::Unfair,
+        paramcheck::Fairness::Weak => Fairness::Weak,
+        paramcheck::Fairness::Strong => Fairness::Strong,
+    };
+    for (position, spec) in system.specs.iter().enumerate() {
+        let Expectation { property, outcome, notes, .. } =
+            expected(&format!("SPEC {}", position + 1)).unwrap();
+        let what = format!("{name}: {property}");
+        assert!(notes["text"].is_null() || notes["text"] == spec.text, "{what}: {}", spec.text);
+        assert_eq!(verdict(&what, &system, &space, spec, fairness), outcome.verdict.name(), "{what}");
+    }
+    system.specs.len()
+}
+
+#[test]
+fn the_corpus_has_the_expected_results() {
+    let verdicts = ["models", "upstream", "bad"].map(|folder| {
+        let entries = corpus::entries(&format!("tests/cases/rcheck/{folder}"));
+        // The tests of the crate cover the runtime error in `range.rcp`.
+        entries
+            .iter()
+            .filter(|entry| !entry.is_rejected() && entry.case.file != "range.rcp")
+            .map(compare)
+            .sum::<usize>()
+    });
+    assert_eq!(verdicts, [118 + 118 + 108, 3 * 17, 4]);
+}
+
+#[test]
+fn what_is_converted_has_the_same_meaning() {
+    let text = include_str!("../cases/rcheck/models/allocation-seed.rcp");
+    let today = format_to_today(text, Options::default()).unwrap();
+    let [before, after] = [text, today.as_str()].map(|text| load(text, Options::default()));
+    assert!(!after.diagnostics.iter().any(Diagnostic::is_error), "{today}\n{:#?}", after.diagnostics);
+    let [before, after] = [before, after].map(|loaded| loaded.system.unwrap());
+    let spaces = [&before, &after].map(explored);
+    assert_eq!(spaces[0].states, spaces[1].states);
+    assert_eq!(spaces[0].steps, spaces[1].steps);
+    for (one, other) in before.specs.iter().zip(&after.specs) {
+        assert_eq!(one.formula, other.formula, "{}", one.text);
+    }
+    assert_eq!(after.specs.len(), 5);
+}
