@@ -20,7 +20,7 @@ use paramcheck_picture::ChartStyle;
 use paramcheck_text::random::Random;
 use roxmltree::{Document, Node};
 
-use super::support::system;
+use super::support::{scale, system};
 
 mod agents;
 mod charts;
@@ -137,11 +137,11 @@ impl Instance {
     }
 }
 
-/// The examples of rewriting systems, each with a small instance.
+/// The examples of rewriting systems, each with a small instance. The short mode takes a sample.
 fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
     let paths = example_paths(&["rs"]);
     assert!(paths.len() > 40);
-    paths.into_iter().map(|path| {
+    scale::every(7, 1, paths).map(|path| {
         let family = Family::new(&read(&path));
         let smallest = || family.marked(smallest_tree(&family.system).unwrap(), None);
         let instance = family.first([7, 6, 8, 5, 4, 9]).unwrap_or_else(smallest);
@@ -487,8 +487,7 @@ fn dot_is_balanced_and_complete() {
 #[test]
 fn the_keys_of_a_run_are_in_the_pictures() {
     let rewriting = examples().map(|(name, _, instance)| (name, instance.model));
-    let others = example_paths(&["ccs", "chor", "rcp"])
-        .into_iter()
+    let others = scale::every(3, 1, example_paths(&["ccs", "chor", "rcp"]))
         .map(|path| (path.clone(), load(&path, &read(&path), &Settings::default())));
     for (name, model) in rewriting.chain(others) {
         check_keys(&name, &*model);

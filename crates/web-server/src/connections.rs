@@ -19,8 +19,6 @@ use tokio::task::JoinHandle;
 const MAX_CONNECTIONS: usize = 128;
 /// The maximum size of a connection's read buffer, and thus of the headers of a request, in bytes.
 const MAX_BUFFER: usize = 64 << 10;
-/// The time within which the headers of the next request must be complete. It also closes idle connections.
-const HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause after a failed `accept`, which usually means that the process is out of file descriptors.
 const RETRY: Duration = Duration::from_millis(50);
 
@@ -50,7 +48,7 @@ impl Connection {
 }
 
 /// Serves connections until the process ends.
-pub(crate) async fn serve(listener: TcpListener, router: Router) -> ! {
+pub(crate) async fn serve(listener: TcpListener, router: Router, header_timeout: Duration) -> ! {
     // Oldest first.
     let mut open: Vec<(Connection, JoinHandle<()>)> = Vec::new();
     loop {
@@ -60,7 +58,10 @@ pub(crate) async fn serve(listener: TcpListener, router: Router) -> ! {
         };
         let connection = Connection(Arc::new(AtomicU8::new(Stage::Anonymous as u8)));
         open.retain(|(_, task)| !task.is_finished());
-        open.push((connection.clone(), tokio::spawn(converse(stream, connection, router.clone()))));
+        open.push((
+            connection.clone(),
+            tokio::spawn(converse(stream, connection, router.clone(), header_timeout)),
+        ));
         for stage in [Stage::Anonymous, Stage::Admitted, Stage::Calling] {
             let mut tasks: Vec<_> = open.iter().filter(|(connection, _)| connection.is_in(stage)).collect();
             // The oldest calls are running, whereas the oldest of the others are the slowest.
@@ -74,7 +75,7 @@ pub(crate) async fn serve(listener: TcpListener, router: Router) -> ! {
     }
 }
 
-async fn converse(stream: TcpStream, connection: Connection, router: Router) {
+async fn converse(stream: TcpStream, connection: Connection, router: Router, header_timeout: Duration) {
     // An event is a small packet, and must not wait for the next.
     let _ = stream.set_nodelay(true);
     let router = TowerToHyperService::new(router);
@@ -85,7 +86,7 @@ async fn converse(stream: TcpStream, connection: Connection, router: Router) {
     // An error concerns only this client.
     let _ = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEADER_TIMEOUT)
+        .header_read_timeout(header_timeout)
         .max_buf_size(MAX_BUFFER)
         .serve_connection(TokioIo::new(stream), service)
         .await;

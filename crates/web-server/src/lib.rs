@@ -18,6 +18,7 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::Command;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::{Path, Request, State};
@@ -68,6 +69,10 @@ pub trait Site: Send + Sync + 'static {
 /// A server that has its port and its token.
 #[derive(Debug)]
 pub struct Server {
+    /// The time within which the headers of the next request must be complete. It also closes idle connections.
+    pub header_timeout: Duration,
+    /// The time that a body may wait for memory, and then the time within which it must be complete.
+    pub body_timeout: Duration,
     listener: TcpListener,
     guard: Guard,
 }
@@ -79,6 +84,7 @@ struct Shared {
     calls: Arc<Semaphore>,
     /// The memory that is free for bodies, in bytes.
     memory: Arc<Semaphore>,
+    body_timeout: Duration,
 }
 
 impl Server {
@@ -89,7 +95,12 @@ impl Server {
     pub fn bind(port: u16) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         let guard = Guard::new(listener.local_addr()?.port())?;
-        Ok(Server { listener, guard })
+        Ok(Server {
+            header_timeout: Duration::from_secs(5),
+            body_timeout: Duration::from_secs(10),
+            listener,
+            guard,
+        })
     }
 
     /// The address of the page, with the token.
@@ -102,17 +113,18 @@ impl Server {
     /// # Errors
     /// The system refuses what it takes to wait for connections.
     pub fn run(self, site: impl Site) -> io::Result<()> {
-        let Server { listener, guard } = self;
+        let Server { header_timeout, body_timeout, listener, guard } = self;
         let shared = Shared {
             site: Box::new(site),
             guard,
             calls: Arc::new(Semaphore::new(MAX_CALLS)),
             memory: Arc::new(Semaphore::new(upload::MAX_BUFFERED)),
+            body_timeout,
         };
         listener.set_nonblocking(true)?;
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener)?;
-            connections::serve(listener, router(Arc::new(shared))).await
+            connections::serve(listener, router(Arc::new(shared)), header_timeout).await
         })
     }
 }
@@ -158,7 +170,7 @@ async fn answer(
     body: Body,
 ) -> Response {
     let Some(answerer) = shared.site.answerer(&call) else { return not_found() };
-    match upload::receive(body, Arc::clone(&shared.memory)).await {
+    match upload::receive(body, Arc::clone(&shared.memory), shared.body_timeout).await {
         Ok(request) => call::answer(answerer, request, connection, Arc::clone(&shared.calls)).await,
         Err(response) => *response,
     }

@@ -18,8 +18,6 @@ pub(crate) const MAX_BUFFERED: usize = 4 * MAX_BODY;
 /// The maximum size of a body that needs no reservation, in bytes. Ordinary calls therefore never wait for
 /// large ones. The limit on connections bounds their total size.
 const MAX_SMALL_BODY: usize = 64 << 10;
-/// The time that a body may wait for memory, and then the time within which it must be complete.
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A complete body. Dropping it releases its share of the memory.
 pub(crate) struct Upload {
@@ -27,23 +25,28 @@ pub(crate) struct Upload {
     _reservation: Option<OwnedSemaphorePermit>,
 }
 
-/// Reads a body, after reserving its size from `memory`, which has one permit per byte.
+/// Reads a body, after reserving its size from `memory`, which has one permit per byte. `patience` limits the wait
+/// for memory, and then the wait for the body.
 ///
 /// # Errors
 /// The response to a body that is too large, too slow or incomplete, or for which no memory became free.
-pub(crate) async fn receive(body: Body, memory: Arc<Semaphore>) -> Result<Upload, Box<Response>> {
+pub(crate) async fn receive(
+    body: Body,
+    memory: Arc<Semaphore>,
+    patience: Duration,
+) -> Result<Upload, Box<Response>> {
     let declared = body.size_hint().upper().and_then(|size| usize::try_from(size).ok());
     let size = declared.map_or(MAX_BODY, |size| size.min(MAX_BODY));
     let mut reservation = None;
     if size > MAX_SMALL_BODY {
-        let Ok(Ok(permits)) = timeout(BODY_TIMEOUT, memory.acquire_many_owned(size as u32)).await else {
+        let Ok(Ok(permits)) = timeout(patience, memory.acquire_many_owned(size as u32)).await else {
             let message = "the server is busy with other large requests";
             return Err(refusal(StatusCode::SERVICE_UNAVAILABLE, message, "try again later").into());
         };
         reservation = Some(permits);
     }
-    let Ok(bytes) = timeout(BODY_TIMEOUT, read(body, size)).await else {
-        let help = format!("send the whole request within {} seconds", BODY_TIMEOUT.as_secs());
+    let Ok(bytes) = timeout(patience, read(body, size)).await else {
+        let help = format!("send the whole request within {} seconds", patience.as_secs());
         return Err(refusal(StatusCode::REQUEST_TIMEOUT, "the request timed out", &help).into());
     };
     Ok(Upload { bytes: bytes?, _reservation: reservation })

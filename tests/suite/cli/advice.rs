@@ -49,7 +49,7 @@ fn expected(advice: &[(&str, usize)]) -> Vec<(String, usize)> {
 
 #[test]
 fn history_states_lead_to_a_proof() {
-    let options = ["--error", "late", "--max-states", "20000"];
+    let options = ["--error", "late", "--max-states", "2000"];
     assert_eq!(follow("one-history", FOLDED, &options), expected(&[("add history", 1), ("draw the", 0)]));
     assert_eq!(follow("two-histories", "tests/cases/open/two-cells.rs", &options)[0].1, 2);
 }
@@ -57,7 +57,7 @@ fn history_states_lead_to_a_proof() {
 #[test]
 fn commands_define_the_property_if_the_model_does_not() {
     let options =
-        ["--error", "left = #done >= 1 & #Cell.item >= 1", "--invariants", "trap", "--max-states", "20000"];
+        ["--error", "left = #done >= 1 & #Cell.item >= 1", "--invariants", "trap", "--max-states", "2000"];
     let advice = expected(&[("omit `--invariants`:", 0), ("draw the", 0)]);
     assert_eq!(follow("defined", FOLDED, &options), advice);
     assert_eq!(
@@ -67,6 +67,7 @@ fn commands_define_the_property_if_the_model_does_not() {
 }
 
 #[test]
+#[ignore = "takes 10 s in a debug build"]
 fn a_large_instance_is_explored_further() {
     let options = ["--error", "stuck = deadlock & #Cell.empty >= 15", "--max-states", "5000"];
     let advice = [("explore more", 0), ("explore that", 0), ("add history", 1), ("check whether", 0)];

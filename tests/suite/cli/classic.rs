@@ -4,7 +4,7 @@ use itertools::Itertools;
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support;
+use crate::suite::support::{self, scale};
 
 /// The row of a model, from its results.
 fn row(model: &str) -> String {
@@ -35,9 +35,11 @@ fn row(model: &str) -> String {
 fn the_table_says_what_decides_each_case() {
     let models =
         ["classic", "collectives"].into_iter().flat_map(support::expected).map(|entry| entry.0).dedup();
-    let right = models.map(|model| row(&model)).join("\n");
-    let page = include_str!("../../../examples/classic/README.md");
-    assert!(page.lines().filter(|line| line.starts_with("| [")).eq(right.lines()), "the rows are:\n{right}");
+    let rows =
+        include_str!("../../../examples/classic/README.md").lines().filter(|line| line.starts_with("| ["));
+    for (model, shown) in scale::every(5, 1, models.zip_eq(rows)) {
+        assert_eq!(shown, row(&model));
+    }
 }
 
 /// Any number of coins, of which one throws itself and `others`.

@@ -1,4 +1,7 @@
 //! Several processes that explore together, over loopback.
+//!
+//! A process with a hosts file or a checkpoint first hashes its executable. In a debug build that takes longer than
+//! most of these searches, so the short mode starts few processes.
 
 mod agents;
 mod answers;

@@ -91,7 +91,7 @@ mod with_mona {
     #[test]
     fn limits_end_mona_too() {
         for (limit, reason) in
-            [(["--time-limit", "1"], "time-limit"), (["--memory-limit", "48"], "memory-limit")]
+            [(["--time-limit", "0.5"], "time-limit"), (["--memory-limit", "48"], "memory-limit")]
         {
             let document = document(&run_with(&[&ASK[..], &limit, &["--json"]].concat(), large(14)), 3);
             assert_eq!(document["results"][0]["unknown"]["reason"], reason, "{document}");

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{HERMAN, command, run, run_with};
+use super::{HERMAN, command, run, run_with, with_enough_time};
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
 const GENERIC: &str = "examples/rings/token-ring-generic.rs";
@@ -59,8 +59,10 @@ fn searches_end_at_the_limits_on_memory_and_time() {
     };
     let large = [PHILOSOPHERS, "--size", "60"];
     for command in [&["explore"][..], &["check", "--error", "forbidden"]] {
-        ends(&[command, &large, &["--memory-limit", "64"]].concat(), "", "memory limit");
-        ends(&[command, &large, &["--time-limit", "0.5"]].concat(), "", "time limit");
+        ends(&[command, &large, &["--memory-limit", "40"]].concat(), "", "memory limit");
+        let call = |limit: &str| run(&[command, &large, &["--time-limit", limit]].concat());
+        let late = with_enough_time(call, |run| !run.output.is_empty());
+        assert!(late.code == 3 && late.output.contains("time limit"), "{command:?}: {late:?}");
     }
     ends(&["instances", "-", "--size", "25", "--memory-limit", "10"], CHOICES, "memory limit");
     ends(&["crosscheck", HERMAN, "--max-size", "20", "--memory-limit", "10"], "", "memory limit");

@@ -46,7 +46,7 @@ fn variables_that_a_property_does_not_depend_on_are_sliced_away() {
 #[test]
 fn reductions_keep_verdicts_and_shortest_traces() {
     // Guests are symmetric, unless a property names one.
-    let text = "system { environment = free: 2  spawn = Guest: 4 }
+    let text = "system { environment = free: 2  spawn = Guest: 3 }
 stigmergy News { link = true  full: 0 }
 agent Guest {
   interface = inside: 0

@@ -1,6 +1,7 @@
 //! Large LAbS systems give a verdict or reach a limit, within bounded memory.
 
 use super::{file, folder, run, run_with};
+use crate::suite::support::scale;
 
 const LEADER: &str = "tests/cases/labs/examples/leader.labs";
 
@@ -21,7 +22,8 @@ fn a_pick_among_thousands_ends() {
     assert!(refused.contains("too large to be explored"), "{refused}");
     let program = run(&["emit", &path, "n=1000", "--as", "c"]).errors_of(2);
     assert!(program.contains("ways to choose"), "{program}");
-    let shown = run_with(&["step", &path, "n=1000"], "").output_of(0);
+    let agents = format!("n={}", scale::count(20, 1000));
+    let shown = run_with(&["step", &path, &agents], "").output_of(0);
     assert!(!shown.contains("deadlock"), "{shown}");
 }
 
@@ -68,8 +70,9 @@ fn steps_with_very_many_outcomes_are_cut() {
 
 #[test]
 fn many_agents_are_emitted_drawn_and_walked() {
+    let agents = format!("n={}", scale::count(150, 1000));
     for call in [&["emit", "--as", "triples"][..], &["emit", "--as", "triples-dot"], &["draw"], &["step"]] {
-        assert_eq!(run_with(&[call, &[LEADER, "n=1000"]].concat(), "random 3\n").code, 0, "{call:?}");
+        assert_eq!(run_with(&[call, &[LEADER, &agents]].concat(), "random 3\n").code, 0, "{call:?}");
     }
 }
 

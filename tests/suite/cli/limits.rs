@@ -3,6 +3,8 @@
 use super::{THIEF, run};
 #[cfg(target_os = "linux")]
 use super::{file, folder};
+#[cfg(target_os = "linux")]
+use crate::suite::support::scale;
 
 /// How long a run whose limit has passed is waited for: only one that hangs takes so long.
 #[cfg(target_os = "linux")]
@@ -80,7 +82,7 @@ fn handed_on(count: usize) -> String {
 #[cfg(target_os = "linux")]
 #[track_caller]
 fn keeps_the_time(model: &str, rest: &[&str], answer: i32) {
-    for limit in ["0", "0.1", "1"] {
+    for limit in scale::every(3, 1, ["0.1", "0", "1"]) {
         let (code, output, _) = ends(&[&["-q", model, "--time-limit", limit], rest].concat());
         assert!(code == 3 && output.contains("time limit") || code == answer, "{code}: {output}");
     }
@@ -99,9 +101,11 @@ fn time_runs_out_in_every_phase() {
         keeps_the_time(&format!("tests/cases/found/{model}"), &["--error", error], answer);
     }
     // While the many successors of one state, each of many components, are put in order for symmetry.
-    let model = "tests/cases/found/limit-count.rs";
-    let (code, output, _) = ends(&["-q", model, "--error", "many", "--time-limit", "3"]);
-    assert!(code == 3 && output.contains("time limit was reached") || code == 1, "{code}: {output}");
+    if scale::is_long() {
+        let model = "tests/cases/found/limit-count.rs";
+        let (code, output, _) = ends(&["-q", model, "--error", "many", "--time-limit", "3"]);
+        assert!(code == 3 && output.contains("time limit was reached") || code == 1, "{code}: {output}");
+    }
 }
 
 /// The same for larger models of these kinds: what looks at no limit would go on for hours.

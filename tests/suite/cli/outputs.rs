@@ -9,6 +9,7 @@ use std::process::Stdio;
 use pretty_assertions::assert_eq;
 
 use super::{RING, Run, command, file, finish, folder};
+use crate::suite::support::scale;
 
 /// Every command and option that writes: the call (`OUT` is the output), its inputs, and an extension that fits.
 /// After ` <<< ` comes a command for `step`.
@@ -31,7 +32,7 @@ const WRITERS: [(&str, &[&str], &str); 26] = [
     ("emit m.labs --as triples -o OUT", &["m.labs"], "txt"),
     ("emit m.labs --as c -o OUT", &["m.labs"], "c"),
     ("emit m.rcp --as triples-dot -o OUT", &["m.rcp"], "dot"),
-    ("report ring.rs m.labs -o OUT", &["ring.rs", "m.labs"], "html"),
+    ("report m.ccs m.labs -o OUT", &["m.ccs", "m.labs"], "html"),
     ("report d --as markdown -o OUT", &["d/README.md", "d/served.rs"], "md"),
     ("report d -o OUT", &["d/README.md", "d/served.rs"], "MD"),
     ("step ring.rs --size 2 <<< save OUT", &["ring.rs"], "json"),
@@ -104,14 +105,16 @@ fn no_command_overwrites_an_input_under_any_name() {
             fs::hard_link(folder.join(input), folder.join(&hard)).unwrap();
             symlink(&hard, folder.join(&chain)).unwrap();
             let paths = [(*input).to_owned(), format!("d/../{input}"), format!("here/{input}")];
-            for alias in paths.iter().chain([&soft, &hard, &chain]) {
+            // The short mode takes the next kind of alias for each input.
+            let aliases = paths.iter().chain([&soft, &hard, &chain]).cycle().skip(count);
+            for alias in aliases.take(scale::count(1, 6) as usize) {
                 assert_rejected(&folder, &line.replace("OUT", alias), Stdio::null(), "is an input");
                 count += 1;
             }
             [soft, hard, chain].iter().for_each(|link| fs::remove_file(folder.join(link)).unwrap());
         }
     }
-    assert_eq!(count, 30 * 6);
+    assert_eq!(count as u64, 30 * scale::count(1, 6));
 }
 
 #[test]
@@ -143,8 +146,9 @@ fn an_input_is_protected_however_it_is_read() {
 #[test]
 fn an_extension_must_not_contradict_the_format() {
     let folder = inputs("outputs-extensions");
+    let mut wrong = ["out.png", "out.PDF", "out.rws", "out.LABS", "out.lnt"].into_iter().cycle();
     for (line, _, extension) in WRITERS {
-        for wrong in ["out.png", "out.PDF", "out.rws", "out.LABS", "out.lnt"] {
+        for wrong in wrong.by_ref().take(scale::count(1, 5) as usize) {
             assert_rejected(&folder, &line.replace("OUT", wrong), Stdio::null(), "has the extension");
         }
         for right in [format!("out.{extension}"), "out.unheard-of".to_owned()] {

@@ -32,9 +32,9 @@ fn a_time_limit_gives_unknown() {
 /// Whenever time is up, in the first check or before it, the second has been violated.
 #[test]
 fn violations_count_when_time_is_up_while_another_check_is_answered() {
-    let long = "(did a & did b) | ".repeat(5_000);
+    let long = "(did a & did b) | ".repeat(500);
     let text = format!(
-        "P = a.b.P;\nsystem P ^ 12;\ncheck long = always ({long} can a | can b);\n\
+        "P = a.b.P;\nsystem P ^ 18;\ncheck long = always ({long} can a | can b);\n\
          check short = always !did a;\n"
     );
     let call =

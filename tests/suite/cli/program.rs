@@ -92,7 +92,7 @@ pub(crate) fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
 /// Makes a call with longer and longer time limits, until a run `is_enough`; else gives the last one. So a test
 /// of what gets done before a limit asks nothing of the machine's speed.
 pub(crate) fn with_enough_time(call: impl Fn(&str) -> Run, is_enough: impl Fn(&Run) -> bool) -> Run {
-    ["1", "4", "16", "64"].into_iter().map(&call).find(is_enough).unwrap_or_else(|| call("256"))
+    ["0.25", "1", "4", "16", "64"].into_iter().map(&call).find(is_enough).unwrap_or_else(|| call("256"))
 }
 
 pub(crate) fn finish(mut command: Command) -> Run {

@@ -21,7 +21,7 @@ fn a_name_brings_no_markup_and_fills_no_gap() {
 #[test]
 fn a_site_has_a_page_for_each_model_even_a_broken_one() {
     let folder = folder("report-site");
-    file(&folder, "good.rs", RING);
+    file(&folder, "good.rs", include_str!("../../cases/found-3/attack-served.rs"));
     file(&folder, "broken.rs", "component {");
     let site = folder.join("site");
     let run = run(&["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap()]);

@@ -8,6 +8,7 @@ use std::net::TcpStream;
 use std::process::{Child, Stdio};
 use std::time::Duration;
 
+use paramcheck_web_server::{Answerer, Asset, Server, Site};
 use pretty_assertions::assert_eq;
 use serde_json::{Value, json};
 
@@ -18,18 +19,48 @@ pub(super) const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
 agent A { interface = x: 0 Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior }
 check { Meet = always forall A a, forall A b, forall A c, forall A d, x of a + x of b + x of c + x of d != 1000 }";
 
-struct Served {
-    child: Child,
+/// A client of the server at some address.
+struct Client {
     host: String,
     home: String,
+}
+
+/// A running `paramcheck serve`, and its client.
+struct Served {
+    child: Child,
+    client: Client,
 }
 
 impl Served {
     fn start(arguments: &[&str]) -> Self {
         let mut child = command(&[&["serve"], arguments].concat()).spawn().unwrap();
         let address = BufReader::new(child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+        Served { child, client: Client::new(&address) }
+    }
+
+    /// The folder in `/proc` of the one process that works for it, once there is one.
+    fn worker(&self) -> std::path::PathBuf {
+        let parent = format!("PPid:\t{}\n", self.child.id());
+        eventually(|| {
+            let mut processes = fs::read_dir("/proc").unwrap().flatten().map(|entry| entry.path());
+            processes
+                .find(|path| fs::read_to_string(path.join("status")).is_ok_and(|text| text.contains(&parent)))
+        })
+    }
+}
+
+impl std::ops::Deref for Served {
+    type Target = Client;
+
+    fn deref(&self) -> &Client {
+        &self.client
+    }
+}
+
+impl Client {
+    fn new(address: &str) -> Self {
         let (host, token) = address.strip_prefix("http://").unwrap().split_once('/').unwrap();
-        Served { child, host: host.to_owned(), home: format!("/{token}") }
+        Client { host: host.to_owned(), home: format!("/{token}") }
     }
 
     /// In HTTP/1.0, whose answers come without chunks.
@@ -58,16 +89,6 @@ impl Served {
     /// The headers of a call whose body has the given framing.
     fn head(&self, framing: &str) -> String {
         format!("POST {}api/v1/model HTTP/1.1\r\nHost: {}\r\n{framing}\r\n\r\n", self.home, self.host)
-    }
-
-    /// The folder in `/proc` of the one process that works for it, once there is one.
-    fn worker(&self) -> std::path::PathBuf {
-        let parent = format!("PPid:\t{}\n", self.child.id());
-        eventually(|| {
-            let mut processes = fs::read_dir("/proc").unwrap().flatten().map(|entry| entry.path());
-            processes
-                .find(|path| fs::read_to_string(path.join("status")).is_ok_and(|text| text.contains(&parent)))
-        })
     }
 }
 
@@ -205,25 +226,57 @@ fn what_cannot_be_served_is_said_at_once() {
     assert!(run(&["serve", &file(&folder("serve"), "m.rs", [0xff])]).errors_of(2).contains("UTF-8"));
 }
 
-#[test]
-fn slow_requests_time_out() {
-    let served = Served::start(&[]);
-    let headers = ["", "GET / HTTP/1.1\r\nHost"].map(|start| served.begin(start));
-    let bodies =
-        ["Content-Length: 9", "Transfer-Encoding: chunked"].map(|it| served.begin(&(served.head(it) + "1")));
-    // Sending a byte now and then does not extend the time.
-    for start in ["GET / HTTP/1.1\r\nX: ", &served.head("Content-Length: 60000")] {
-        let mut stream = served.begin(start);
-        let is_closed = (0..3000).any(|_| {
-            std::thread::sleep(Duration::from_millis(100));
-            stream.write_all(b"x").is_err()
-        });
-        assert!(is_closed, "{start}");
+/// A site whose calls are never started, because their requests are incomplete.
+struct Unreached;
+
+impl Site for Unreached {
+    fn assets(&self) -> &[Asset] {
+        &[]
     }
-    for mut stream in headers {
+
+    fn answerer(&self, _: &str) -> Option<Answerer> {
+        Some(Answerer { command: command(&["--version"]), streams: false })
+    }
+}
+
+const SHORT: Duration = Duration::from_millis(200);
+const LONG: Duration = Duration::from_secs(3600);
+
+/// Starts a server in this process, with these timeouts instead of the usual ones.
+fn with_timeouts(header_timeout: Duration, body_timeout: Duration) -> Client {
+    let mut server = Server::bind(0).unwrap();
+    assert_eq!([server.header_timeout, server.body_timeout], [5, 10].map(Duration::from_secs));
+    (server.header_timeout, server.body_timeout) = (header_timeout, body_timeout);
+    let client = Client::new(&server.address());
+    std::thread::spawn(|| server.run(Unreached));
+    client
+}
+
+/// Whether the server closes a connection although a byte keeps arriving every few milliseconds.
+fn is_closed_while_trickling(mut stream: TcpStream) -> bool {
+    (0..30_000).any(|_| {
+        std::thread::sleep(Duration::from_millis(10));
+        stream.write_all(b"x").is_err()
+    })
+}
+
+#[test]
+fn slow_headers_time_out() {
+    let client = with_timeouts(SHORT, LONG);
+    let stalled = ["", "GET / HTTP/1.1\r\nHost"].map(|start| client.begin(start));
+    assert!(is_closed_while_trickling(client.begin("GET / HTTP/1.1\r\nX: ")));
+    for mut stream in stalled {
         stream.read_to_end(&mut Vec::new()).unwrap();
     }
-    for stream in bodies {
+}
+
+#[test]
+fn slow_bodies_time_out() {
+    let client = with_timeouts(LONG, SHORT);
+    let stalled =
+        ["Content-Length: 9", "Transfer-Encoding: chunked"].map(|it| client.begin(&(client.head(it) + "1")));
+    assert!(is_closed_while_trickling(client.begin(&client.head("Content-Length: 60000"))));
+    for stream in stalled {
         assert_eq!(response(stream).0, 408);
     }
 }
@@ -233,7 +286,12 @@ fn slow_requests_time_out() {
 fn unfinished_requests_do_not_lock_out_the_page() {
     let served = Served::start(&["tests/cases/found-3/attack-served.rs"]);
     for start in ["GET / HTTP/1.1\r\nHost", &served.head("Content-Length: 9")] {
-        let _flood: Vec<_> = (0..450).map(|_| served.begin(start)).collect();
+        let mut flood = Vec::new();
+        for _ in 0..5 {
+            flood.extend((0..90).map(|_| served.begin(start)));
+            // This empties the listener's queue. If it overflows, a client waits a second before it tries again.
+            assert_eq!(response(served.send("/", "Host: example.org", "")).0, 403);
+        }
         assert_eq!(response(served.call("gallery", "{}")).0, 200);
         let open = fs::read_dir(format!("/proc/{}/fd", served.child.id())).unwrap().count();
         assert!(open < 300, "{open} open files");
@@ -249,16 +307,25 @@ fn unfinished_bodies_hold_bounded_memory() {
         served.head("Content-Length: 16000000") + &spaces,
         served.head("Transfer-Encoding: chunked") + "ffffff\r\n" + &spaces,
     ];
-    std::thread::scope(|scope| {
-        for start in starts.iter().cycle().take(40) {
-            scope.spawn(|| served.begin(start).read_to_end(&mut Vec::new()).is_ok());
-        }
-        assert_eq!(response(served.call("gallery", "{}")).0, 200);
+    // The server reads a few of the bodies, and the senders of the others stall.
+    let send = |start: &String| {
+        let mut stream = served.begin("");
+        stream.set_write_timeout(Some(SHORT)).unwrap();
+        let _ = stream.write_all(start.as_bytes());
+        stream
+    };
+    let unfinished: Vec<TcpStream> = std::thread::scope(|scope| {
+        let senders: Vec<_> =
+            starts.iter().cycle().take(20).map(|start| scope.spawn(|| send(start))).collect();
+        senders.into_iter().map(|sender| sender.join().unwrap()).collect()
     });
+    assert_eq!(response(served.call("gallery", "{}")).0, 200);
     let status = fs::read_to_string(format!("/proc/{}/status", served.child.id())).unwrap();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
     let kibibytes: usize = peak.trim_end_matches("kB").trim().parse().unwrap();
     assert!(kibibytes < 200 << 10, "{peak}");
-    // The memory is free again.
-    assert_eq!(response(served.call("model", &(about("ring.rs", RING) + &spaces))).0, 200);
+    // A request that needs a share of the memory gets it once the others have left.
+    drop(unfinished);
+    let padded = about("ring.rs", RING) + &spaces[..4 << 20];
+    assert_eq!(response(served.call("model", &padded)).0, 200);
 }

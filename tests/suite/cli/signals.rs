@@ -6,6 +6,7 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::Duration;
 
 use super::{MUX, command, file, folder};
+use crate::suite::support::scale;
 
 const UNTIDY: &str = include_str!("../../cases/found/temp-left.rs");
 
@@ -67,6 +68,10 @@ fn signals_leave_whole_files_and_no_others() {
     let tidy = super::run_with(&["fmt", "-"], UNTIDY).output_of(0);
     let mut interrupted = 0;
     for round in 0..25 {
+        // A signal may come too late, so the short mode goes on until one has not.
+        if round >= SIGNALS.len() && interrupted > 0 && !scale::is_long() {
+            break;
+        }
         let paths: Vec<String> =
             (0..100).map(|number| file(&folder, &format!("{number}.rs"), UNTIDY)).collect();
         let call: Vec<&str> =
@@ -99,7 +104,7 @@ fn signals_leave_no_half_of_what_is_written() {
         &["draw", MUX, "--output", output],
         &[MUX, "--error", "lost", "--certificate", certificate],
     ];
-    for (round, call) in calls.iter().cycle().take(50).enumerate() {
+    for (round, call) in calls.iter().cycle().take(scale::count(15, 50) as usize).enumerate() {
         let mut child = start(call);
         wait_until_it_catches(&mut child);
         std::thread::sleep(Duration::from_micros(400 * (round as u64 % 13)));
@@ -118,7 +123,7 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
     assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
     let pipe = pipe.to_str().unwrap();
     let limit = ["--time-limit", "0.1"];
-    for call in [
+    let calls = [
         &["-"][..],
         &[pipe],
         &["explore", "-", "--size", "3"],
@@ -128,11 +133,15 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
         &["-", "--size", "3"],
         &["emit", "-", "--as", "triples", "--language", "ccs"],
         &["emit", "-", "--as", "triples", "--size", "3"],
-    ] {
+    ];
+    let waiting = calls.map(|call| {
         let mut child = command(&[call, &limit].concat()).stdin(Stdio::piped()).spawn().unwrap();
         // Held open here; a text that has begun makes no difference.
         let mut input = child.stdin.take().unwrap();
         let _ = std::io::Write::write_all(&mut input, b"// A text that never ends.\n");
+        (call, child, input)
+    });
+    for (call, child, input) in waiting {
         let output = child.wait_with_output().unwrap();
         drop(input);
         let errors = String::from_utf8(output.stderr).unwrap();

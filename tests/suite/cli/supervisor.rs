@@ -56,9 +56,14 @@ const CALLS: &[&str] = &[
     "api step",
 ];
 
-/// Every input with every call in a long run. Otherwise a sample in which each input and each call occurs.
-fn combinations() -> impl Iterator<Item = (PathBuf, &'static str)> {
-    iproduct!(hostile_inputs(), CALLS.iter().copied()).step_by(scale::count(13, 1) as usize)
+/// Pairs of an input and a call, in two halves. In the short mode, each input and each call occurs in one of them.
+/// The long mode takes a third of all pairs for each, depending on the seed.
+fn combinations(half: usize) -> Vec<(PathBuf, &'static str)> {
+    let (inputs, calls) = (hostile_inputs(), CALLS.iter().copied());
+    if scale::is_long() {
+        return scale::every(3, 3, iproduct!(inputs, calls).skip(half)).collect();
+    }
+    inputs.into_iter().zip(calls.cycle()).skip(half).step_by(2).collect()
 }
 
 const MEMORY_MIB: u64 = 60;
@@ -128,16 +133,16 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
 }
 
 #[test]
-fn every_command_keeps_its_limits_on_every_hostile_input() {
+fn every_command_keeps_its_limits_on_hostile_input() {
     let limits = ["--time-limit", "0.15", "--memory-limit", &MEMORY_MIB.to_string()];
-    for (model, call) in combinations() {
+    for (model, call) in combinations(0) {
         check_call(call, &model, &limits, |_| (), "hostile-limits");
     }
 }
 
 #[test]
 fn every_command_obeys_sigterm_on_hostile_input() {
-    for (model, call) in combinations() {
+    for (model, call) in combinations(1) {
         let mut polls = 0;
         let terminate = |child: &Child| {
             polls += usize::from(super::signals::catches_signals(child));

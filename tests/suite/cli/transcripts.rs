@@ -6,7 +6,7 @@
 //! exit code other than 0.
 //!
 //! `PARAMCHECK_UPDATE=FILE` rewrites the output in that file wherever it differs, and `PARAMCHECK_ONLY=FILE` checks
-//! one file. The other tests here compare the models shown in the documents with their files.
+//! one file; the end of its path suffices. The other tests here compare the models shown in the documents with their files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,8 +16,19 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::folder;
+use crate::suite::support::scale;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
+
+/// Parts of the commands that take a second or more. They run only in the long mode, or if their file is named.
+const SLOW: [&str; 6] = [
+    "votes.rs --error mixed --quiet",
+    "odometer.rs --error 'far",
+    "observer.rs --error wrongorder --invariants trap --quiet",
+    "raymond.rs --why -p tokens",
+    "dijkstra3.rs --what limit",
+    "system (a.0) ^ 2000",
+];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -152,36 +163,90 @@ fn execute(command: &str, place: &Path, with_exit_code: bool) -> Vec<String> {
     lines
 }
 
-#[test]
-fn console_blocks_are_what_the_program_prints() {
-    let update = std::env::var("PARAMCHECK_UPDATE").ok().filter(|page| page.ends_with(".md"));
-    let only = update.clone().or_else(|| std::env::var("PARAMCHECK_ONLY").ok());
-    let (mut compared, mut wrong) = (0, Vec::new());
-    for page in only.clone().map_or_else(pages, |page| vec![page]) {
-        let (place, is_test) = (workplace(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
-        let mut lines: Vec<_> =
-            fs::read_to_string(root().join(&page)).unwrap().lines().map(str::to_owned).collect();
-        let mut differences = Vec::new();
-        for call in calls(&lines).into_iter().filter(|call| is_test || is_ours(&call.command)) {
+fn lines_of(page: &str) -> Vec<String> {
+    fs::read_to_string(root().join(page)).unwrap().lines().map(str::to_owned).collect()
+}
+
+/// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
+fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
+    let (place, is_test) = (workplace(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
+    let lines = lines_of(page);
+    let mut found = Vec::new();
+    for call in calls(&lines) {
+        let is_slow = SLOW.iter().any(|part| call.command.contains(part));
+        if (is_test || is_ours(&call.command)) && (with_slow || !is_slow) {
             let printed = execute(&call.command, &place, is_test);
-            compared += 1;
             if !agrees(&lines[call.output.clone()], &printed) {
-                wrong.push(format!(
-                    "{page}:{}\n$ {}\n{}\n",
-                    call.output.start,
-                    call.command,
-                    printed.join("\n")
-                ));
-                differences.push((call.output, printed));
+                found.push((call, printed));
             }
         }
-        if update.is_some() {
-            differences.into_iter().rev().for_each(|(shown, printed)| drop(lines.splice(shown, printed)));
-            fs::write(root().join(&page), lines.join("\n") + "\n").unwrap();
+    }
+    found
+}
+
+fn rewrite(page: &str) {
+    let mut lines = lines_of(page);
+    for (call, printed) in differences(page, true).into_iter().rev() {
+        lines.splice(call.output, printed);
+    }
+    fs::write(root().join(page), lines.join("\n") + "\n").unwrap();
+}
+
+/// Checks or rewrites the pages of one of the [`GROUPS`].
+fn check_group(group: &[&str]) {
+    let update = std::env::var("PARAMCHECK_UPDATE").ok().filter(|page| page.ends_with(".md"));
+    let only = update.clone().or_else(|| std::env::var("PARAMCHECK_ONLY").ok());
+    let mut pages = pages();
+    pages.retain(|page| only.as_ref().is_none_or(|only| Path::new(page).ends_with(only)));
+    assert!(!pages.is_empty(), "there is no page {only:?}");
+    pages.retain(|page| {
+        GROUPS.iter().find(|parts| parts.iter().any(|part| page.contains(part))) == Some(&group)
+    });
+    assert!(!pages.is_empty() || only.is_some(), "no page belongs to {group:?}");
+    if update.is_some() {
+        return pages.iter().for_each(|page| rewrite(page));
+    }
+    let mut wrong = Vec::new();
+    for page in pages {
+        for (call, printed) in differences(&page, scale::is_long() || only.is_some()) {
+            wrong.push(format!("{page}:{}\n$ {}\n{}\n", call.output.start, call.command, printed.join("\n")));
         }
     }
-    assert!(compared > 50 || only.is_some(), "{compared}");
-    assert!(wrong.is_empty() || update.is_some(), "{}", wrong.join("\n"));
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+macro_rules! console_blocks {
+    ($($name:ident: $parts:expr,)*) => {
+        /// Parts of paths, one list per test. A page belongs to the first list that has a part of its path.
+        const GROUPS: &[&[&str]] = &[$(&$parts),*];
+
+        mod console_blocks {
+            $(#[test]
+            fn $name() {
+                super::check_group(&$parts);
+            })*
+        }
+    };
+}
+
+console_blocks! {
+    explanations: ["transcripts/why"],
+    rewriting_systems: ["transcripts/all-sizes", "transcripts/instances"],
+    agents_and_processes: ["transcripts/labs", "transcripts/rcheck", "transcripts/processes"],
+    evidence: ["transcripts/draw", "transcripts/evidence", "transcripts/liveness", "transcripts/report"],
+    other_transcripts: ["transcripts/"],
+    modelling_guides: ["docs/modelling", "docs/unknown"],
+    other_documents: [".md"],
+}
+
+#[test]
+fn commands_are_found_and_each_slow_one_exists() {
+    let commands_of = |page: String| calls(&lines_of(&page)).into_iter().map(|call| call.command);
+    let commands: Vec<String> = pages().into_iter().flat_map(commands_of).collect();
+    assert!(commands.iter().filter(|command| is_ours(command)).count() > 300);
+    for part in SLOW {
+        assert!(commands.iter().any(|command| command.contains(part)), "no command has `{part}`");
+    }
 }
 
 #[test]

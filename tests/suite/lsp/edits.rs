@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place};
 use super::{RING, shown, text};
+use crate::suite::support::scale;
 
 /// A change that removes a piece of text, and puts another in its place.
 fn key(text: &str, offset: usize, removed: &str, typed: &str) -> Value {
@@ -59,14 +60,18 @@ fn retype(editor: &mut Editor, name: &str, text: &str) {
 #[test]
 fn whole_models_are_deleted_and_typed_again() {
     let mut editor = Editor::start(&[]);
-    retype(&mut editor, "ring.rws", &text(RING));
-    // Other line ends, and names with letters of two units.
-    let odd = text(RING).replace('\n', "\r\n").replace("busy", "bu\u{1d530}y");
-    retype(&mut editor, "odd.rws", &odd);
-    retype(&mut editor, "bad.rws", &text("tests/cases/bad/bad-arity.rs"));
-    retype(&mut editor, "2pc.ccs", &text("examples/ccs/2pc.ccs"));
-    retype(&mut editor, "news.chor", &text("examples/chor/news.chor"));
-    retype(&mut editor, "tuple.labs", &text("tests/cases/labs/points/tuple.labs"));
+    let models = [
+        // Other line endings, and names with letters of two UTF-16 units.
+        ("odd.rws", text(RING).replace('\n', "\r\n").replace("busy", "bu\u{1d530}y")),
+        ("ring.rws", text(RING)),
+        ("bad.rws", text("tests/cases/bad/bad-arity.rs")),
+        ("2pc.ccs", text("examples/ccs/2pc.ccs")),
+        ("news.chor", text("examples/chor/news.chor")),
+        ("tuple.labs", text("tests/cases/labs/points/tuple.labs")),
+    ];
+    for (name, text) in scale::every(5, 1, models) {
+        retype(&mut editor, name, &text);
+    }
     editor.end();
 }
 
@@ -117,7 +122,7 @@ fn what_is_renamed_means_the_same() {
             editor.lenses(name).iter().map(verdict).collect()
         };
         let answers = verdicts(&mut editor, path);
-        for name in names {
+        for name in scale::every(4, 1, names) {
             // In the code, not in a comment.
             let is_code =
                 |at: usize| !model[model[..at].rfind('\n').map_or(0, |end| end + 1)..at].contains("//");

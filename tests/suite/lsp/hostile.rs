@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use super::client::Editor;
 use super::text;
+use crate::suite::support::scale;
 
 fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
     editor.lenses(name).iter().map(|lens| lens["command"]["title"].as_str().unwrap().to_owned()).collect()
@@ -11,7 +12,8 @@ fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
 
 #[test]
 fn every_property_of_a_hostile_model_gets_a_result() {
-    let mut editor = Editor::start(&["--time-limit", "1", "--memory-limit", "100"]);
+    let seconds = if scale::is_long() { "1" } else { "0.1" };
+    let mut editor = Editor::start(&["--time-limit", seconds, "--memory-limit", "100"]);
     for name in ["nested-calls.labs", "choices.labs", "many-starts.rcp", "doubling.rs"] {
         let diagnostics = editor.open(name, &text(&format!("tests/cases/found-3/attack-{name}")));
         let titles = titles(&mut editor, name);
@@ -29,7 +31,7 @@ fn every_property_of_a_hostile_model_gets_a_result() {
 #[test]
 fn an_oversized_document_is_not_analyzed() {
     let mut editor = Editor::start(&[]);
-    for name in ["m.rws", "m.ccs", "m.chor", "m.labs", "m.rcp"] {
+    for name in scale::every(5, 1, ["m.rws", "m.ccs", "m.chor", "m.labs", "m.rcp"]) {
         let diagnostics = editor.open(name, &"a ".repeat(1 << 20));
         assert_eq!(Vec::from_iter(diagnostics.iter().map(|one| &one["code"])), ["E0003"], "{name}");
         assert_eq!(editor.lenses(name), Vec::<Value>::new());

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use super::client::{Editor, place, uri};
 use super::{RING, text};
+use crate::suite::support::scale;
 
 #[test]
 fn the_order_of_messages_matters() {
@@ -127,21 +128,22 @@ fn a_huge_document_is_served() {
     let mut model = String::from(
         "component N { states i, b; init i; b -o-> i; i -i-> b; }\nS() <- new x, y . <o(x) i(y)> (P0(x), N(y));\n",
     );
-    for k in 0..3_000 {
+    let rules = scale::count(600, 3_000);
+    for k in 0..rules {
         model.push_str(&format!("P{k}(x) <- new y . <o(x) i(y)> (N(x), P{}(y));\n", k + 1));
     }
-    model.push_str("P3000(x) <- N[b](x);\n");
+    model.push_str(&format!("P{rules}(x) <- N[b](x);\n"));
     let mut editor = Editor::start(&["--time-limit", "0"]);
     assert_eq!(editor.open("huge.rws", &model), Vec::<Value>::new());
     let lenses = editor.lenses("huge.rws");
     assert_eq!(lenses.len(), 1);
     assert!(lenses[0]["command"]["title"].as_str().unwrap().contains("time limit"), "{lenses:?}");
-    let at = place(&model, "P3000", 0, 2);
+    let at = place(&model, &format!("P{rules}"), 0, 2);
     let definition = editor.at("textDocument/definition", "huge.rws", at).unwrap();
-    assert_eq!(definition[0]["range"]["start"]["line"], 3_002);
+    assert_eq!(definition[0]["range"]["start"]["line"], rules + 2);
     // A burst of keys is answered as one.
     for _ in 0..200 {
-        let end = json!({ "line": 3_003, "character": 0 });
+        let end = json!({ "line": rules + 3, "character": 0 });
         editor.change("huge.rws", json!([{ "range": { "start": end, "end": end }, "text": "x" }]));
     }
     let found = editor.diagnostics("huge.rws");

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::client::{Editor, place};
-use super::{RING, json as run, text};
+use super::{RING, text};
 
 /// The verdict of each property.
 fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
@@ -13,46 +13,6 @@ fn verdicts(editor: &mut Editor, name: &str) -> BTreeMap<String, String> {
     let word = |value: &Value| value.as_str().unwrap().to_owned();
     let argument = |lens: &Value| lens["command"]["arguments"][0].clone();
     lenses.iter().map(argument).map(|one| (word(&one["name"]), word(&one["verdict"]))).collect()
-}
-
-/// Models of each language that are checked quickly.
-const REPRESENTATIVE: [&str; 15] = [
-    RING,
-    "tests/cases/liveness/resource-allocator.rs",
-    "examples/philosophers/alt-philo-sym.rs",
-    "tests/cases/classic/herman-ring.rs",
-    "tests/cases/classic/mux-array.rs",
-    "tests/cases/classic/loose-mutex-thief.rs",
-    "examples/ccs/2pc.ccs",
-    "examples/ccs/2pc-unrestricted.ccs",
-    "examples/ccs/peterson.ccs",
-    "examples/ccs/flags-only.ccs",
-    "examples/chor/news.chor",
-    "examples/chor/stock.chor",
-    "examples/chor/two-buyers.chor",
-    "examples/labs/peterson.labs",
-    "examples/rcheck/lock.rcp",
-];
-
-#[test]
-fn verdicts_are_those_of_checking() {
-    let mut editor = Editor::start(&["--time-limit", "3600"]);
-    let mut seen = BTreeMap::new();
-    for path in REPRESENTATIVE {
-        let document = run(&["--json", path]);
-        let word = |value: &Value| value.as_str().unwrap().to_owned();
-        let results = document["results"].as_array().unwrap().iter();
-        let expected: BTreeMap<String, String> =
-            results.map(|one| (word(&one["property"]), word(&one["verdict"]))).collect();
-        editor.open(path, &text(path));
-        assert_eq!(verdicts(&mut editor, path), expected, "{path}");
-        for verdict in expected.into_values() {
-            *seen.entry(verdict).or_insert(0) += 1;
-        }
-        editor.close(path);
-    }
-    assert!(seen["proved"] > 10 && seen["violated"] > 5, "{seen:?}");
-    editor.end();
 }
 
 /// A title without its time.

@@ -5,12 +5,13 @@ use serde_json::json;
 use paramcheck::page::ModelText;
 
 use super::calls::{OF_EACH, call, evidence, example, list};
+use crate::suite::support::scale;
 
 #[test]
-fn a_megabyte_of_mistakes_gives_some_diagnostics() {
+fn thousands_of_mistakes_give_some_diagnostics() {
+    let text = "( é ; \0 {\n".repeat(scale::count(5_000, 100_000) as usize);
     for name in OF_EACH {
-        let about =
-            call("model", json!({ "model": ModelText::new(name, "( é ; \0 {\n".repeat(100_000)) })).unwrap();
+        let about = call("model", json!({ "model": ModelText::new(name, text.as_str()) })).unwrap();
         assert!(about["title"].is_null() && (1..=200).contains(&list(&about["diagnostics"]).len()), "{name}");
     }
 }

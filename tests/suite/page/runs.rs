@@ -14,6 +14,7 @@ use paramcheck_languages::ALL;
 use serde_json::json;
 
 use super::calls::{call, read};
+use crate::suite::support::scale;
 
 /// Operands in operands, a definition that is called twice, and values to choose.
 const OPERANDS: &str = "system { spawn = A: 2 }
@@ -110,7 +111,7 @@ fn examples(folders: &[&str]) -> Vec<ModelText> {
 #[test]
 fn random_walks_fit_their_pictures_and_can_be_repeated() {
     let mut steps = 0;
-    for model in examples(&["ccs", "chor", "labs", "rcheck", "philosophers"]) {
+    for model in scale::every(4, 1, examples(&["ccs", "chor", "labs", "rcheck", "philosophers"])) {
         let walked = step(&random(&model, 30));
         let run = walked.run.as_ref().unwrap();
         assert_fits(&model.name, run);
@@ -125,7 +126,7 @@ fn random_walks_fit_their_pictures_and_can_be_repeated() {
         assert_eq!(loaded["run"]["trace"], json!(run.trace), "{}", model.name);
         steps += run.trace.steps.len();
     }
-    assert!(steps > 700, "{steps}");
+    assert!(steps as u64 > scale::count(100, 700), "{steps}");
 }
 
 #[test]

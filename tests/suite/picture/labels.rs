@@ -3,6 +3,7 @@
 use roxmltree::{Document, Node};
 
 use super::{Family, boxes, chart, check_frame, examples, groups, read, texts, title, walk, words};
+use crate::suite::support::scale;
 
 /// The left, top, right and bottom of a text. The width is underestimated.
 pub(super) fn area(text: &Node) -> [f64; 4] {
@@ -61,7 +62,7 @@ fn check_examples_of_size(size: usize) {
         }
         count += 1;
     }
-    assert!(count > 40, "{count}");
+    assert!(count > scale::count(5, 40), "{count}");
 }
 
 #[test]
@@ -138,7 +139,7 @@ const ALL_THREE: &str = "grant(h) note(k) ask(x) + release(h) clear(k) done(x)";
 fn ports_at_two_hubs_can_be_read() {
     for (interactions, lines) in [(IN_PAIRS, 2), (ALL_THREE, 1)] {
         let family = two_hubs(interactions);
-        for leaves in [3, 4, 5, 6, 8, 9, 10, 11, 12, 13, 15, 18, 40] {
+        for leaves in scale::every(5, 1, [3, 4, 5, 6, 8, 9, 10, 11, 12, 13, 15, 18, 40]) {
             let name = format!("{leaves} leaves, {interactions}");
             let text = family.of_size(leaves + 2).draw_in_full("architecture");
             let document = Document::parse(&text).unwrap();

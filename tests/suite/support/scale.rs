@@ -1,6 +1,10 @@
 //! The size of random tests. All switches are read at run time, so changing one rebuilds nothing.
+//!
+//! The short mode always tries the same cases. The long mode tries several times as many, from another seed each day.
 
 use std::ops::Range;
+
+use paramcheck_text::random::Random;
 
 /// Whether `PARAMCHECK_LONG` is set, as in `.ci/nightly`.
 pub(crate) fn is_long() -> bool {
@@ -12,10 +16,20 @@ pub(crate) fn count(short: u64, long: u64) -> u64 {
     if is_long() { long } else { short }
 }
 
+fn number(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok()?.parse().ok()
+}
+
 /// The seeds of the random systems to try. `PARAMCHECK_SYSTEMS` overrides their number, and `PARAMCHECK_SEED` the
 /// first.
 pub(crate) fn seeds(short: u64, long: u64) -> Range<u64> {
-    let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let first = number("PARAMCHECK_SEED").unwrap_or(1);
     first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(count(short, long))
+}
+
+/// Every `short`th item, or in the long mode every `long`th. `PARAMCHECK_SEED` selects the first.
+pub(crate) fn every<T>(short: u64, long: u64, items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    let step = count(short, long);
+    let first = number("PARAMCHECK_SEED").map_or(0, |seed| Random::new(seed).below(step));
+    items.into_iter().skip(first as usize).step_by(step as usize)
 }

@@ -50,7 +50,7 @@ fn assert_same(arguments: &[&str]) -> i32 {
     let arguments = [arguments, &["--json"]].concat();
     let plain = run(&arguments);
     assert_ne!(plain.code, 2, "{}{}", plain.output, plain.errors);
-    // Each process hashes the executable first, so the short run tries one shape per call.
+    // The short mode tries one shape per call.
     let shapes = [(1, 2), (2, 2), (3, 1)].into_iter().cycle().skip(arguments.concat().len());
     for (processes, workers) in shapes.take(scale::count(1, 3) as usize) {
         for one in together(&arguments, processes, workers) {
@@ -64,7 +64,7 @@ fn examples(folder: &str, extension: &str) -> Vec<String> {
     let all = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path().display().to_string());
     let found: Vec<String> = all.filter(|path| path.ends_with(extension)).collect();
     assert!(found.len() > 10);
-    found.into_iter().sorted().step_by(scale::count(3, 1) as usize).collect()
+    scale::every(12, 1, found.into_iter().sorted()).collect()
 }
 
 #[test]
@@ -94,12 +94,11 @@ fn instances_that_are_alike_are_exchanged() {
 #[test]
 fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
     let folder = folder("cluster-met");
-    for (name, text, code) in
-        [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)]
-    {
+    let models = [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)];
+    for (name, text, code) in scale::every(2, 1, models) {
         let path = file(&folder, name, text);
         assert_eq!(assert_same(&["check", &path]), code, "{name}");
-        for command in ["check", "explore"] {
+        for command in scale::every(2, 1, ["check", "explore"]) {
             let kept = tempfile::tempdir().unwrap();
             let call = [command, &path, "--json", "--checkpoint", kept.path().to_str().unwrap()];
             let with = |more: &[&str]| together(&[&call, more].concat(), 2, 1);

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use itertools::Itertools;
+use itertools::{Itertools, iproduct};
 use serde_json::Value;
 
 use super::super::{Run, file, folder, run};
@@ -39,7 +39,7 @@ fn answer(run: &Run) -> (i32, Value) {
 fn compare(arguments: &[&str]) -> Option<u64> {
     let arguments = [arguments, &["--json"]].concat();
     let plain = Some(answer(&run(&arguments))).filter(|(code, _)| *code != 2)?;
-    // Each process of a hosts file hashes the executable first. So the short run takes one of these for each call.
+    // The short mode tries one shape per call.
     let shapes =
         [(2, 2), (3, 1)].into_iter().cycle().skip(arguments.concat().len()).take(scale::count(1, 2) as usize);
     let runs = shapes.flat_map(|(processes, workers)| together(&arguments, processes, workers));
@@ -70,7 +70,7 @@ fn models(path: &Path, ending: &str) -> Vec<String> {
 fn examples_of_rewriting_systems() {
     let models = models(Path::new("examples"), ".rs");
     assert!(models.len() > 80);
-    for model in models.iter().step_by(scale::count(12, 1) as usize) {
+    for model in scale::every(60, 3, &models) {
         for command in ["explore", "check"] {
             let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
             assert!(rounds > Some(0), "{command} {model}");
@@ -81,11 +81,11 @@ fn examples_of_rewriting_systems() {
 #[test]
 fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
-    let some = models.iter().step_by(scale::count(3, 1) as usize);
-    assert!(some.filter(|model| compare(&["check", model]).unwrap() > 0).count() > 5);
+    let (sample, least) = (scale::every(12, 1, &models).collect_vec(), scale::count(1, 6) as usize);
+    assert!(sample.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() >= least);
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
     let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
-    assert!(models.iter().step_by(3).filter(|model| in_turn(model)).count() > 5);
+    assert!(sample.iter().filter(|model| in_turn(model)).count() >= least);
     assert!(in_turn("tests/cases/found/round-robin-once.ccs"));
 }
 
@@ -121,24 +121,20 @@ fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() 
 
 #[test]
 fn one_instance_with_reductions_and_markings() {
-    for (model, size) in [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")] {
-        assert!(is_shared(&["check", model, "--size", size, "--max-states", "50_000_000_000"]));
-        for reduction in ["stubborn", "symmetry", "all"] {
-            assert!(is_shared(&[
-                "check",
-                model,
-                "--size",
-                size,
-                "--error",
-                "deadlock",
-                "--reduction",
-                reduction
-            ]));
-        }
+    let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")];
+    let options: [&[&str]; 4] = [
+        &["--error", "deadlock", "--reduction", "all"],
+        &["--error", "deadlock", "--reduction", "stubborn"],
+        &["--error", "deadlock", "--reduction", "symmetry"],
+        &["--max-states", "50_000_000_000"],
+    ];
+    for ((model, size), options) in scale::every(7, 1, iproduct!(instances, options)) {
+        assert!(is_shared(&[&["check", model, "--size", size], options].concat()), "{model} {options:?}");
     }
-    assert!(is_shared(&["check", PHILOSOPHERS, "--size", "20", "--error", "deadlock"]));
+    let size = scale::count(12, 20).to_string();
+    assert!(is_shared(&["check", PHILOSOPHERS, "--size", &size, "--error", "deadlock"]));
     let call = ["check", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
-    for marking in ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"] {
+    for marking in scale::every(2, 1, ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"]) {
         assert!(is_shared(&[&call[..], &["--marking", marking]].concat()));
     }
 }
@@ -146,12 +142,12 @@ fn one_instance_with_reductions_and_markings() {
 #[test]
 fn random_systems() {
     let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
-    for (seed, text, _) in random::mixed(scale::seeds(10, 16)) {
+    for (seed, text, _) in random::mixed(scale::seeds(2, 30)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
-    for seed in scale::seeds(10, 16) {
+    for seed in scale::seeds(2, 30) {
         let (ending, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),
@@ -160,7 +156,7 @@ fn random_systems() {
         shared[1] +=
             usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
     }
-    assert!(shared.iter().all(|count| *count > 2), "{shared:?}");
+    assert!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::super::{Run, file, folder, run};
 use super::{Hosts, together, wait};
+use crate::suite::support::scale;
 
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =
@@ -95,7 +96,7 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
 
 #[test]
 fn a_run_killed_at_any_moment_is_resumed_to_the_same_answer() {
-    for attempt in 0..4 {
+    for attempt in 0..scale::count(1, 12) as usize {
         let (folder, moment) = (folder("cluster-killed"), (attempt % 3, rand::random_range(0..=8)));
         let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
         for run in wait(others) {
@@ -110,7 +111,7 @@ fn a_run_killed_at_any_moment_is_resumed_to_the_same_answer() {
 #[test]
 fn a_slow_process_does_no_harm() {
     let (slow, others) = disturbed(&SMALL, &folder("cluster-slow"), (2, 0), Signal::STOP);
-    sleep(Duration::from_secs(1));
+    sleep(Duration::from_millis(scale::count(300, 1000)));
     kill_process(Pid::from_child(&slow), Signal::CONT).unwrap();
     assert_answered(&wait(others.into_iter().chain([slow])));
 }
@@ -118,7 +119,7 @@ fn a_slow_process_does_no_harm() {
 #[test]
 fn a_silent_process_is_given_up() {
     // On a slow machine a short patience may be over before the two have met.
-    assert!(["2", "16", "128"].into_iter().any(is_given_up_after));
+    assert!(["1", "8", "64"].into_iter().any(is_given_up_after));
 }
 
 fn is_given_up_after(seconds: &str) -> bool {

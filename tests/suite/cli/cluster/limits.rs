@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicIsize, Ordering};
 use std::time::Duration;
 
+use itertools::iproduct;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
@@ -11,6 +12,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::{Status, labs, rcheck};
 
 use super::{Hosts, checked, wait};
+use crate::suite::support::scale;
 
 /// The violation takes several searches: up to symmetry, and then for a shortest run.
 const LABS: &str = "system { spawn = A: 2 }
@@ -130,23 +132,23 @@ fn a_limit_after_any_round_is_named_by_all() {
 #[test]
 fn a_limit_before_the_first_round_is_named_by_all() {
     let (labs, rcheck) = ("examples/labs/robots.labs", "examples/rcheck/lock.rcp");
-    for call in [
+    let calls = [
         &["check", labs][..],
         &["explore", labs],
         &["check", rcheck],
         &["explore", rcheck],
         &["check", "examples/ring.rs", "--size", "4"],
         &["explore", "examples/ring.rs", "--size", "4"],
-    ] {
-        // No machine is so quick, and no process so small.
-        for limit in [["--time-limit", "0.000001"], ["--memory-limit", "14"]] {
-            let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
-            for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
-                let run = checked(&call, run);
-                let said = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
-                let is_named = said.contains(&limit[0][2..]) && !said.contains("lost-process");
-                assert!(run.code == 3 && is_named, "{call:?} {limit:?}: {run:#?}");
-            }
+    ];
+    // No machine is so fast, and no process so small.
+    let limits = [["--time-limit", "0.000001"], ["--memory-limit", "14"]];
+    for (call, limit) in scale::every(5, 1, iproduct!(calls, limits)) {
+        let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
+        for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
+            let run = checked(&call, run);
+            let said = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
+            let is_named = said.contains(&limit[0][2..]) && !said.contains("lost-process");
+            assert!(run.code == 3 && is_named, "{call:?} {limit:?}: {run:#?}");
         }
     }
 }

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::random::Failing;
 use super::{FAULTY_LABS, assert_same, essence, examples, together};
 use crate::suite::cli::{file, folder, run};
-use crate::suite::support::scale::seeds;
+use crate::suite::support::scale::{every, seeds};
 
 /// All runs end after eight steps.
 const COUNTERS: &str = "system { spawn = A: 2 }
@@ -95,7 +95,7 @@ fn answers_take_rounds_and_a_loss_in_any_makes_no_other() {
 #[test]
 fn searches_are_resumed() {
     let folder = folder("cluster-prefixes");
-    for (text, property, steps, _) in CASES {
+    for (text, property, steps, _) in every(10, 1, CASES) {
         let path = file(&folder, "a.labs", with_checks(text, &format!("P = {property}")));
         let steps = steps.map(|steps| format!("--max-steps={steps}"));
         let call: Vec<&str> = ["check", &path, "--json"].into_iter().chain(steps.as_deref()).collect();
@@ -157,7 +157,7 @@ fn with_ltl(seed: u64) -> String {
 #[test]
 fn random_systems_have_the_same_answers() {
     let mut compared = 0;
-    for seed in seeds(30, 100) {
+    for seed in seeds(15, 300) {
         let text = with_ltl(seed);
         let (system, max_steps) = (load(&text), Some(seed as usize % 7));
         let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });

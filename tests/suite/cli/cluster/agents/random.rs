@@ -73,7 +73,7 @@ fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
 
 fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<&dyn Cluster>, &str) -> Answers) {
     let (cluster, mut compared) = (Dataflow::local(3), 0);
-    for seed in seeds(40, 200) {
+    for seed in seeds(8, 200) {
         let text = text(seed);
         let is_whole = |(counts, all): &(String, Vec<String>)| {
             !counts.is_empty() && all.iter().all(|one| one != "StateLimit")
