@@ -43,6 +43,7 @@ fn participants(n: usize) -> String {
 
 fn main() {
     cases::questions("collectives");
+    cases::questions("../../examples/classic");
     cases::questions("table1");
     let doubled = || (1..=8).map(|power| 1 << power);
     println!("states:");

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck::cli::expected::{Expectation, Outcome};
 use paramcheck::cli::test::{self, Findings};
-use paramcheck::{Answer, Budget, Diagnostic, Fairness, Model, Settings, SourceFile};
+use paramcheck::{Answer, Budget, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
 use paramcheck_languages::ALL;
 use serde_json::Value;
 
@@ -160,14 +160,9 @@ fn formatting_is_idempotent_and_keeps_the_properties(language: &str) {
         };
         let once = format(&entry.source);
         pretty_assertions::assert_eq!(format(&once), once);
-        // R-CHECK keeps the spacing of the text.
-        let formulas = |source| {
-            load(entry, source, settings)
-                .properties()
-                .iter()
-                .map(|it| it.formula.replace(' ', ""))
-                .collect_vec()
-        };
+        // R-CHECK keeps the spelling of the text.
+        let normal = |property: &Property| property.formula.replace(' ', "").replace("==", "=");
+        let formulas = |source| load(entry, source, settings).properties().iter().map(normal).collect_vec();
         assert_eq!(formulas(&once), formulas(&entry.source), "{}", entry.name());
     }
 }

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::support::scale::count;
+use itertools::Itertools;
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -34,18 +35,12 @@ const FEW_STEPS: u64 = 200_000;
 
 /// The models of some folders of cases, in the order of their names.
 pub(super) fn models(folders: &[&str]) -> Vec<(String, System)> {
-    let mut paths: Vec<PathBuf> = Vec::new();
-    for folder in folders {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(folder);
-        paths.extend(fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()));
+    let mut models = Vec::new();
+    for folder in folders.iter().sorted() {
+        let files = super::support::cases(folder).into_iter().map(|case| case.file).dedup();
+        models.extend(files.map(|file| (file.clone(), super::support::case(&format!("{folder}/{file}")))));
     }
-    paths.retain(|path| path.extension().is_some_and(|ending| ending == "rs"));
-    paths.sort();
-    let systems = paths.iter().map(|path| {
-        let name = path.file_name().unwrap().to_string_lossy().into_owned();
-        (name, load(&fs::read_to_string(path).unwrap()).system.unwrap())
-    });
-    systems.collect()
+    models
 }
 
 /// The smallest trees of a system: up to `count`, with at most `components` more than the smallest.

@@ -10,7 +10,7 @@ pub(super) mod random;
 mod traces;
 mod triples;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
 use paramcheck_process::model::{Check, Goal, System};
@@ -21,18 +21,13 @@ use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::{Language, load};
 use paramcheck_text::limits::Budget;
 
-/// The files of the corpus of processes.
-fn corpus() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/emulation")
-}
-
 fn language_of(path: &Path) -> Language {
     Language::of_extension(path.extension().unwrap().to_str().unwrap()).unwrap()
 }
 
 /// The text of a file of the corpus.
 fn text(name: &str) -> String {
-    std::fs::read_to_string(corpus().join(name)).unwrap()
+    crate::suite::support::read(&format!("emulation/{name}")).text
 }
 
 /// The system of a file of the corpus, which must be without fault.

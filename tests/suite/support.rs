@@ -1,6 +1,5 @@
 //! What several tests need: the corpus, random systems, and naive twins of the engines.
 
-use std::fs;
 use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
@@ -12,6 +11,7 @@ use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
 
 pub(super) mod corpus;
 pub(super) mod dialogue;
@@ -52,12 +52,15 @@ pub(super) fn system(text: &str) -> System {
 
 /// The system of a case, as in `table1/star.rs`.
 pub(super) fn case(name: &str) -> System {
-    system(&read(name))
+    system(&read(name).text)
 }
 
-/// The cases in the `expected.toml` of a folder of `tests/cases`.
+/// The cases of a folder of `tests/cases`, including the examples that belong to it, ordered by file name.
 pub(super) fn cases(folder: &str) -> Vec<Case> {
-    corpus::expectations(&format!("tests/cases/{folder}")).cases
+    let mut cases = corpus::expectations(&format!("tests/cases/{folder}")).cases;
+    cases.extend(corpus::examples_of(folder).map(|entry| entry.case.clone()));
+    cases.sort_by(|first, second| first.file.cmp(&second.file));
+    cases
 }
 
 /// The expected results of a folder, each with the name of its model, as in `table1/star.rs`, and of its property.
@@ -89,9 +92,15 @@ pub(super) fn is_small(system: &System) -> bool {
     system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 8
 }
 
-fn read(name: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(name);
-    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+/// The text of a case such as `table1/star.rs`, or of the example that stands for it.
+pub(super) fn read(name: &str) -> SourceFile {
+    let path = format!("tests/cases/{name}");
+    if Path::new(env!("CARGO_MANIFEST_DIR")).join(&path).exists() {
+        return corpus::read(&path);
+    }
+    let (folder, file) = name.rsplit_once('/').unwrap();
+    let example = corpus::examples_of(folder).find(|entry| entry.case.file == file);
+    SourceFile::clone(&example.unwrap_or_else(|| panic!("there is no case {name}")).source)
 }
 
 /// A ring of components with the given number of states. With many, MONA takes long and then fails.

@@ -8,7 +8,8 @@ use crate::suite::support::{self, scale};
 
 /// The row of a model, from its results.
 fn row(model: &str) -> String {
-    let output = run(&[&format!("tests/cases/{model}"), "--json", "--max-states", "10000"]).output;
+    let path = support::read(model).name;
+    let output = run(&[&path, "--json", "--max-states", "10000"]).output;
     let document: Value = serde_json::from_str(&output).unwrap();
     let (mut proved, mut open) = (Vec::new(), Vec::new());
     for result in document["results"].as_array().unwrap() {
@@ -28,7 +29,7 @@ fn row(model: &str) -> String {
     }
     let proved = proved.into_iter().into_group_map().into_iter().sorted();
     let proved = proved.map(|(by, errors)| format!("{} by {by}", errors.join(", "))).join("; ");
-    format!("| [{model}](../../tests/cases/{model}) | {proved} | {} |", open.join(", "))
+    format!("| [{model}](../../{path}) | {proved} | {} |", open.join(", "))
 }
 
 #[test]

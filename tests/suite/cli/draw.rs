@@ -36,7 +36,7 @@ fn the_figures_of_the_documents_are_up_to_date() {
         ("crash", "examples/rings/traffic-lights-hasty.rs", Some("crash"), &[]),
         ("long-ring", "examples/hierarchies/star-ring.rs", None, &["--size", "41"]),
         ("peterson", "examples/ccs/peterson.ccs", None, &[]),
-        ("collectives", "tests/cases/collectives/burns.rs", None, &["--size", "3"]),
+        ("collectives", "examples/classic/burns.rs", None, &["--size", "3"]),
         ("handover", "examples/rcheck/handover.rcp", None, &[]),
         ("alarm", "examples/rcheck/alarm.rcp", Some("2"), &[]),
         ("lock", "examples/rcheck/lock.rcp", Some("2"), &[]),

@@ -123,7 +123,7 @@ fn the_simulator_survives_any_input() {
 
 #[test]
 fn an_architecture_has_a_row_per_quantified_interaction() {
-    let text = run(&["draw", "tests/cases/collectives/burns.rs", "--size", "3"]).output_of(0);
+    let text = run(&["draw", "examples/classic/burns.rs", "--size", "3"]).output_of(0);
     let document = roxmltree::Document::parse(&text).unwrap();
     let x = |row: roxmltree::Node, words: &str| {
         let text = row.descendants().find(|node| node.has_tag_name("text") && node.text() == Some(words))?;

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use itertools::Itertools;
 use paramcheck::cli::expected::{self, Case, DIAGNOSTICS, Expectations};
@@ -25,7 +25,7 @@ pub(crate) struct Entry {
 }
 
 /// The file with this path from the repository's root.
-fn read(path: &str) -> SourceFile {
+pub(crate) fn read(path: &str) -> SourceFile {
     let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path));
     SourceFile::new(path, text.unwrap_or_else(|error| panic!("{path}: {error}")))
 }
@@ -63,6 +63,14 @@ pub(crate) fn entries(folder: &str) -> Vec<Entry> {
         case,
     };
     expectations(folder).cases.into_iter().map(entry).collect()
+}
+
+/// The entries of `examples/` that also belong to a folder of `tests/cases`, by the note `case-of`.
+pub(crate) fn examples_of(folder: &str) -> impl Iterator<Item = &'static Entry> {
+    static EXAMPLES: LazyLock<Vec<Entry>> =
+        LazyLock::new(|| folders("examples").iter().flat_map(|folder| entries(folder)).collect());
+    let models = EXAMPLES.chunk_by(|first, second| first.source.name == second.source.name);
+    models.filter(move |cases| cases[0].case.configuration.notes["case-of"] == folder).flatten()
 }
 
 /// A recorded count of a case. Those that `paramcheck test` cannot compare are in the notes.
