@@ -8,13 +8,12 @@ mod first_set;
 mod instances;
 mod words;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use paramcheck_certificate::data::pairs;
-use paramcheck_explanation::pattern::Pattern;
-use paramcheck_explanation::{Explained, Reason, ShownPair, explain, marked_weight};
+use paramcheck_explanation::{Explained, Set, ShownPair, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Layout, View};
+use paramcheck_invariants::pairs::view::Layout;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -40,70 +39,48 @@ const MOST_TREES: usize = 4;
 /// So many states of one.
 const MOST_STATES: usize = 2_000;
 
-/// A ring in which each node adds sets of its own to a proof.
-const TERMINATION: &str = include_str!("../cases/found/termination-ring.rws");
-
-/// The sets of an instance that is too large to look at all its markings are enough there: each of its error markings
-/// is looked at here.
-#[test]
-fn what_is_said_of_a_large_instance_is_enough_there() {
-    let system = support::system(TERMINATION);
-    let error = system.error_named("wrong").expect("it is defined");
-    let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status else {
-        panic!("it is proved")
-    };
-    let certificate = proved.certificate.expect("the direct engine gives one");
-    let tree = trees(&system, 6).next().expect("a ring");
-    let found = explain(&system, &error, &certificate, Some(&tree), &Budget::unlimited()).expect("words");
-    assert_eq!(found.explanation.reason.is_enough, Some(true));
-    assert!(found.explanation.reason.sets.iter().all(|set| set.elsewhere.is_none() || !set.sets.is_empty()));
-    let check = ErrorCheck::new(&system, &found.net, &error.formula);
-    let master = found.net.components().indices().next().expect("the master");
-    let last = found.net.components()[master].state_count - 1;
-    // The master has detected it in all of them: that is its last state.
-    let mut marking: Marking = found.net.components().iter().map(|_| StateId::new(0)).collect();
-    marking[master] = StateId::new(last);
-    let (mut errors, mut more) = (0, true);
-    while more {
-        if check.holds(&found.net, &marking) == Some(true) {
-            errors += 1;
-            let excluded = contradicts(&system, &found, &found.explanation.reason, &marking);
-            assert!(excluded, "nothing excludes {marking:?}");
-        }
-        more = found.net.components().enumerate().skip(1).any(|(id, component)| {
-            let next = (marking[id].index() + 1) % component.state_count;
-            marking[id] = StateId::new(next);
-            next > 0
-        });
-    }
-    assert_eq!(errors, 12_usize.pow(5) - 6_usize.pow(5));
-}
-
-/// Without its sets a proof does not exclude the errors of an instance too large to look at all its markings: that is
-/// said, and not passed over.
-#[test]
-fn sets_that_are_not_enough_in_a_large_instance_are_said_not_to_be() {
-    let system = support::system(TERMINATION);
-    let error = system.error_named("wrong").expect("it is defined");
-    let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status else {
+/// The explanation of a proof that has lost its sets.
+fn without_sets(system: &System, error: &NamedError) -> Explained {
+    let Status::Proved(proved) = decide(system, error, &Tuning::default()).expect("no bug").status else {
         panic!("it is proved")
     };
     let mut certificate = proved.certificate.expect("the direct engine gives one");
     certificate.proof.sets.clear();
-    let tree = trees(&system, 6).next().expect("a ring");
-    let found = explain(&system, &error, &certificate, Some(&tree), &Budget::unlimited()).expect("words");
-    let reason = &found.explanation.reason;
-    assert_eq!(reason.is_enough, Some(false), "{reason:?}");
-    assert!(reason.contradiction.iter().any(|one| one.contains("not enough in Ring.1")), "{reason:?}");
-    // Where all markings can be looked at, those that are left open are counted.
-    let tree = trees(&system, 3).next().expect("a ring");
-    let found = explain(&system, &error, &certificate, Some(&tree), &Budget::unlimited()).expect("words");
-    let reason = &found.explanation.reason;
-    assert!(reason.is_enough.is_none() && reason.open > 0, "{reason:?}");
+    explain(system, error, &certificate, &Budget::unlimited()).expect("words")
 }
 
-/// Sums of trees are said of a node and its children, each once, with the steps that change them, and none that says
-/// nothing.
+/// The solver's claim about a large instance, compared with all its markings.
+#[test]
+fn what_is_said_of_a_large_instance_is_enough_there() {
+    let system = support::system(&instances::lock(1, 0, 19));
+    let error = system.error_named("many").expect("it is defined");
+    let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
+    assert_eq!(found.explanation.reason.is_enough, Some(true));
+    let sets = members(&system, (&found.tree, &found.net), &found.explanation.reason.sets);
+    let (check, mut errors) = (ErrorCheck::new(&system, &found.net, &error.formula), 0);
+    for_each_marking(&found.net, |marking| {
+        if check.holds(&found.net, marking) == Some(true) {
+            errors += 1;
+            assert!(contradicts(&system, &found, &sets, marking), "nothing excludes {marking:?}");
+        }
+    });
+    assert!(errors > 0);
+}
+
+/// In a large instance, a solver finds the open error markings. In a small one, they are counted.
+#[test]
+fn sets_that_are_not_enough_are_said_not_to_be() {
+    let reason = |many| {
+        let system = support::system(&instances::lock(1, 0, many));
+        without_sets(&system, &system.error_named("many").expect("it is defined")).explanation.reason
+    };
+    let (large, small) = (reason(20), reason(2));
+    assert_eq!(large.is_enough, Some(false), "{large:?}");
+    assert!(large.contradiction.iter().any(|one| one.contains("not enough in Main.1")), "{large:?}");
+    assert!(small.is_enough.is_none() && small.open > 0, "{small:?}");
+}
+
+/// Sums of trees are stated as inequalities, with the steps that change them.
 #[test]
 fn sums_of_trees_are_said_as_inequalities() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/found/vote-tree.rws");
@@ -112,48 +89,31 @@ fn sums_of_trees_are_said_as_inequalities() {
     let found = explained_within_reason(&system, &error).expect("it is proved");
     let sets = &found.explanation.reason.sets;
     let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
-    let all = ["the Root", "each Node"].into_iter().flat_map(|who| {
-        let holds = ["left ≤ right, always", "the sum is never more than 2"];
-        holds.map(|holds| format!("{who} and its children (Node or Leaf): {holds}"))
-    });
-    let all: Vec<String> = all.collect();
-    assert!(summaries.iter().all(|one| all.iter().any(|known| known == one)), "{summaries:#?}");
-    assert!(summaries.len() == 4, "{summaries:#?}");
+    for (holds, count) in [(": left ≤ right, always", 2), (": the sum is never more than 2", 2), ("", 4)] {
+        assert_eq!(summaries.iter().filter(|one| one.ends_with(holds)).count(), count, "{summaries:#?}");
+    }
     let votes = |step: &String| step.contains("`up`") && step.contains("`vote`");
     assert!(sets.iter().all(|set| set.steps.iter().any(votes)), "{sets:#?}");
-    for set in sets {
-        for (places, start) in set.sets.iter().zip(&set.initially) {
-            // Some marking would break it: of each component that is in it, one place may be marked.
-            let most = found.net.components().iter().map(|one| {
-                let own = places.iter().filter(|place| place.component == one.name);
-                let weights = own.map(|place| place.weight);
-                weights.chain([0]).max().unwrap_or(0)
-            });
-            assert!(most.sum::<i64>() > *start, "{places:?}");
-        }
-    }
+    assert!(assert_true(&system, &found, "votes") > 0);
+    assert_excludes(&system, &error, &found, "votes");
 }
 
 #[test]
 fn what_is_said_of_structure_is_true_and_enough() {
-    for (model, name, large) in [("cluster-leaders", "rivals", 22), ("two-servers", "same", 22)] {
-        let system = support::case(&format!("structure/{model}.rs"));
-        let error = system.error_named(name).expect("it is defined");
-        let Status::Proved(proved) = decide(&system, &error, &Tuning::default()).expect("no bug").status
-        else {
-            panic!("{name} is proved")
-        };
-        let mut certificate = proved.certificate.expect("the direct engine gives one");
-        let found = explain(&system, &error, &certificate, None, &Budget::unlimited()).expect("words");
-        assert!(assert_true(&system, &found, name) > 0);
-        assert_excludes(&system, &error, &found, name);
-        // The markings of this one are searched by a solver.
-        let tree = trees(&system, large).take(2).last();
-        for is_enough in [true, false] {
-            let found =
-                explain(&system, &error, &certificate, tree.as_ref(), &Budget::unlimited()).expect("words");
-            assert_eq!(found.explanation.reason.is_enough, Some(is_enough), "{name}");
-            certificate.proof.sets.clear();
+    for (model, name) in [("cluster-leaders", "rivals"), ("two-servers", "same")] {
+        let text = std::fs::read_to_string(format!("tests/cases/structure/{model}.rs")).expect("a model");
+        // With these states, every instance is so large that a solver searches its markings.
+        let unused: String = (0..90).map(|number| format!("unused{number}, ")).collect();
+        for (text, is_large) in [(text.replace("states ", &format!("states {unused}")), true), (text, false)]
+        {
+            let system = support::system(&text);
+            let error = system.error_named(name).expect("it is defined");
+            let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
+            assert!(assert_true(&system, &found, name) > 0);
+            assert_excludes(&system, &error, &found, name);
+            assert_eq!(found.explanation.reason.is_enough, is_large.then_some(true), "{name}");
+            let is_enough = without_sets(&system, &error).explanation.reason.is_enough;
+            assert_eq!(is_enough, is_large.then_some(false), "{name}");
         }
     }
 }
@@ -173,24 +133,57 @@ fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) 
     let options = Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
     let certificate = proved.certificate.expect("the direct engine gives one");
-    Some(explain(system, error, &certificate, None, &Budget::unlimited()).expect("small enough"))
+    Some(explain(system, error, &certificate, &Budget::unlimited()).expect("small enough"))
 }
 
 fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
 }
 
-/// All sets said in `reason`, and in what they rest on: their kind and
-/// whether their sum never changes.
-fn patterns(explained: &Explained) -> Vec<(InvariantKind, bool, &Pattern)> {
+/// The sets of all reasons.
+fn all_sets(explained: &Explained) -> impl Iterator<Item = &ShownSet> {
     let never = explained.explanation.never_fires.iter().map(|one| &one.reason);
-    let reasons = [&explained.explanation.reason].into_iter().chain(never);
-    let sets = reasons.flat_map(|reason| &reason.sets);
-    let all = sets.flat_map(|set| {
-        let kind = set.kind.parse().expect("a kind");
-        [&set.pattern].into_iter().chain(&set.alike).map(move |pattern| (kind, set.is_exact, pattern))
-    });
-    all.collect()
+    [&explained.explanation.reason].into_iter().chain(never).flat_map(|reason| &reason.sets)
+}
+
+/// A set of one instance.
+struct Member {
+    kind: InvariantKind,
+    is_exact: bool,
+    start: i64,
+    weights: Set,
+}
+
+impl Member {
+    fn excludes(&self, marking: &Marking) -> bool {
+        let now = weight(&self.weights, marking);
+        self.kind.refutes(self.start, now) || self.is_exact && now != self.start
+    }
+}
+
+/// The members of `sets` in an instance, evaluated from their patterns. They must be exactly those that the
+/// certificate derives.
+fn members<'a>(
+    system: &System,
+    (tree, net): (&RewritingTree, &Net),
+    sets: impl IntoIterator<Item = &'a ShownSet>,
+) -> Vec<Member> {
+    let mut all = Vec::new();
+    for group in sets {
+        let mut stated = BTreeSet::new();
+        for &ShownSet { kind, is_exact, ref pattern, .. } in group.with_alike() {
+            for weights in pattern.sets_in(system, tree, net) {
+                let start = weight(&weights, &net.initial());
+                if kind.admits_initial(start) && weights.iter().flatten().any(|weight| *weight != 0) {
+                    stated.insert(weights.clone());
+                    all.push(Member { kind, is_exact, start, weights });
+                }
+            }
+        }
+        let derived = group.members(system, tree, net).expect("few members");
+        assert_eq!(stated, BTreeSet::from_iter(derived), "{:?}", group.pattern);
+    }
+    all
 }
 
 /// In every reachable marking of small instances, each set holds what its kind says; and what is said never to fire
@@ -200,25 +193,11 @@ fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
     let mut evaluated = 0;
     for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(system, size).take(MOST_TREES)) {
         let net = unfold(system, &tree);
-        let initial = net.initial();
-        let mut sets = Vec::new();
-        for (kind, is_exact, pattern) in patterns(explained) {
-            let all = pattern.sets_in(system, &tree, &net).into_iter();
-            sets.extend(all.map(|set| (kind, is_exact, weight(&set, &initial), set)));
-        }
-        sets.retain(|(kind, _, start, _)| kind.admits_initial(*start));
-        // By rule and variable it is said what the certificate derives, no less and no more.
-        for derivation in &explained.derivations {
-            let kind = derivation.kind();
-            let mut said = derivation.pattern.sets_in(system, &tree, &net);
-            said.retain(|set| kind.admits_initial(weight(set, &initial)));
-            assert_eq!(said, derivation.sets_in(&tree, &net), "{what}: {:?}", derivation.pattern);
-        }
+        let sets = members(system, (&tree, &net), all_sets(explained));
         evaluated += sets.len();
         reachable(&net, MOST_STATES, &Budget::unlimited(), |marking| {
-            for (kind, is_exact, start, set) in &sets {
-                assert!(!is_exact || weight(set, marking) == *start, "{what}: {kind} {set:?} in {marking:?}");
-                assert!(!kind.refutes(*start, weight(set, marking)), "{what}: {kind} {set:?} in {marking:?}");
+            for set in &sets {
+                assert!(!set.excludes(marking), "{what}: {} {:?} in {marking:?}", set.kind, set.weights);
             }
             for never in &explained.explanation.never_fires {
                 let fires = net.enabled(marking).any(|id| is_never(system, &net, id.index(), never));
@@ -238,10 +217,8 @@ fn has_view(
     marking: &Marking,
     shown: &ShownPair,
 ) -> bool {
-    let named = pairs::View { relation: shown.relation.clone(), places: shown.places.clone(), used: true };
-    let view = View::resolve(system, &named).expect("names of the model");
     let is_in = |(node, atom), state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
-    Layout::new(system, tree).occurrences(&view, is_in).next().is_some()
+    Layout::new(system, tree).occurrences(&shown.view, is_in).next().is_some()
 }
 
 fn is_never(
@@ -262,79 +239,75 @@ fn is_never(
                 system.ports[*port], rule.variables[*variable].name, component.name
             )
         });
-    rule.label == never.rule
-        && interaction.index() == never.interaction
-        && text.collect::<Vec<_>>().join(", ") == never.text
+    rule.label == never.rule && text.collect::<Vec<_>>().join(", ") == never.text
 }
 
-/// Whether something that `reason` says does not hold in `marking` of the instance.
-fn contradicts(system: &System, explained: &Explained, reason: &Reason, marking: &Marking) -> bool {
-    let net = &explained.net;
-    let initial = net.initial();
-    let by_set = reason.sets.iter().any(|set| {
-        let kind: InvariantKind = set.kind.parse().expect("a kind");
-        set.sets.iter().chain(&set.alike_sets).any(|places| {
-            let [start, now] = [&initial, marking].map(|marking| marked_weight(system, net, places, marking));
-            kind.refutes(start, now) || set.is_exact && start != now
-        })
-    });
-    let by_never = reason.enabled.iter().any(|position| {
-        let never = &explained.explanation.never_fires[*position];
-        net.enabled(marking).any(|id| is_never(system, net, id.index(), never))
-    });
+/// Whether `marking` of the instance contradicts one of `sets`, a dead interaction or a lemma of the main reason.
+fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking: &Marking) -> bool {
+    let (net, reason) = (&explained.net, &explained.explanation.reason);
+    let by_set = sets.iter().any(|set| set.excludes(marking));
+    let by_never = !reason.enabled.is_empty()
+        && (explained.explanation.never_fires.iter())
+            .any(|never| net.enabled(marking).any(|id| is_never(system, net, id.index(), never)));
     let by_pair = reason.exclusive.iter().any(|pair| has_view(system, (&explained.tree, net), marking, pair));
     by_set || by_never || by_pair
 }
 
-/// Every error marking of the instance contradicts what is said; how many there are is as said.
-fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, what: &str) {
-    let net = &explained.net;
-    // Of an instance that is too large to look at all markings, some are taken at random.
-    if explained.explanation.too_large.is_some() {
-        let is_enough = explained.explanation.reason.is_enough;
-        assert!(is_enough.is_none_or(|is_enough| is_enough), "{what}: {}", explained.explanation.instance);
-        return assert_excludes_some(system, error, explained, what);
-    }
-    let check = ErrorCheck::new(system, net, &error.formula);
+/// An instance with more markings is searched by a solver.
+const MOST_LISTED: usize = 1 << 19;
+/// The number of markings of such an instance that are taken at random.
+const SOME_MARKINGS: usize = 20_000;
+
+fn marking_count(net: &Net) -> usize {
+    net.components().iter().map(|one| one.state_count).fold(1, usize::saturating_mul)
+}
+
+fn for_each_marking(net: &Net, mut look: impl FnMut(&Marking)) {
     let mut marking: Marking = net.components().iter().map(|_| StateId::new(0)).collect();
-    let (mut errors, mut more) = (0, true);
+    let mut more = true;
     while more {
-        if check.holds(net, &marking) == Some(true) {
-            errors += 1;
-            let excluded = contradicts(system, explained, &explained.explanation.reason, &marking);
-            assert!(excluded, "{what}: nothing excludes {marking:?} of {}", explained.explanation.instance);
-        }
+        look(&marking);
         more = net.components().enumerate().any(|(id, component)| {
             let next = (marking[id].index() + 1) % component.state_count;
             marking[id] = StateId::new(next);
             next > 0
         });
     }
-    assert_eq!(errors, explained.explanation.reason.error_markings, "{what}");
-    assert_eq!(explained.explanation.reason.open, 0, "{what}");
-    for set in &explained.explanation.reason.sets {
-        assert!(set.excludes <= errors, "{what}: {} of {errors}", set.excludes);
-    }
 }
 
-/// So many markings of a large instance are taken at random.
-const SOME_MARKINGS: usize = 20_000;
-
-fn assert_excludes_some(system: &System, error: &NamedError, explained: &Explained, what: &str) {
-    if explained.explanation.reason.is_enough.is_none() {
-        return;
-    }
-    let net = &explained.net;
-    let check = ErrorCheck::new(system, net, &error.formula);
-    let mut random = StdRng::seed_from_u64(17);
-    for _ in 0..SOME_MARKINGS {
-        let states = net.components().iter().map(|one| StateId::new(random.random_range(0..one.state_count)));
-        let marking: Marking = states.collect();
-        if check.holds(net, &marking) == Some(true) {
-            let excluded = contradicts(system, explained, &explained.explanation.reason, &marking);
-            assert!(excluded, "{what}: nothing excludes {marking:?} of {}", explained.explanation.instance);
+/// Every error marking of the instance contradicts what is said, and their number is as stated. Returns that number.
+fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
+    let Explained { tree, net, explanation } = explained;
+    let (reason, check) = (&explanation.reason, ErrorCheck::new(system, net, &error.formula));
+    let (sets, mut errors) = (members(system, (tree, net), &reason.sets), 0);
+    let mut look = |marking: &Marking| {
+        if check.holds(net, marking) == Some(true) {
+            errors += 1;
+            assert!(
+                contradicts(system, explained, &sets, marking),
+                "{what}: nothing excludes {marking:?} of {tree:?}"
+            );
         }
+    };
+    if marking_count(net) > MOST_LISTED {
+        assert_ne!(reason.is_enough, Some(false), "{what}: {tree:?}");
+        let mut random = StdRng::seed_from_u64(17);
+        for _ in (0..SOME_MARKINGS).filter(|_| reason.is_enough.is_some()) {
+            look(
+                &net.components()
+                    .iter()
+                    .map(|one| StateId::new(random.random_range(0..one.state_count)))
+                    .collect(),
+            );
+        }
+        return errors;
     }
+    for_each_marking(net, look);
+    assert_eq!(reason.open, 0, "{what}");
+    for sentence in reason.contradiction.iter().filter(|one| one.contains(" that are errors")) {
+        assert!(sentence.contains(&format!("of the {errors} markings")), "{what}: {errors} in {sentence}");
+    }
+    errors
 }
 
 #[test]
@@ -382,7 +355,7 @@ fn is_wide(system: &System) -> bool {
 fn explained_within_reason(system: &System, error: &NamedError) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
-    explain(system, error, &proved.certificate?, None, &Budget::unlimited()).ok()
+    explain(system, error, &proved.certificate?, &Budget::unlimited()).ok()
 }
 
 #[test]
@@ -428,7 +401,10 @@ fn what_never_happens_has_reasons_of_its_own() {
     assert_excludes(&ghost, &error, &found, "ghost");
     // The token is one because it is never doubled, and it is never doubled because no node becomes a ghost.
     assert!(!found.explanation.never_fires.is_empty(), "{found:?}");
-    assert!(found.explanation.reason.sets.iter().all(|set| !set.needs.is_empty()), "{found:?}");
+    assert!(
+        found.explanation.reason.sets.iter().all(|set| set.because.contains("never happen")),
+        "{found:?}"
+    );
 
     let line = support::case("classic/abp-chain.rs");
     let error = line.error_named("forbidden").expect("it is defined");
@@ -467,8 +443,8 @@ fn the_instance_shown_has_nodes_by_all_rules() {
         let error = system.error_named("exclusion").expect("it is defined");
         let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
         assert_excludes(&system, &error, &found, "long rule");
-        let rules: std::collections::BTreeSet<_> = found.tree.nodes.iter().map(|node| node.rule).collect();
-        sizes.push((found.explanation.size, rules.len()));
+        let rules: BTreeSet<_> = found.tree.nodes.iter().map(|node| node.rule).collect();
+        sizes.push((found.tree.size(), rules.len()));
     }
     // Three rules without the last, which would need 13 components.
     assert_eq!(sizes, [(5, 4), (12, 4), (3, 3)]);

@@ -10,7 +10,6 @@
 mod apart;
 mod crowds;
 mod exchange;
-mod whole;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,9 +19,9 @@ use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
-use crate::family::{Family, Set, refuting, weight, with_few_choices};
+use crate::family::{Family, Set, breaks, refuting, weight};
 use crate::goal::MARKINGS_PER_LOOK;
-use crate::grammar::{Grammar, Weights, falls_into_parts};
+use crate::grammar::{Grammar, Weights, falls_into_parts, is_nothing};
 use crate::pattern::Pattern;
 use crate::{sentence, starts};
 
@@ -101,10 +100,8 @@ impl Chosen {
             let initial = case.net.initial();
             let starts: Vec<i64> = sets.iter().map(|set| weight(set, &initial)).collect();
             let refutes = |marking| {
-                let breaks = |(set, start): (&Set, &i64)| {
-                    let now = weight(set, marking);
-                    kind.refutes(*start, now) || is_exact && now != *start
-                };
+                let breaks =
+                    |(set, start): (&Set, &i64)| breaks(kind, is_exact, *start, weight(set, marking));
                 sets.iter().zip(&starts).any(breaks)
                     || !is_all && family.refutes(grammar, (&case.tree, &case.net), marking)
             };
@@ -123,43 +120,18 @@ impl Chosen {
         u64::try_from(held.sum::<usize>() / MARKINGS_PER_LOOK).unwrap_or(u64::MAX)
     }
 
-    /// Whether the instance at this position has a place in one of its sets.
-    fn occurs(&self, case: usize) -> bool {
-        self.sets.get(case).is_some_and(|sets| sets.iter().flatten().flatten().any(|weight| *weight != 0))
-    }
-
     /// In how many of the instances it has a place.
     fn occurrences(&self) -> usize {
-        (0..self.sets.len()).filter(|case| self.occurs(*case)).count()
-    }
-
-    /// Puts first what it says of the instance at this position.
-    fn put_first(&mut self, case: usize) {
-        if case < self.sets.len() {
-            self.sets.swap(0, case);
-            self.excluded.swap(0, case);
-        }
+        self.sets.iter().filter(|sets| !sets.iter().flatten().all(is_nothing)).count()
     }
 
     /// Whether it excludes an error marking of the instance at this position.
     pub(crate) fn excludes_some(&self, case: usize) -> bool {
         self.excluded.get(case).is_some_and(|markings| markings.contains(&true))
     }
-
-    /// Per error marking of the first instance whether it is excluded.
-    pub(crate) fn excluded_at_first(&self) -> &[bool] {
-        self.excluded.first().map_or(&[], Vec::as_slice)
-    }
 }
 
 impl Choice {
-    /// The first of the instances that `may_be_shown` in which most families have a set.
-    pub(crate) fn most_telling(&self, cases: usize, may_be_shown: impl Fn(usize) -> bool) -> usize {
-        let occur = |case: &usize| self.families.iter().filter(|family| family.occurs(*case)).count();
-        let shown = (0..cases).filter(|case| *case == 0 || may_be_shown(*case));
-        shown.min_by_key(|case| (std::cmp::Reverse(occur(case)), *case)).unwrap_or(0)
-    }
-
     /// Whether all error markings of an instance are excluded, which need not be one of those that this was chosen
     /// for. `others` has per reason and marking whether it excludes it.
     ///
@@ -184,15 +156,10 @@ impl Choice {
                 true => one.part(system, grammar, case, one.pattern.clone()),
                 false => Chosen::excluding(grammar, case, &one.family),
             };
-            budget.spend(own.work()).map_err(NotExplained::Stopped)?;
+            budget.spend(own.work())?;
             left.retain(|at| !own.excluded[0][*at]);
         }
         Ok(left.is_empty())
-    }
-
-    /// Puts first what the families say of the instance at this position.
-    pub(crate) fn put_first(&mut self, case: usize) {
-        self.families.iter_mut().for_each(|family| family.put_first(case));
     }
 }
 
@@ -207,16 +174,9 @@ fn is_clear(pattern: &Pattern) -> bool {
     })
 }
 
-/// How many nodes of a family need a description, and how many ways they have.
-fn length(system: &System, grammar: &Grammar, family: &Family) -> (usize, usize) {
-    let roles = Pattern::of(system, grammar, family).roles;
-    (roles.len(), roles.iter().map(|role| role.ways.len()).sum())
-}
-
 /// Unites families that are hardly longer to say together than one of them: those that go on at the first node
 /// below, say, and those that go on at the second.
 fn unite(system: &System, grammar: &Grammar, cases: &[Case], families: &mut Vec<Chosen>) {
-    let length = |family: &Family| length(system, grammar, family);
     let places = |family: &Family| -> BTreeSet<&Weights> {
         let all = family.productions.iter().flat_map(|id| &grammar.productions[*id].places);
         all.filter(|weights| weights.iter().any(|weight| *weight != 0)).collect()
@@ -230,13 +190,10 @@ fn unite(system: &System, grammar: &Grammar, cases: &[Case], families: &mut Vec<
                 }
                 let productions = mine.productions.union(&theirs.productions).copied().collect();
                 let both = Family { root: mine.root, productions };
-                let (nodes, ways) = length(&both);
-                if !is_clear(&Pattern::of(system, grammar, &both)) {
-                    continue;
-                }
-                let parts = [length(mine), length(theirs)];
-                let most = |of: fn(&(usize, usize)) -> usize| parts.iter().map(of).max().unwrap_or_default();
-                if nodes <= most(|one| one.0) && ways <= most(|one| one.1) + 1 {
+                let pattern = Pattern::of(system, grammar, &both);
+                let [(nodes, ways), mine, theirs] =
+                    [&pattern, &families[one].pattern, &families[other].pattern].map(Pattern::size);
+                if is_clear(&pattern) && nodes <= mine.0.max(theirs.0) && ways <= mine.1.max(theirs.1) + 1 {
                     families[one] = Chosen::new(system, grammar, cases, both);
                     families.remove(other);
                     continue 'again;
@@ -267,29 +224,14 @@ fn share(excluded: &Excluded, counts: impl Fn(usize, usize) -> bool) -> usize {
 /// A set is rather said of fewer trees than by more letters.
 const MAX_LENGTH: usize = 360;
 
-/// The family of sets that excludes `marking`, made as wide as its productions let it be, without those sets that
-/// say nothing.
+/// The family of sets that excludes `marking`, made as wide as its productions allow.
 pub(crate) fn one_family(
     system: &System,
     grammar: &Grammar,
     (tree, net, marking): (&RewritingTree, &Net, &Marking),
     is_allowed: impl Fn(usize) -> bool,
 ) -> Option<Family> {
-    let mut family = wide_family(system, grammar, (tree, net, marking), is_allowed)?;
-    if !is_one_everywhere(system, grammar, &family) {
-        family.drop_trivial(grammar);
-    }
-    Some(family)
-}
-
-fn wide_family(
-    system: &System,
-    grammar: &Grammar,
-    (tree, net, marking): (&RewritingTree, &Net, &Marking),
-    is_allowed: impl Fn(usize) -> bool,
-) -> Option<Family> {
-    let family = refuting(grammar, tree, net, marking, is_allowed)?;
-    let narrow = with_few_choices(grammar, (tree, net), marking, family);
+    let narrow = refuting(grammar, tree, net, marking, is_allowed)?;
     let mut complete = narrow.clone();
     complete.complete(grammar, system);
     let mut wide = complete.clone();
@@ -318,11 +260,6 @@ fn wide_family(
     best.map(|(_, family)| family)
 }
 
-/// Whether every instance has one set of the family: then it need not say something in each.
-fn is_one_everywhere(system: &System, grammar: &Grammar, family: &Family) -> bool {
-    starts::is_everywhere(system, grammar, family) && Pattern::of(system, grammar, family).is_single()
-}
-
 /// Families to choose from: per case such that exclude its error markings, the largest cases first, for what is
 /// found there has most to go on. Also how many markings none excludes.
 fn candidates(
@@ -348,7 +285,7 @@ fn candidates(
             {
                 continue;
             }
-            budget.check().map_err(NotExplained::Stopped)?;
+            budget.check()?;
             let place = (&instance.tree, &instance.net, marking);
             let Some(family) = one_family(system, grammar, place, |_| true) else {
                 open += 1;
@@ -358,7 +295,7 @@ fn candidates(
             let at = known.unwrap_or(candidates.len());
             if known.is_none() {
                 let new = Chosen::new(system, grammar, cases, family);
-                budget.spend(new.work()).map_err(NotExplained::Stopped)?;
+                budget.spend(new.work())?;
                 candidates.push(new);
             }
             // Where there are too many ways to put a set together, not all of them are looked at.
@@ -371,32 +308,25 @@ fn candidates(
 
 /// Of the candidates, again and again the one that excludes most of what is left in all cases together,
 /// and has places in most of them.
-fn pick(
-    system: &System,
-    grammar: &Grammar,
-    cases: &[Case],
-    reasons: &[Excluded],
-    mut candidates: Vec<Chosen>,
-) -> Vec<Chosen> {
+fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Vec<Chosen> {
     let is_left = |case: usize, position: usize| !reasons.iter().any(|excluded| excluded[case][position]);
     let mut left: Excluded = (cases.iter().enumerate())
         .map(|(case, one)| (0..one.errors.len()).map(|position| is_left(case, position)).collect())
         .collect();
-    // Of those that exclude as much, the one that is shortest to say.
-    let mut lengths: Vec<(usize, usize)> =
-        candidates.iter().map(|one| length(system, grammar, &one.family)).collect();
     let mut picked = Vec::new();
     loop {
         let gain = |at: usize| {
             let new = share(&candidates[at].excluded, |case, position| left[case][position]);
             new.saturating_mul(candidates[at].occurrences())
         };
-        let best = (0..candidates.len()).map(|at| (gain(at), std::cmp::Reverse((lengths[at], at)))).max();
+        // Of those that exclude as much, the one that is shortest to say.
+        let best = (0..candidates.len())
+            .map(|at| (gain(at), std::cmp::Reverse((candidates[at].pattern.size(), at))))
+            .max();
         let Some((_, std::cmp::Reverse((_, best)))) = best.filter(|(gain, _)| *gain > 0) else {
             return picked;
         };
         let best_one = candidates.remove(best);
-        lengths.remove(best);
         for (left, excluded) in left.iter_mut().zip(&best_one.excluded) {
             left.iter_mut().zip(excluded).for_each(|(left, is_excluded)| *left &= !is_excluded);
         }
@@ -417,12 +347,11 @@ fn by_rule_and_node(
     budget: &Budget,
 ) -> Result<Choice, NotExplained> {
     let (candidates, open) = candidates(system, grammar, cases, reasons, budget)?;
-    let mut families = pick(system, grammar, cases, reasons, candidates);
+    let mut families = pick(cases, reasons, candidates);
     let needed = keep_needed(cases, &mut families, reasons, &(0..reasons.len()).collect::<Vec<_>>());
     let beside: Vec<&Excluded> = needed.iter().map(|at| &reasons[*at]).collect();
     exchange::exchange(system, grammar, cases, &mut families, &beside, budget)?;
     let count = families.len();
-    whole::prefer_whole(system, grammar, cases, &mut families, &beside, budget)?;
     unite(system, grammar, cases, &mut families);
     let is_united = families.len() < count;
     let is_apart = apart::take_apart(system, grammar, cases, &mut families);
@@ -453,10 +382,12 @@ fn keep_needed(
     let kept = exchange::needed(cases, &everything, &order);
     let needed = (0..positions.len()).filter(|one| kept[families.len() + one]);
     let needed = needed.map(|one| positions[one]).collect();
-    let mut position = 0;
-    families.retain(|_| {
-        position += 1;
-        kept[position - 1]
-    });
+    retain_marked(families, &kept);
     needed
+}
+
+/// Keeps the items whose flag in `kept` is set.
+fn retain_marked<T>(items: &mut Vec<T>, kept: &[bool]) {
+    let mut kept = kept.iter();
+    items.retain(|_| kept.next() == Some(&true));
 }

@@ -3,21 +3,19 @@
 //! A [`Family`] is a shape of the root with some of a grammar's productions. It has in every instance the sets
 //! that these derive over its tree: one, where nothing is left to choose, or several that differ in where
 //! they lie. [`refuting`] finds, for one marking of one instance, a derivation that excludes it; `widen` makes of
-//! it a family for as many trees as can be, and `trivial` drops what says nothing.
+//! it a family for as many trees as can be.
 
-mod trivial;
 mod widen;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
-use paramcheck_model::rule::RuleId;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_text::index::Idx;
 
-use crate::grammar::{Grammar, Weights};
+use crate::grammar::Grammar;
 
 /// See the module's text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,7 +27,7 @@ pub(crate) struct Family {
 }
 
 /// A set of an instance: per component the weights of its states.
-pub(crate) type Set = Vec<Weights>;
+pub type Set = Vec<Vec<i64>>;
 
 /// No more sets of one family are looked at in one instance.
 pub(crate) const MAX_SETS: usize = 300;
@@ -37,8 +35,22 @@ pub(crate) const MAX_SETS: usize = 300;
 const MAX_PARTIAL: usize = 3_000;
 
 /// How much of `set` is marked in `marking`.
-pub(crate) fn weight(set: &Set, marking: &Marking) -> i64 {
+pub fn weight(set: &Set, marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
+}
+
+/// Whether the weight `now` contradicts an invariant with the initial weight `start`. An exact sum never changes.
+pub(crate) fn breaks(kind: InvariantKind, is_exact: bool, start: i64, now: i64) -> bool {
+    kind.refutes(start, now) || is_exact && now != start
+}
+
+/// `sum`, as far as `kind` distinguishes weights.
+pub(crate) fn saturate(kind: InvariantKind, sum: i64) -> i64 {
+    match (kind, usize::try_from(sum)) {
+        (InvariantKind::Modulo(modulus), _) => sum.rem_euclid(i64::from(modulus)),
+        (InvariantKind::Linear(_), _) | (_, Err(_)) => sum,
+        (_, Ok(count)) => i64::from(kind.saturate(count)),
+    }
 }
 
 impl Family {
@@ -185,43 +197,6 @@ fn keep(steps: &mut BTreeMap<Key, Step>, key: Key, step: Step) {
         None if is_full => {}
         None => {
             steps.insert(key, step);
-        }
-    }
-}
-
-/// Where a production may be used: the shape, the rule, and where its components start.
-type Place<'a> = (usize, RuleId, &'a [Vec<StateId>]);
-
-/// The family, with as little left to choose as still excludes `marking`: of a rule that is used in several
-/// ways for one shape, only one.
-pub(crate) fn with_few_choices(
-    grammar: &Grammar,
-    (tree, net): (&RewritingTree, &Net),
-    marking: &Marking,
-    family: Family,
-) -> Family {
-    let mut family = family;
-    loop {
-        let mut by_place: BTreeMap<Place<'_>, Vec<usize>> = BTreeMap::new();
-        for id in &family.productions {
-            let one = &grammar.productions[*id];
-            by_place.entry((one.shape, one.rule, &one.starts)).or_default().push(*id);
-        }
-        let choices = by_place.into_values().filter(|ids| ids.len() > 1);
-        let fewer = choices.flatten().find_map(|kept| {
-            let one = &grammar.productions[kept];
-            let is_allowed = |id: usize| {
-                let other = &grammar.productions[id];
-                id == kept
-                    || family.productions.contains(&id)
-                        && (other.shape, other.rule, &other.starts) != (one.shape, one.rule, &one.starts)
-            };
-            let found = refuting(grammar, tree, net, marking, is_allowed)?;
-            (found.productions.len() < family.productions.len()).then_some(found)
-        });
-        match fewer {
-            Some(fewer) => family = fewer,
-            None => return family,
         }
     }
 }

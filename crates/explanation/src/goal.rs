@@ -90,15 +90,7 @@ fn errors(
     budget: &Budget,
 ) -> Result<Option<Vec<Marking>>, NotExplained> {
     let looks = marking_count(net) / MARKINGS_PER_LOOK;
-    budget.spend(u64::try_from(looks).unwrap_or(u64::MAX)).map_err(NotExplained::Stopped)?;
-    let found = all_errors(system, net, goal, budget);
-    if found.is_none() {
-        budget.check().map_err(NotExplained::Stopped)?;
-    }
-    Ok(found)
-}
-
-fn all_errors(system: &System, net: &Net, goal: Goal<'_>, budget: &Budget) -> Option<Vec<Marking>> {
+    budget.spend(u64::try_from(looks).unwrap_or(u64::MAX))?;
     // A marking takes far longer then.
     let mut pace = matches!(goal, Goal::Error(error) if error.has_structure()).then(|| budget.pace());
     let check = match goal {
@@ -109,20 +101,20 @@ fn all_errors(system: &System, net: &Net, goal: Goal<'_>, budget: &Budget) -> Op
     let mut found = Vec::new();
     loop {
         if let Some(step) = &mut pace {
-            step().ok()?;
+            step()?;
         }
         let is_error = match (&check, goal) {
-            (Some(check), _) => check.holds(net, &marking)?,
-            (None, Goal::Fires(dropped)) => enables(net, &marking, dropped),
-            (None, Goal::Error(_)) => false,
-            (None, Goal::Anything) => true,
+            (Some(check), _) => check.holds(net, &marking),
+            (None, Goal::Fires(dropped)) => Some(enables(net, &marking, dropped)),
+            (None, _) => Some(true),
         };
+        let Some(is_error) = is_error else { return Ok(budget.check().map(|()| None)?) };
         if is_error {
             found.push(marking.clone());
         }
         let mut components = net.components().enumerate();
         loop {
-            let Some((id, component)) = components.next() else { return Some(found) };
+            let Some((id, component)) = components.next() else { return Ok(Some(found)) };
             let next = marking[id].index() + 1;
             if next < component.state_count {
                 marking[id] = StateId::new(next);

@@ -9,6 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
 use paramcheck_certificate::data::{DroppedInteraction, Proof};
 use paramcheck_invariants::firing::{Choice, InteractionFiring};
 use paramcheck_invariants::kind::InvariantKind;
@@ -25,6 +26,7 @@ use self::join::{Join, Steps};
 use self::parts::{Parts, also_nothing, also_of_like_types, content};
 use crate::NotExplained;
 use crate::family::Family;
+use crate::fixpoint::iterate;
 
 mod collective;
 mod crowd;
@@ -214,7 +216,7 @@ pub(crate) fn falls_into_parts(kind: InvariantKind) -> bool {
 }
 
 /// The rule with this label.
-fn rule_named(system: &System, label: &str) -> Option<RuleId> {
+pub(crate) fn rule_named(system: &System, label: &str) -> Option<RuleId> {
     system.rules.enumerate().find(|(_, rule)| rule.label == label).map(|(id, _)| id)
 }
 
@@ -328,8 +330,7 @@ impl Grammar {
 
     /// The ways in which the components that a rule creates may start, as far as productions tell them apart.
     pub(crate) fn starts(&self, system: &System, rule: RuleId) -> Vec<Vec<StateId>> {
-        let mut all: Vec<Vec<StateId>> = vec![Vec::new()];
-        for (position, atom) in system.rules[rule].instance_atoms().enumerate() {
+        let distinct = system.rules[rule].instance_atoms().enumerate().map(|(position, atom)| {
             // One state of those that no production distinguishes.
             let mut told_apart: BTreeMap<Vec<bool>, StateId> = BTreeMap::new();
             for state in &atom.initial {
@@ -337,28 +338,18 @@ impl Grammar {
                 let key = of_rule.map(|id| self.productions[*id].starts[position].contains(state)).collect();
                 told_apart.entry(key).or_insert(*state);
             }
-            let longer = all.iter().flat_map(|start| {
-                told_apart.values().map(move |state| start.iter().chain([state]).copied().collect())
-            });
-            all = longer.take(MAX_STARTS).collect();
-        }
-        all
+            told_apart.into_values().collect_vec()
+        });
+        distinct.multi_cartesian_product().take(MAX_STARTS).collect()
     }
 
     /// The shapes with a derivation that has no place at all.
     pub(crate) fn nothing(&self) -> BTreeSet<usize> {
-        let mut nothing = BTreeSet::new();
-        loop {
-            let new = self
-                .productions
-                .iter()
-                .filter(|one| one.is_empty() && one.children.iter().all(|child| nothing.contains(child)));
-            let new: Vec<usize> = new.map(|one| one.shape).filter(|shape| !nothing.contains(shape)).collect();
-            if new.is_empty() {
-                return nothing;
-            }
-            nothing.extend(new);
-        }
+        iterate(BTreeSet::new(), |nothing| {
+            let empty = self.productions.iter().filter(|one| one.is_empty());
+            let ready = empty.filter(|one| one.children.iter().all(|child| nothing.contains(child)));
+            ready.map(|one| one.shape).collect()
+        })
     }
 
     /// The productions of `shape` for `rule`.

@@ -4,7 +4,7 @@
 //! the others are the smallest there are, so many as there is room for. Sets are chosen for some of these (`choose`);
 //! the rest are looked at afterwards, and what they need beside is added (`writer`).
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
@@ -16,7 +16,7 @@ use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 use crate::goal::{MAX_MARKINGS, marking_count};
-use crate::telling::is_telling;
+use crate::kinds::Kind;
 
 /// No instance with more components is looked at.
 const MAX_SIZE: usize = 24;
@@ -44,42 +44,26 @@ pub(crate) struct Instances {
     pub(crate) checked: Vec<Instance>,
 }
 
-/// The instance of `tree`, if it has too many markings to look at all of them, but can be shown.
-pub(crate) fn too_large(system: &System, tree: &RewritingTree) -> Option<(RewritingTree, Net)> {
-    let net = unfold_within(system, tree, MAX_TRANSITIONS)?;
-    (marking_count(&net) > MAX_MARKINGS).then(|| (tree.clone(), net))
-}
-
-/// The instances in which a proof of `system` is shown: first `wanted`, or else the smallest telling one, or the largest
-/// there is; then the smallest others, as far as there is room.
+/// The instances in which a proof of `system` is shown: first the smallest telling one, or else the largest there is;
+/// then the smallest others, as far as there is room.
 ///
 /// # Errors
-/// `wanted` is not small enough, or the budget ended.
-pub(crate) fn instances(
-    system: &System,
-    wanted: Option<&RewritingTree>,
-    budget: &Budget,
-) -> Result<Instances, NotExplained> {
+/// The budget ended.
+pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, NotExplained> {
     let made = |tree: &RewritingTree| {
         unfold_within(system, tree, MAX_TRANSITIONS).filter(|net| marking_count(net) <= MAX_MARKINGS)
     };
-    let mut first = match wanted {
-        Some(tree) => Some((tree.clone(), made(tree).ok_or(NotExplained::TooLarge)?)),
-        None => None,
-    };
+    let mut first = None;
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
     let (mut others, mut checked): (Vec<Instance>, Vec<Instance>) = (Vec::new(), Vec::new());
     let (mut looked_at, mut room, mut room_to_check) = (0, MAX_FURTHER, MAX_CHECKED_MARKINGS);
     'sizes: for size in smallest..=MAX_SIZE {
-        let mut trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
-        while let Some(tree) = trees.next_within(budget).map_err(NotExplained::Stopped)? {
+        let mut trees = trees_within(system, size, budget)?;
+        while let Some(tree) = trees.next_within(budget)? {
             looked_at += 1;
             let is_full = others.len() >= MAX_CASES && (checked.len() >= MAX_CHECKED || room_to_check == 0);
             if looked_at > MAX_TREES || first.is_some() && is_full {
                 break 'sizes;
-            }
-            if first.as_ref().is_some_and(|first| first.0 == tree) {
-                continue;
             }
             let Some(net) = made(&tree) else {
                 // What comes later is larger.
@@ -87,7 +71,7 @@ pub(crate) fn instances(
                 continue;
             };
             let count = marking_count(&net);
-            if first.is_none() && is_telling(system, &net) {
+            if first.is_none() && Kind::of(system, &tree).is_telling() {
                 first = Some((tree, net));
             } else if others.len() < MAX_CASES && count <= room {
                 room -= count;
@@ -102,39 +86,6 @@ pub(crate) fn instances(
     }
     let first = first.or_else(|| others.pop());
     Ok(Instances { chosen_for: first.into_iter().chain(others).collect(), checked })
-}
-
-/// Whether all markings of the instance of `tree` can be looked at.
-pub(crate) fn is_small(system: &System, tree: &RewritingTree) -> bool {
-    unfold_within(system, tree, MAX_TRANSITIONS).is_some_and(|net| marking_count(&net) <= MAX_MARKINGS)
-}
-
-/// Up to how many components all instances are among `looked_at`, and how many these are.
-///
-/// # Errors
-/// The budget ended.
-pub(crate) fn all_up_to(
-    system: &System,
-    looked_at: &[&RewritingTree],
-    budget: &Budget,
-) -> Result<(usize, usize), NotExplained> {
-    let known: HashSet<&RewritingTree> = looked_at.iter().copied().collect();
-    let largest = looked_at.iter().map(|tree| tree.size()).max().unwrap_or(0);
-    let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
-    let (mut up_to, mut all) = (0, 0);
-    for size in smallest..=largest {
-        let mut own = 0;
-        let mut trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
-        while let Some(tree) = trees.next_within(budget).map_err(NotExplained::Stopped)? {
-            if !known.contains(&tree) {
-                return Ok((up_to, all));
-            }
-            own += 1;
-        }
-        all += own;
-        up_to = if own > 0 { size } else { up_to };
-    }
-    Ok((up_to, all))
 }
 
 /// The rules that some tree has a node by.

@@ -16,7 +16,6 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
-use crate::possible::Counts;
 
 /// Of one predicate and size, no more combinations are kept.
 const MAX_KEPT: usize = 120;
@@ -85,9 +84,9 @@ impl Kind {
             .fold(1, usize::saturating_mul)
     }
 
-    /// The numbers of components.
-    pub(crate) fn counts(&self) -> Counts {
-        self.counts.iter().copied().collect()
+    /// Whether some type has enough components for one to have neighbors on both sides.
+    pub(crate) fn is_telling(&self) -> bool {
+        self.counts.iter().any(|count| *count >= 3)
     }
 }
 
@@ -124,7 +123,7 @@ impl<'a> Kinds<'a> {
                 }
             }
             let looks = (self.steps - before) / STEPS_PER_LOOK;
-            budget.spend(u64::try_from(looks).unwrap_or(u64::MAX)).map_err(NotExplained::Stopped)?;
+            budget.spend(u64::try_from(looks).unwrap_or(u64::MAX))?;
             if !has_grown {
                 break;
             }

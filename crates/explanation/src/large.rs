@@ -51,6 +51,11 @@ pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view
     Layout::new(system, tree).occurrences(view, |_, _| true).filter_map(places).collect()
 }
 
+/// Whether `marking` has all places of one of these combinations.
+pub(crate) fn is_any_marked(combinations: &[Together], marking: &Marking) -> bool {
+    combinations.iter().any(|places| places.iter().all(|(id, state)| marking[*id] == *state))
+}
+
 /// Whether the instance has a marking in the error; `None` where that is not found out.
 ///
 /// # Errors
@@ -78,8 +83,7 @@ impl Subject<'_> {
 
     /// The other reason that excludes a marking, if one does.
     fn other_reason(&self, marking: &Marking) -> Option<&[Together]> {
-        let is_marked = |places: &Together| places.iter().all(|(id, state)| marking[*id] == *state);
-        self.others.iter().map(Vec::as_slice).find(|all| all.iter().any(is_marked))
+        self.others.iter().map(Vec::as_slice).find(|all| is_any_marked(all, marking))
     }
 
     /// Markings in the goal: what excludes them most often excludes all there are. `None` where they can't be

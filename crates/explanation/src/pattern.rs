@@ -10,14 +10,17 @@ mod simple;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_model::component::StateId;
+use itertools::{Itertools, izip};
+use paramcheck_model::component::TypeId;
+use paramcheck_model::rule::PredicateId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::index::Idx;
 
 use crate::family::{Family, Set};
-use crate::grammar::{Grammar, Weights};
+use crate::fixpoint::reachable;
+use crate::grammar::{Grammar, Production, Weights, rule_named};
 
 pub(crate) use simple::rules_of;
 
@@ -80,103 +83,58 @@ pub struct Weighted {
     pub weight: i64,
 }
 
-impl Way {
-    /// Whether it only hands on to one node below.
-    pub(crate) fn is_pass(&self) -> bool {
-        self.places.is_empty() && self.below.iter().flatten().count() == 1
-    }
+/// The states of a component type whose weight is not 0.
+pub(crate) fn weighted_states(system: &System, component: TypeId, weights: &Weights) -> Vec<Weighted> {
+    let states = system.types[component].states.iter().zip(weights).filter(|(_, weight)| **weight != 0);
+    states.map(|(state, &weight)| Weighted { state: state.name.clone(), weight }).collect()
 }
 
-/// A way, in numbers: the rule, where its components start, the weights and the classes below.
-type Signature = (usize, Vec<Vec<StateId>>, Vec<Weights>, Vec<Option<usize>>);
+impl Way {
+    /// A production by names. The role of a shape is its position in `shapes`.
+    fn of(system: &System, production: &Production, shapes: &[usize]) -> Way {
+        let rule = &system.rules[production.rule];
+        let (mut starts, mut places) = (Vec::new(), Vec::new());
+        for (atom, initial, weights) in izip!(rule.instance_atoms(), &production.starts, &production.places) {
+            let (variable, component) = (&rule.variables[atom.variable].name, &system.types[atom.component]);
+            if atom.initial != *initial {
+                let states = initial.iter().map(|state| component.states[*state].name.clone()).collect();
+                starts.push(Start { variable: variable.clone(), states });
+            }
+            let states = weighted_states(system, atom.component, weights);
+            if !states.is_empty() {
+                places.push(Places { variable: variable.clone(), component: component.name.clone(), states });
+            }
+        }
+        let below = production.children.iter().map(|child| shapes.iter().position(|shape| shape == child));
+        Way { rule: rule.label.clone(), starts, places, below: below.collect() }
+    }
+
+    /// The roles of the nodes below that have one.
+    pub(crate) fn roles(&self) -> impl Iterator<Item = usize> {
+        self.below.iter().flatten().copied()
+    }
+
+    /// Whether it only hands on to one node below.
+    pub(crate) fn is_pass(&self) -> bool {
+        self.places.is_empty() && self.roles().count() == 1
+    }
+}
 
 impl Pattern {
     /// The pattern of `family`.
     pub(crate) fn of(system: &System, grammar: &Grammar, family: &Family) -> Pattern {
-        let productions: Vec<_> = family.productions.iter().map(|id| &grammar.productions[*id]).collect();
-        // What may be left out is found out below (`simple`).
-        let shapes: BTreeSet<usize> = (productions.iter())
-            .flat_map(|one| one.children.iter().copied().chain([one.shape]))
-            .chain([family.root])
-            .collect();
-        // Shapes that come to the same: partition refinement, from the predicates on.
-        let mut classes: BTreeMap<usize, usize> =
-            shapes.iter().map(|shape| (*shape, grammar.shapes[*shape].predicate.index())).collect();
-        let mut count = classes.values().collect::<BTreeSet<_>>().len();
-        let signature = |classes: &BTreeMap<usize, usize>, shape: usize| -> BTreeSet<Signature> {
-            let own = productions.iter().filter(|one| one.shape == shape);
-            own.map(|one| {
-                let below = one.children.iter().map(|child| classes.get(child).copied()).collect();
-                (one.rule.index(), one.starts.clone(), one.places.clone(), below)
-            })
-            .collect()
-        };
-        loop {
-            let mut numbers: BTreeMap<(usize, BTreeSet<Signature>), usize> = BTreeMap::new();
-            let refined = shapes.iter().map(|shape| {
-                let next = numbers.len();
-                let key = (classes[shape], signature(&classes, *shape));
-                (*shape, *numbers.entry(key).or_insert(next))
-            });
-            let refined: BTreeMap<usize, usize> = refined.collect();
-            classes = refined;
-            if numbers.len() == count {
-                break;
+        let productions = family.productions.iter().map(|id| &grammar.productions[*id]);
+        let children = productions.clone().flat_map(|one| &one.children).copied();
+        // Each shape starts as a role of its own.
+        let shapes = [family.root].into_iter().chain(children).unique().collect_vec();
+        let roles = shapes.iter().map(|&shape| {
+            let own = productions.clone().filter(|one| one.shape == shape);
+            Role {
+                predicate: system.predicates[grammar.shapes[shape].predicate].name.clone(),
+                ways: own.map(|production| Way::of(system, production, &shapes)).collect(),
             }
-            count = numbers.len();
-        }
-        // Roles in the order in which they are met from the root downwards.
-        let mut order = Vec::from_iter(classes.get(&family.root).copied());
-        let mut position = 0;
-        while let Some(class) = order.get(position).copied() {
-            position += 1;
-            let member = classes.iter().find(|(_, one)| **one == class).map(|(shape, _)| *shape);
-            for (_, _, _, below) in member.iter().flat_map(|shape| signature(&classes, *shape)) {
-                for child in below.into_iter().flatten() {
-                    if !order.contains(&child) {
-                        order.push(child);
-                    }
-                }
-            }
-        }
-        let roles = order.iter().filter_map(|class| {
-            let (shape, _) = classes.iter().find(|(_, one)| *one == class)?;
-            let ways = signature(&classes, *shape).into_iter().map(|(rule, starts, places, below)| {
-                let rule = &system.rules[Idx::new(rule)];
-                let number = |class: Option<usize>| order.iter().position(|one| Some(*one) == class);
-                Way {
-                    rule: rule.label.clone(),
-                    starts: (rule.instance_atoms().zip(&starts))
-                        .filter(|(atom, starts)| atom.initial != **starts)
-                        .map(|(atom, starts)| Start {
-                            variable: rule.variables[atom.variable].name.clone(),
-                            states: (starts.iter())
-                                .map(|state| system.types[atom.component].states[*state].name.clone())
-                                .collect(),
-                        })
-                        .collect(),
-                    places: (rule.instance_atoms().zip(&places))
-                        .filter_map(|(atom, weights)| {
-                            let component = &system.types[atom.component];
-                            let states = component.states.iter().zip(weights);
-                            let states: Vec<Weighted> = (states.filter(|(_, weight)| **weight != 0))
-                                .map(|(state, weight)| Weighted {
-                                    state: state.name.clone(),
-                                    weight: *weight,
-                                })
-                                .collect();
-                            let variable = rule.variables[atom.variable].name.clone();
-                            let component = component.name.clone();
-                            (!states.is_empty()).then_some(Places { variable, component, states })
-                        })
-                        .collect(),
-                    below: below.into_iter().map(number).collect(),
-                }
-            });
-            let predicate = &system.predicates[grammar.shapes[*shape].predicate];
-            Some(Role { predicate: predicate.name.clone(), ways: ways.collect() })
         });
-        Pattern { roles: roles.collect() }.simplified(system)
+        simple::without_twins(roles.collect()).simplified(system)
     }
 
     /// The sets of the pattern in an instance: per component the weights of its states. That is, before its
@@ -225,6 +183,34 @@ impl Pattern {
         sets
     }
 
+    /// An upper bound on the number of ways to match the pattern with a tree, including dead ends.
+    pub(crate) fn matches(&self, system: &System, tree: &RewritingTree) -> u64 {
+        // The count for each node and role. Children come after their parent.
+        let mut counts: Vec<Vec<u64>> = vec![Vec::new(); tree.nodes.len()];
+        for (position, node) in tree.nodes.iter().enumerate().rev() {
+            let of_way = |way: &Way| {
+                let below = node.children.iter().zip(&way.below);
+                below.filter_map(|(&child, &role)| Some(counts[child][role?])).fold(1, u64::saturating_mul)
+            };
+            let of_roles = self.roles.iter().map(|role| {
+                let ways = role.ways.iter().filter(|way| way.rule == system.rules[node.rule].label);
+                ways.map(of_way).fold(0, u64::saturating_add).max(1)
+            });
+            counts[position] = of_roles.collect();
+        }
+        counts[0].first().copied().unwrap_or(0)
+    }
+
+    /// The ways of all roles.
+    pub(crate) fn ways(&self) -> impl Iterator<Item = &Way> + Clone {
+        self.roles.iter().flat_map(|role| &role.ways)
+    }
+
+    /// The numbers of roles and of ways.
+    pub(crate) fn size(&self) -> (usize, usize) {
+        (self.roles.len(), self.ways().count())
+    }
+
     /// Whether no node leaves a choice.
     pub(crate) fn is_single(&self) -> bool {
         self.roles.iter().all(|role| {
@@ -236,29 +222,27 @@ impl Pattern {
     /// Per rule what the set contains of its components, if that is the same wherever the rule is applied.
     pub(crate) fn uniform(&self, system: &System) -> Option<BTreeMap<&str, &[Places]>> {
         let mut by_rule: BTreeMap<&str, &[Places]> = BTreeMap::new();
-        for way in self.roles.iter().flat_map(|role| &role.ways) {
+        for way in self.ways() {
             let known = by_rule.entry(&way.rule).or_insert(&way.places);
             if *known != way.places.as_slice() {
                 return None;
             }
         }
         // Where nothing below is in the set, no rule used there may have something in it.
-        for way in self.roles.iter().flat_map(|role| &role.ways) {
-            let rule = system.rules.iter().find(|rule| rule.label == way.rule)?;
-            for (call, _) in rule.predicate_atoms().zip(&way.below).filter(|(_, role)| role.is_none()) {
-                let mut open = vec![call.predicate];
-                let mut seen = BTreeSet::from([call.predicate]);
-                while let Some(predicate) = open.pop() {
-                    for rule in system.predicates[predicate].rules.iter().map(|id| &system.rules[*id]) {
-                        if by_rule.get(rule.label.as_str()).is_some_and(|places| !places.is_empty()) {
-                            return None;
-                        }
-                        open.extend(
-                            rule.predicate_atoms().map(|one| one.predicate).filter(|one| seen.insert(*one)),
-                        );
-                    }
-                }
-            }
+        let mut left_out = Vec::new();
+        for way in self.ways() {
+            let calls = system.rules[rule_named(system, &way.rule)?].predicate_atoms().zip(&way.below);
+            left_out.extend(calls.filter(|(_, role)| role.is_none()).map(|(call, _)| call.predicate));
+        }
+        let rules =
+            |predicate: PredicateId| system.predicates[predicate].rules.iter().map(|id| &system.rules[*id]);
+        let left_out = reachable(left_out, |predicate| {
+            rules(predicate).flat_map(|rule| rule.predicate_atoms()).map(|call| call.predicate)
+        });
+        let mut places =
+            left_out.into_iter().flat_map(rules).filter_map(|rule| by_rule.get(rule.label.as_str()));
+        if places.any(|places| !places.is_empty()) {
+            return None;
         }
         self.is_single().then_some(by_rule)
     }

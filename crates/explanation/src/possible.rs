@@ -8,10 +8,7 @@ use std::collections::BTreeSet;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
-
-/// How many components of each type an instance has.
-pub(crate) type Counts = IndexVec<TypeId, usize>;
+use paramcheck_text::index::Idx;
 
 /// Which of its values a formula may have, over all markings.
 #[derive(Clone, Copy)]
@@ -22,12 +19,12 @@ struct Truth {
 
 const ANY: Truth = Truth { may_hold: true, may_fail: true };
 
-/// Whether some marking of an instance with these components may be in the error.
-pub(crate) fn may_have_error(system: &System, counts: &Counts, error: &ErrorFormula) -> bool {
+/// Whether some marking of an instance may be in the error, given its number of components of each type.
+pub(crate) fn may_have_error(system: &System, counts: &[usize], error: &ErrorFormula) -> bool {
     truth(system, counts, error).may_hold
 }
 
-fn truth(system: &System, counts: &Counts, error: &ErrorFormula) -> Truth {
+fn truth(system: &System, counts: &[usize], error: &ErrorFormula) -> Truth {
     let parts = |parts: &[ErrorFormula]| -> Vec<Truth> {
         parts.iter().map(|part| truth(system, counts, part)).collect()
     };
@@ -59,7 +56,7 @@ fn truth(system: &System, counts: &Counts, error: &ErrorFormula) -> Truth {
 }
 
 /// A sum lies between what it is where each component is in its lightest state, and in its heaviest.
-fn compared(system: &System, counts: &Counts, count: &Count) -> Truth {
+fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
     let (mut least, mut most) = (0_u64, 0_u64);
     for (id, component) in system.types.enumerate() {
         let weight = |state| {
@@ -67,7 +64,7 @@ fn compared(system: &System, counts: &Counts, count: &Count) -> Truth {
             own.next().map_or(0, |one| one.2)
         };
         let weights = || component.states.enumerate().map(|(state, _)| weight(state));
-        let number = u64::try_from(counts[id]).unwrap_or(u64::MAX);
+        let number = u64::try_from(counts[id.index()]).unwrap_or(u64::MAX);
         least = least.saturating_add(weights().min().unwrap_or(0).saturating_mul(number));
         most = most.saturating_add(weights().max().unwrap_or(0).saturating_mul(number));
     }

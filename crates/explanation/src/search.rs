@@ -18,7 +18,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
-use crate::family::Set;
+use crate::family::{Set, breaks, saturate};
 use crate::goal::{Goal, is_dropped};
 
 /// No more values of one sum are told apart.
@@ -87,15 +87,10 @@ impl<'a> Search<'a> {
     /// From now on, only markings are found in which `set`, of which `start` is marked at the start, holds what its
     /// kind says; where `is_exact`, in which its sum is as at the start. Whether that could be written down.
     pub(crate) fn keep(&mut self, set: &Set, kind: InvariantKind, start: i64, is_exact: bool) -> bool {
-        let clamp = |sum: i64| match (kind, usize::try_from(sum)) {
-            (InvariantKind::Linear(_), _) => sum,
-            (InvariantKind::Modulo(modulus), _) => sum.rem_euclid(i64::from(modulus)),
-            (_, Ok(sum)) => i64::from(kind.saturate(sum)),
-            (_, Err(_)) => sum,
-        };
+        let clamp = |sum| saturate(kind, sum);
         let Some(sums) = self.sums(|id, state| set[id.index()][state.index()], clamp) else { return false };
         for (sum, literal) in sums {
-            if kind.refutes(start, sum) || is_exact && sum != start {
+            if breaks(kind, is_exact, start, sum) {
                 self.clause([!literal]);
             }
         }
@@ -113,7 +108,7 @@ impl<'a> Search<'a> {
     /// # Errors
     /// The budget ended, or there are too many clauses.
     pub(crate) fn next(&mut self) -> Result<Option<Marking>, NotExplained> {
-        self.budget.check().map_err(NotExplained::Stopped)?;
+        self.budget.check()?;
         if self.clauses > MAX_CLAUSES {
             return Err(NotExplained::TooLarge);
         }
@@ -121,7 +116,7 @@ impl<'a> Search<'a> {
             answer if answer == lbool::FALSE => return Ok(None),
             answer if answer == lbool::TRUE => {}
             _ => {
-                self.budget.check().map_err(NotExplained::Stopped)?;
+                self.budget.check()?;
                 return Err(NotExplained::TooLarge);
             }
         }
@@ -168,6 +163,12 @@ impl<'a> Search<'a> {
     fn any(&mut self, parts: &[Lit]) -> Lit {
         let none: Vec<Lit> = parts.iter().map(|part| !*part).collect();
         !self.all(&none)
+    }
+
+    /// True iff a component is in one of `states`.
+    fn is_in<'s>(&mut self, id: ComponentId, states: impl IntoIterator<Item = &'s StateId>) -> Lit {
+        let places: Vec<Lit> = states.into_iter().map(|state| self.place((id, *state))).collect();
+        self.any(&places)
     }
 
     /// Per value that the sum of the marked places' weights may have, as far as `clamp` tells values apart, a
@@ -228,7 +229,7 @@ impl<'a> Search<'a> {
     fn ground(&mut self, formula: &Ground) -> Lit {
         let parts: Vec<Lit> = match formula {
             Ground::Constant(value) => return if *value { self.always } else { !self.always },
-            Ground::In(id, states) => states.iter().map(|state| self.place((*id, *state))).collect(),
+            Ground::In(id, states) => return self.is_in(*id, states),
             Ground::And(parts) | Ground::Or(parts) => parts.iter().map(|part| self.ground(part)).collect(),
         };
         if matches!(formula, Ground::And(_)) { self.all(&parts) } else { self.any(&parts) }
@@ -274,13 +275,8 @@ impl<'a> Search<'a> {
             ErrorFormula::Pattern(group) => {
                 let mut found = Vec::new();
                 for pattern in net.patterns().iter().filter(|pattern| pattern.group == *group) {
-                    let conditions: Vec<Lit> = (pattern.conditions.iter())
-                        .map(|(id, states)| {
-                            let states: Vec<Lit> =
-                                states.iter().map(|state| self.place((*id, *state))).collect();
-                            self.any(&states)
-                        })
-                        .collect();
+                    let conditions: Vec<Lit> =
+                        (pattern.conditions.iter()).map(|(id, states)| self.is_in(*id, states)).collect();
                     found.push(self.all(&conditions));
                 }
                 self.any(&found)

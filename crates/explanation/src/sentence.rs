@@ -13,14 +13,17 @@ mod sums;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 
+use itertools::Itertools;
 use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_model::system::System;
 
-use crate::Move;
+use crate::grammar::{Dropped, movers};
 use crate::pattern::Pattern;
 pub(crate) use view::view;
 
-pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error, without_error};
+pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error};
 pub(crate) use crowd::as_crowd;
 pub(crate) use facts::facts;
 pub(crate) use places::{Words, length, words};
@@ -55,24 +58,20 @@ pub(crate) fn summary(
     let Some(subject) = &words.subject else {
         return format!("{}: {}", says(kind, scope, is_constant, sides), words.places.join("; "));
     };
-    let mut states: Vec<String> = Vec::new();
+    let places = pattern.ways().flat_map(|way| &way.places);
+    let states =
+        places.clone().flat_map(|places| &places.states).map(|one| &one.state).unique().collect_vec();
     let mut of_types: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
-    for places in pattern.roles.iter().flat_map(|role| &role.ways).flat_map(|way| &way.places) {
+    for places in places {
         let own = places.states.iter().map(|state| state.state.as_str());
-        of_types.entry(&places.component).or_default().insert(own.clone().collect());
-        for state in own.map(|state| format!("`{state}`")) {
-            if !states.contains(&state) {
-                states.push(state);
-            }
-        }
+        of_types.entry(&places.component).or_default().insert(own.collect());
     }
     // Together they might be all states of a type, which would say nothing.
     let differ = of_types.values().any(|own| own.len() > 1);
-    let of = match states.split_last() {
-        _ if differ || states.len() > MAX_SUMMARY_STATES => "the places below".to_owned(),
-        Some((last, [])) => last.clone(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-        None => "no places".to_owned(),
+    let of = match states.len() {
+        count if differ || count > MAX_SUMMARY_STATES => "the places below".to_owned(),
+        0 => "no places".to_owned(),
+        _ => enumeration(states.iter().map(|state| format!("`{state}`")), "and"),
     };
     let holds = holds(kind, scope, (is_constant, sides), &of);
     // One state is not one of several.
@@ -133,10 +132,22 @@ pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides, need
     }
 }
 
-/// Who would do what: `out(x) busy -> idle, in(y) idle -> busy`.
-pub(crate) fn interaction(moves: &[Move]) -> String {
-    let text = moves.iter().map(|Move { variable, component, port, from, to }| {
-        format!("{port}({variable}) {component} {from} -> {to}")
+/// The moves of an interaction: `out(x) Node busy -> idle, in(y) Node idle -> busy`.
+pub(crate) fn interaction(system: &System, dropped: &Dropped) -> String {
+    let all = dropped.collective.as_ref().and_then(|firing| Some(firing.choice?.quantified));
+    let movers = movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
+    let mut moves = movers.iter().zip(&dropped.moves).map(|((port, variable), (component, from, to))| {
+        let component = &system.types[*component];
+        let [from, to] = [from, to].map(|state| &component.states[*state].name);
+        format!("{}({variable}) {} {from} -> {to}", system.ports[*port], component.name)
     });
-    text.collect::<Vec<_>>().join(", ")
+    moves.join(", ")
+}
+
+/// `a`, `a or b`, `a, b or c`, with `word` before the last item.
+fn enumeration(items: impl Iterator<Item = impl Display>, word: &str) -> String {
+    match items.collect_vec().split_last() {
+        Some((last, others @ [_, ..])) => format!("{} {word} {last}", others.iter().join(", ")),
+        only => only.map(|(item, _)| item.to_string()).unwrap_or_default(),
+    }
 }

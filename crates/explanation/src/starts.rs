@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_invariants::kind::InvariantKind;
+use itertools::Itertools;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-use crate::family::Family;
+use crate::family::{Family, saturate};
 use crate::grammar::Grammar;
 
 /// More sums are not told apart: then they are as good as arbitrary.
@@ -16,11 +16,8 @@ const MAX_SUMS: usize = 64;
 /// `None` where there are too many.
 pub(crate) fn starts(grammar: &Grammar, family: &Family) -> Option<BTreeSet<i64>> {
     let kind = grammar.shapes[family.root].kind;
-    let saturate = |sum: i64| match (kind, usize::try_from(sum)) {
-        (InvariantKind::Linear(_), _) => sum,
-        (InvariantKind::Modulo(modulus), _) => sum.rem_euclid(i64::from(modulus)),
-        (_, Ok(sum)) => i64::from(kind.saturate(sum)),
-        (_, Err(_)) => sum,
+    let add = |left: &BTreeSet<i64>, right: &BTreeSet<i64>| -> BTreeSet<i64> {
+        left.iter().cartesian_product(right).map(|(left, right)| saturate(kind, left + right)).collect()
     };
     let mut sums: BTreeMap<usize, BTreeSet<i64>> = BTreeMap::new();
     loop {
@@ -29,16 +26,10 @@ pub(crate) fn starts(grammar: &Grammar, family: &Family) -> Option<BTreeSet<i64>
             let production = &grammar.productions[*id];
             let mut own = BTreeSet::from([0]);
             for (starts, weights) in production.starts.iter().zip(&production.places) {
-                let starts: BTreeSet<i64> = starts.iter().map(|state| weights[state.index()]).collect();
-                own = own
-                    .iter()
-                    .flat_map(|sum| starts.iter().map(move |start| saturate(sum + start)))
-                    .collect();
+                own = add(&own, &starts.iter().map(|state| weights[state.index()]).collect());
             }
             for child in &production.children {
-                let below = sums.get(child).cloned().unwrap_or_default();
-                own =
-                    own.iter().flat_map(|sum| below.iter().map(move |start| saturate(sum + start))).collect();
+                own = add(&own, sums.get(child).unwrap_or(&BTreeSet::new()));
                 if own.len() > MAX_SUMS {
                     return None;
                 }

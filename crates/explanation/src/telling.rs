@@ -14,20 +14,17 @@ use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
-use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
-use crate::goal::{MAX_MARKINGS, has_error, marking_count};
+use crate::goal::{MAX_MARKINGS, has_error};
 use crate::instances::{Instance, MAX_TRANSITIONS, MAX_TREES, used_rules};
 use crate::kinds::{Kind, Kinds};
 use crate::possible::{counted, may_have_error};
 
-/// The components of one type that make an instance telling: neighbours on both sides.
-const TELLING: usize = 3;
 /// No instance with more components is spelled out only because it has nodes by all rules.
 const MAX_SHOWN: usize = 12;
 /// No instance with more components is chosen of those that have too many markings to look at each.
@@ -38,13 +35,6 @@ const MAX_SEARCHED: usize = 60;
 pub(crate) const MAX_FAR: usize = 64;
 /// Of instances that have the same rules and as many components of each type, so many are searched for an error.
 const MAX_ALIKE: usize = 3;
-
-/// Whether the instance has enough components of some type.
-pub(crate) fn is_telling(system: &System, net: &Net) -> bool {
-    let mut counts: IndexVec<_, usize> = system.types.iter().map(|_| 0).collect();
-    net.components().iter().for_each(|one| counts[one.component_type] += 1);
-    counts.iter().any(|count| *count >= TELLING)
-}
 
 /// Whether one of the instances has an error marking.
 ///
@@ -75,8 +65,8 @@ pub(crate) fn put_telling_first(
     budget: &Budget,
 ) -> Result<bool, NotExplained> {
     for position in 0..instances.len() {
-        let net = &instances[position].1;
-        if is_telling(system, net) && has_error(system, net, error, budget)? == Some(true) {
+        let (tree, net) = &instances[position];
+        if Kind::of(system, tree).is_telling() && has_error(system, net, error, budget)? == Some(true) {
             instances[..=position].rotate_right(1);
             return Ok(true);
         }
@@ -100,9 +90,9 @@ fn smallest_first<T>(
     let mut from = smallest;
     'sizes: for size in smallest..=largest {
         from = size;
-        let trees = trees_within(system, size, budget).map_err(NotExplained::Stopped)?;
+        let trees = trees_within(system, size, budget)?;
         let mut trees = trees.distinguished_by(&Signature::of(error));
-        while let Some(tree) = trees.next_within(budget).map_err(NotExplained::Stopped)? {
+        while let Some(tree) = trees.next_within(budget)? {
             looked_at += 1;
             if looked_at > MAX_TREES {
                 break 'sizes;
@@ -143,26 +133,51 @@ pub(crate) fn smallest_with_all(
     })
 }
 
-/// Which kinds of instances were searched, and how often.
-#[derive(Default)]
-struct Tried {
-    by_kind: BTreeMap<Kind, usize>,
-    all: usize,
+/// The suitability of an instance, in ascending order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    has_all_rules: bool,
+    is_telling: bool,
 }
 
-impl Tried {
-    /// Whether one more of this kind is worth a search.
-    fn is_worthwhile(&mut self, kind: &Kind) -> bool {
-        let known = self.by_kind.entry(kind.clone()).or_default();
-        *known += 1;
-        let is_new = *known <= MAX_ALIKE;
-        self.all += usize::from(is_new);
-        is_new
-    }
+impl Rank {
+    const BEST: Rank = Rank { has_all_rules: true, is_telling: true };
 
-    fn is_over(&self) -> bool {
-        self.all >= MAX_SEARCHED
+    fn of(kind: &Kind, all_rules: &BTreeSet<RuleId>) -> Rank {
+        Rank { has_all_rules: kind.rules.is_superset(all_rules), is_telling: kind.is_telling() }
     }
+}
+
+/// The smallest instance of the highest rank that has an error marking and at most `largest` components. Instances
+/// without a rank are skipped.
+fn best_with_error(
+    system: &System,
+    error: &ErrorFormula,
+    largest: usize,
+    budget: &Budget,
+    rank: impl Fn(&Kind) -> Option<Rank>,
+) -> Result<Option<Instance>, NotExplained> {
+    let (mut best, mut best_rank) = (None, None);
+    let (mut searched, mut searched_by_kind) = (0, BTreeMap::new());
+    smallest_first(system, (Some(error), largest), budget, |kind, tree| {
+        if rank(kind) <= best_rank || !may_have_error(system, &kind.counts, error) {
+            return Ok(ControlFlow::Continue(()));
+        }
+        let alike = searched_by_kind.entry(kind.clone()).or_insert(0);
+        if *alike == MAX_ALIKE {
+            return Ok(ControlFlow::Continue(()));
+        }
+        *alike += 1;
+        searched += 1;
+        if let Some(net) = unfold_within(system, &tree, MAX_TRANSITIONS)
+            && has_error(system, &net, error, budget)? == Some(true)
+        {
+            (best, best_rank) = (Some((tree, net)), rank(kind));
+        }
+        let is_done = best_rank == Some(Rank::BEST) || searched >= MAX_SEARCHED;
+        Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+    })?;
+    Ok(best)
 }
 
 /// An instance that has an error marking but too many markings to look at each: if there is one, the smallest that
@@ -176,33 +191,9 @@ pub(crate) fn telling_large(
     budget: &Budget,
 ) -> Result<Option<Instance>, NotExplained> {
     let all = used_rules(system);
-    let mut best: Option<((bool, bool), RewritingTree, Net)> = None;
-    let mut tried = Tried::default();
-    smallest_first(system, (Some(error), MAX_LARGE), budget, |kind, tree| {
-        let rank = (kind.rules.is_superset(&all), has_enough(kind));
-        let is_better = best.as_ref().is_none_or(|(known, ..)| rank > *known);
-        let is_large = kind.markings(system) > MAX_MARKINGS;
-        let may_be_shown = is_better && is_large && may_have_error(system, &kind.counts(), error);
-        if !may_be_shown || !tried.is_worthwhile(kind) {
-            return Ok(ControlFlow::Continue(()));
-        }
-        let Some(net) = unfold_within(system, &tree, MAX_TRANSITIONS) else {
-            return Ok(ControlFlow::Continue(()));
-        };
-        if has_error(system, &net, error, budget)? == Some(true) {
-            best = Some((rank, tree, net));
-            if rank == (true, true) {
-                return Ok(ControlFlow::Break(()));
-            }
-        }
-        Ok(if tried.is_over() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
-    })?;
-    Ok(best.map(|(_, tree, net)| (tree, net)))
-}
-
-/// Whether a tree of this kind is telling.
-fn has_enough(kind: &Kind) -> bool {
-    kind.counts.iter().any(|count| *count >= TELLING)
+    best_with_error(system, error, MAX_LARGE, budget, |kind| {
+        (kind.markings(system) > MAX_MARKINGS).then(|| Rank::of(kind, &all))
+    })
 }
 
 /// The smallest instance with nodes by all rules that has an error marking, if it is small enough to be read: a telling
@@ -215,29 +206,10 @@ pub(crate) fn with_all_rules(
     error: &ErrorFormula,
     budget: &Budget,
 ) -> Result<Option<Instance>, NotExplained> {
-    let all: BTreeSet<RuleId> = used_rules(system);
-    let (mut tried, mut plain) = (Tried::default(), None);
-    let found = smallest_first(system, (Some(error), MAX_SHOWN), budget, |kind, tree| {
-        let is_telling = has_enough(kind);
-        if !kind.rules.is_superset(&all)
-            || !is_telling && plain.is_some()
-            || !may_have_error(system, &kind.counts(), error)
-            || !tried.is_worthwhile(kind)
-        {
-            return Ok(ControlFlow::Continue(()));
-        }
-        let net = unfold_within(system, &tree, MAX_TRANSITIONS);
-        if let Some(net) = net.filter(|net| marking_count(net) <= MAX_MARKINGS)
-            && has_error(system, &net, error, budget)? == Some(true)
-        {
-            if is_telling {
-                return Ok(ControlFlow::Break(Some((tree, net))));
-            }
-            plain = Some((tree, net));
-        }
-        Ok(if tried.is_over() { ControlFlow::Break(None) } else { ControlFlow::Continue(()) })
-    })?;
-    Ok(found.flatten().or(plain))
+    let all = used_rules(system);
+    best_with_error(system, error, MAX_SHOWN, budget, |kind| {
+        Some(Rank::of(kind, &all)).filter(|rank| rank.has_all_rules && kind.markings(system) <= MAX_MARKINGS)
+    })
 }
 
 /// The smallest instance that has an error marking, however large it is, if it is found.
@@ -249,18 +221,5 @@ pub(crate) fn smallest_with_error(
     error: &ErrorFormula,
     budget: &Budget,
 ) -> Result<Option<Instance>, NotExplained> {
-    let mut tried = Tried::default();
-    let found = smallest_first(system, (Some(error), MAX_FAR), budget, |kind, tree| {
-        if !may_have_error(system, &kind.counts(), error) || !tried.is_worthwhile(kind) {
-            return Ok(ControlFlow::Continue(()));
-        }
-        let net = unfold_within(system, &tree, MAX_TRANSITIONS);
-        if let Some(net) = net
-            && has_error(system, &net, error, budget)? == Some(true)
-        {
-            return Ok(ControlFlow::Break(Some((tree, net))));
-        }
-        Ok(if tried.is_over() { ControlFlow::Break(None) } else { ControlFlow::Continue(()) })
-    })?;
-    Ok(found.flatten())
+    best_with_error(system, error, MAX_FAR, budget, |_| Some(Rank::BEST))
 }

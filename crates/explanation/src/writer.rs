@@ -1,7 +1,6 @@
 //! From chosen families of sets to what is said of them: the reasons of an explanation, in terms of the model.
 //!
-//! In: the cases that were looked at, and the families chosen for them. Out: a [`Reason`], and the derivations
-//! that its sets come from.
+//! In: the cases that were looked at, and the families chosen for them. Out: a [`Reason`].
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -10,20 +9,18 @@ use paramcheck_certificate::data::{Certificate, Proof};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::{Marking, Net};
+use paramcheck_nets::instance::net::Marking;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::choose::{Case, Choice, Chosen, Excluded, choose};
-use crate::family::{Set, weight};
 use crate::goal::{self, Goal};
-use crate::grammar::{self, Dropped, Grammar};
+use crate::grammar::{Dropped, Grammar};
 use crate::instances::Instance;
 use crate::large::{self, Subject};
-use crate::pattern::{Pattern, Weighted};
-use crate::search::Together;
+use crate::pattern::Weighted;
 use crate::sentence::{Sides, Steps};
-use crate::{Derivation, Elsewhere, Move, NotExplained, Place, Reason, ShownSet, sentence, starts};
+use crate::{NotExplained, Reason, ShownSet, sentence, starts};
 
 /// What was chosen for a goal, and where.
 pub(crate) struct Found {
@@ -67,24 +64,6 @@ pub(crate) struct Writer<'a> {
     pub(crate) budget: &'a Budget,
 }
 
-/// Who does what in an interaction that never fires.
-pub(crate) fn moves(system: &System, dropped: &Dropped) -> Vec<Move> {
-    let all = dropped.collective.as_ref().and_then(|firing| Some(firing.choice?.quantified));
-    let movers = grammar::movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
-    let moves = movers.iter().zip(&dropped.moves);
-    let moves = moves.map(|((port, variable), (component, from, to))| {
-        let component = &system.types[*component];
-        Move {
-            variable: (*variable).to_owned(),
-            component: component.name.clone(),
-            port: system.ports[*port].to_string(),
-            from: component.states[*from].name.clone(),
-            to: component.states[*to].name.clone(),
-        }
-    });
-    moves.collect()
-}
-
 /// The exclusive views that the proof of the error uses.
 pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<Vec<View>> {
     let used = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).filter(|view| view.used);
@@ -111,7 +90,7 @@ impl Writer<'_> {
         gone: usize,
     ) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
-        let (dropped, pairs) = self.known(gone);
+        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
         let mut grammar = Grammar::empty(system);
         for &(proof, assumed) in proofs {
             let dropped = dropped.get(..assumed).ok_or(NotExplained::Foreign)?;
@@ -222,7 +201,7 @@ impl Writer<'_> {
 
     /// Per reason that is no set, per case and marking, whether it excludes it.
     fn others(&self, cases: &[Case], gone: usize) -> Vec<Excluded> {
-        let (dropped, pairs) = self.known(gone);
+        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
         let per_marking = |holds: &dyn Fn(&Case, &Marking) -> bool| -> Excluded {
             let of_case = |case: &Case| case.errors.iter().map(|marking| holds(case, marking)).collect();
             cases.iter().map(of_case).collect()
@@ -232,44 +211,19 @@ impl Writer<'_> {
         let excluded = pairs.iter().map(|pair| {
             let of_case = |case: &Case| {
                 let all = large::occurrences(self.system, &case.tree, &case.net, pair);
-                let is_in = |marking: &Marking, places: &Together| {
-                    places.iter().all(|(id, state)| marking[*id] == *state)
-                };
-                case.errors.iter().map(|marking| all.iter().any(|places| is_in(marking, places))).collect()
+                case.errors.iter().map(|marking| large::is_any_marked(&all, marking)).collect()
             };
             cases.iter().map(of_case).collect()
         });
         enabled.chain(excluded).collect()
     }
 
-    /// The interactions that never fire, and the pairs, that a proof may rest on.
-    fn known(&self, dropped: usize) -> (&[Dropped], &[View]) {
-        let dropped = self.dropped.get(..dropped).unwrap_or_default();
-        (dropped, &self.pairs)
-    }
-
     /// Why no marking of the goal is reached, by what was chosen.
-    pub(crate) fn reason(
-        &self,
-        goal: Goal<'_>,
-        found: Found,
-        gone: usize,
-        derivations: &mut Vec<Derivation>,
-    ) -> Result<Reason, NotExplained> {
+    pub(crate) fn reason(&self, goal: Goal<'_>, found: Found, gone: usize) -> Result<Reason, NotExplained> {
         let Found { grammar, cases, choice, is_enough, .. } = found;
-        let (dropped, pairs) = self.known(gone);
-        let grammar = Rc::new(grammar);
-        derivations.extend(choice.families.iter().map(|one| Derivation {
-            pattern: Pattern::of(self.system, &grammar, &one.family),
-            grammar: Rc::clone(&grammar),
-            family: one.family.clone(),
-        }));
+        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
         let first = cases.first().ok_or(NotExplained::TooLarge)?;
-        let is_counted = self.large.is_none() && !matches!(goal, Goal::Anything);
-        let mut sets = self.sets(&grammar, &cases, choice.families);
-        if !is_counted {
-            sets.iter_mut().for_each(|set| set.excludes = 0);
-        }
+        let sets = self.sets(&Rc::new(grammar), &cases, choice.families);
         let (mut enabled, mut exclusive) = (Vec::new(), Vec::new());
         for reason in choice.reasons {
             match reason.checked_sub(dropped.len()) {
@@ -282,7 +236,6 @@ impl Writer<'_> {
             sets,
             exclusive,
             enabled,
-            error_markings: if is_counted { first.errors.len() } else { 0 },
             is_enough,
             open: if matches!(goal, Goal::Anything) { 0 } else { choice.open },
             contradiction: Vec::new(),
@@ -300,41 +253,19 @@ impl Writer<'_> {
 
     /// The families in terms of the model, spelled out in the first case; those that are alike once, by the one with
     /// most sets there.
-    fn sets(&self, grammar: &Grammar, cases: &[Case], families: Vec<Chosen>) -> Vec<ShownSet> {
-        let Some(case) = cases.first() else { return Vec::new() };
-        let mut groups: Vec<(Likeness, Vec<(ShownSet, Chosen)>)> = Vec::new();
-        for chosen in families {
-            let set = self.set(grammar, cases, &chosen);
-            let likeness = likeness(&set);
-            match groups.iter_mut().find(|(known, _)| *known == likeness) {
-                Some((_, group)) => group.push((set, chosen)),
-                None => groups.push((likeness, vec![(set, chosen)])),
+    fn sets(&self, grammar: &Rc<Grammar>, cases: &[Case], families: Vec<Chosen>) -> Vec<ShownSet> {
+        let mut groups: Vec<Vec<ShownSet>> = Vec::new();
+        for set in families.into_iter().map(|chosen| self.set(grammar, cases, chosen)) {
+            match groups.iter_mut().find(|group| likeness(&group[0]) == likeness(&set)) {
+                Some(group) => group.push(set),
+                None => groups.push(vec![set]),
             }
         }
-        let merged = groups.into_iter().filter_map(|(_, mut group)| {
-            group.sort_by_key(|(set, _)| std::cmp::Reverse(set.sets.len()));
-            // A marking that several of them exclude counts once.
-            let is_excluded = |at: usize| group.iter().any(|(_, one)| one.excluded_at_first()[at]);
-            let excludes = (0..case.errors.len()).filter(|at| is_excluded(*at)).count();
-            let elsewhere = (excludes == 0).then(|| self.elsewhere(cases, &group)).flatten();
-            let mut group = group.into_iter().map(|(set, _)| set);
-            let mut shown = group.next()?;
-            shown.excludes = excludes;
-            shown.elsewhere = elsewhere;
-            for set in group {
-                for (places, start) in set.sets.into_iter().zip(set.initially) {
-                    if !shown.sets.contains(&places) && !shown.alike_sets.contains(&places) {
-                        shown.alike_sets.push(places);
-                        shown.initially.push(start);
-                    }
-                }
-                shown.alike.push(set.pattern);
-                shown.alike_summaries.push(set.summary);
-                shown.needs.extend(set.needs);
-            }
-            shown.needs.sort_unstable();
-            shown.needs.dedup();
-            Some(shown)
+        let merged = groups.into_iter().map(|mut alike| {
+            alike.sort_by_key(|set| std::cmp::Reverse(set.shown_members().len()));
+            let elsewhere = self.elsewhere(cases, &alike);
+            let first = alike.remove(0);
+            ShownSet { alike, elsewhere, ..first }
         });
         let mut merged: Vec<ShownSet> = merged.collect();
         // First what the instance needs.
@@ -342,32 +273,18 @@ impl Writer<'_> {
         merged
     }
 
-    /// The smallest case in which one of these excludes an error marking, and their sets there.
-    fn elsewhere(&self, cases: &[Case], group: &[(ShownSet, Chosen)]) -> Option<Elsewhere> {
-        let excludes = |at: &usize| group.iter().any(|(_, one)| one.excludes_some(*at));
-        let needing = (0..cases.len()).filter(excludes);
-        let at = needing.min_by_key(|at| (cases[*at].net.components().len(), *at))?;
-        let case = &cases[at];
-        let (mut sets, mut initially): (Vec<Vec<Place>>, Vec<i64>) = (Vec::new(), Vec::new());
-        let initial = case.net.initial();
-        for set in group.iter().filter_map(|(_, one)| one.sets.get(at)).flatten() {
-            let places = spelled_out(self.system, &case.net, set);
-            if !places.is_empty() && !sets.contains(&places) {
-                sets.push(places);
-                initially.push(weight(set, &initial));
-            }
-        }
-        Some(Elsewhere { instance: print_term(self.system, &case.tree), sets, initially })
+    /// The term of the smallest case in which one of these excludes an error marking, unless they do in the first.
+    fn elsewhere(&self, cases: &[Case], group: &[ShownSet]) -> Option<String> {
+        let excludes = |at: &usize| group.iter().any(|set| set.chosen.excludes_some(*at));
+        let smallest =
+            (0..cases.len()).filter(excludes).min_by_key(|at| cases[*at].net.components().len())?;
+        (!excludes(&0)).then(|| print_term(self.system, &cases[smallest].tree))
     }
 
-    fn set(&self, grammar: &Grammar, cases: &[Case], chosen: &Chosen) -> ShownSet {
+    fn set(&self, grammar: &Rc<Grammar>, cases: &[Case], chosen: Chosen) -> ShownSet {
         let (system, family) = (self.system, &chosen.family);
         let kind = grammar.shapes[family.root].kind;
         let pattern = chosen.pattern.clone();
-        let sets = chosen.sets.first().map_or(&[][..], Vec::as_slice);
-        let spell_out =
-            |set: &Set| cases.first().map_or_else(Vec::new, |case| spelled_out(system, &case.net, set));
-        let start = |set: &Set| cases.first().map_or(0, |case| weight(set, &case.net.initial()));
         let productions = family.productions.iter().map(|id| &grammar.productions[*id]);
         let is_constant = productions.clone().all(|one| one.is_constant);
         let needs: BTreeSet<usize> = productions.flat_map(|one| one.needs.iter().copied()).collect();
@@ -382,30 +299,28 @@ impl Writer<'_> {
         // Remainders may change either way.
         let is_exact = family.is_exact(grammar) || matches!(kind, InvariantKind::Modulo(_));
         let words = sentence::words(system, &pattern, scope.is_everywhere, kind.is_weighted());
+        let crowd = grammar.crowds.iter().find(|(_, of)| of == family);
         let set = ShownSet {
-            kind: kind.to_string(),
+            kind,
             summary: sentence::summary(&pattern, (kind, &scope, is_constant), &words),
             is_exact: family.is_exact(grammar),
             says: sentence::says(kind, &scope, is_constant, sides),
             because: sentence::because(kind, is_constant, sides, needs.len()),
             steps: if kind.is_weighted() {
-                self.steps(cases, chosen, &needs, (sides, is_exact))
+                self.steps(cases, &chosen, &needs, (sides, is_exact))
             } else {
                 Vec::new()
             },
             places: words.places,
             nodes: words.nodes,
             pattern,
-            initially: sets.iter().map(start).collect(),
-            sets: sets.iter().map(spell_out).collect(),
-            excludes: 0,
             elsewhere: None,
-            needs: needs.into_iter().collect(),
             alike: Vec::new(),
-            alike_summaries: Vec::new(),
-            alike_sets: Vec::new(),
+            needs,
+            grammar: Rc::clone(grammar),
+            chosen,
         };
-        match grammar.crowds.iter().find(|(_, of)| of == family) {
+        match crowd {
             Some((crowd, _)) => sentence::as_crowd(system, crowd, &scope, set),
             None => set,
         }
@@ -433,20 +348,7 @@ impl Writer<'_> {
 }
 
 /// What families that differ only in where they lie have in common: their kind, and what their sets consist of.
-type Likeness = (String, BTreeSet<(String, Vec<Weighted>)>);
-
-fn likeness(set: &ShownSet) -> Likeness {
-    let places = set.pattern.roles.iter().flat_map(|role| &role.ways).flat_map(|way| &way.places);
-    (set.kind.clone(), places.map(|one| (one.component.clone(), one.states.clone())).collect())
-}
-
-fn spelled_out(system: &System, net: &Net, set: &Set) -> Vec<Place> {
-    let mut places = Vec::new();
-    for (component, weights) in net.components().iter().zip(set) {
-        let states = system.types[component.component_type].states.iter().zip(weights).enumerate();
-        places.extend(states.filter(|(_, (_, weight))| **weight != 0).map(|(number, (state, weight))| {
-            Place { component: component.name.clone(), state: state.name.clone(), number, weight: *weight }
-        }));
-    }
-    places
+fn likeness(set: &ShownSet) -> (InvariantKind, BTreeSet<(&str, &[Weighted])>) {
+    let places = set.pattern.ways().flat_map(|way| &way.places);
+    (set.kind, places.map(|one| (one.component.as_str(), one.states.as_slice())).collect())
 }

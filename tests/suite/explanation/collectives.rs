@@ -20,7 +20,7 @@ fn evaluated(system: &System, what: &str) -> usize {
         else {
             return None;
         };
-        let explained = explain(system, &error, &evidence, None, &Budget::unlimited()).expect(what);
+        let explained = explain(system, &error, &evidence, &Budget::unlimited()).expect(what);
         assert_eq!(explained.explanation.reason.open, 0, "{}: {what}", error.name);
         Some(assert_true(system, &explained, what))
     });

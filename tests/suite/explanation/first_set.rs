@@ -1,14 +1,10 @@
 //! What an explanation says first holds of all trees, not of a few.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
-use paramcheck_explanation::explain;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Status, Tuning, decide};
 
 use super::{explained_within_reason, is_wide, models};
 use crate::suite::support;
@@ -39,7 +35,9 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
             let Some(first) = reason.sets.first() else { continue };
             let is_partial = ["only", "each", "any ", "some"].iter().any(|word| first.summary.contains(word));
             let smallest = usize::try_from(smallest_size(&system)).expect("small");
-            for tree in (smallest..=explained.explanation.up_to_size).flat_map(|size| trees(&system, size)) {
+            for tree in
+                (smallest..=explained.tree.size().max(smallest + 4)).flat_map(|size| trees(&system, size))
+            {
                 let net = unfold(&system, &tree);
                 let sets = first.pattern.sets_in(&system, &tree, &net);
                 let has_places = sets.iter().flatten().flatten().any(|weight| *weight != 0);
@@ -51,26 +49,12 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
     assert!(said > 5, "{said}");
 }
 
-/// An election in trees has one argument for each error, whatever the instance that it is spelled out in.
 #[test]
-fn an_election_in_trees_is_explained_by_one_set_whatever_is_shown() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION);
-    let system = system_of(&path);
+fn an_election_in_trees_is_explained_by_one_set() {
+    let system = system_of(&Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION));
     for error in support::errors(&system).iter().filter(|error| error.name != "deadlock") {
-        let options = Tuning { max_states: 2_000, ..Tuning::default() };
-        let Status::Proved(proved) = decide(&system, error, &options).expect("no bug").status else {
-            panic!("{} is proved", error.name)
-        };
-        let certificate = proved.certificate.expect("the direct engine gives one");
-        let wanted = [None, trees(&system, 5).next(), trees(&system, 7).last(), trees(&system, 9).next()];
-        let summaries = wanted.iter().map(|tree| {
-            let explained = explain(&system, error, &certificate, tree.as_ref(), &Budget::unlimited());
-            let sets = explained.expect("small enough").explanation.reason.sets;
-            sets.into_iter().map(|set| set.summary).collect::<Vec<_>>()
-        });
-        let summaries: BTreeSet<Vec<String>> = summaries.collect();
-        assert_eq!(summaries.len(), 1, "{summaries:#?}");
-        assert!(summaries.iter().all(|sets| sets.len() == 1), "{summaries:#?}");
-        assert!(summaries.iter().flatten().all(|set| set.starts_with("the Root, ")), "{summaries:#?}");
+        let sets = explained_within_reason(&system, error).expect("it is proved").explanation.reason.sets;
+        let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
+        assert!(matches!(summaries[..], [only] if only.starts_with("the Root, ")), "{summaries:#?}");
     }
 }

@@ -3,73 +3,41 @@
 
 use super::*;
 
-/// How many instances are looked at again to see whether a claim about all of them is true.
-const MOST_CLAIMED: usize = 60;
-/// No instance with more markings.
+/// The number of instances, from the smallest on, for which sets are chosen if they are small.
+const CHOSEN_FOR: usize = 12;
+/// The maximum number of markings of a small instance.
 const MOST_MARKINGS: usize = 1 << 12;
 
-/// The sets, and what else is said, exclude every marking that is an error in all instances of up to the size that is
-/// claimed. How many instances were looked at.
+/// The sets exclude every error marking of the smallest instances. Returns the number of these instances.
 pub(super) fn assert_claim(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
-    let explanation = &explained.explanation;
-    let smallest = usize::try_from(smallest_size(system)).expect("small");
-    let all: usize = (smallest..=explanation.all_up_to_size).map(|size| trees(system, size).count()).sum();
-    assert_eq!(all, explanation.all_instances, "{what}");
-    assert!(explanation.all_instances <= explanation.instances, "{what}");
-    let reason = &explanation.reason;
+    let (explanation, reason) = (&explained.explanation, &explained.explanation.reason);
     // What rests on more than sets, or excludes not everything, is looked at elsewhere.
-    if explanation.no_error_up_to.is_some() || reason.open > 0 || !reason.enabled.is_empty() {
+    let has_others = !reason.enabled.is_empty() || !reason.exclusive.is_empty();
+    if explanation.no_error_up_to.is_some() || reason.open > 0 || has_others {
         return 0;
     }
-    let claimed = (smallest..=explanation.all_up_to_size).flat_map(|size| trees(system, size));
+    let smallest = usize::try_from(smallest_size(system)).expect("small");
     let mut looked_at = 0;
-    for tree in claimed.take(MOST_CLAIMED) {
+    for tree in (smallest..=smallest + 6).flat_map(|size| trees(system, size)).take(CHOSEN_FOR) {
         let net = unfold(system, &tree);
-        let markings = net.components().iter().map(|one| one.state_count).fold(1, usize::saturating_mul);
-        if markings > MOST_MARKINGS || !reason.exclusive.is_empty() {
-            continue;
+        if marking_count(&net) > MOST_MARKINGS {
+            break;
         }
         looked_at += 1;
-        let initial = net.initial();
-        let mut sets = Vec::new();
-        for set in &reason.sets {
-            let kind: InvariantKind = set.kind.parse().expect("a kind");
-            for pattern in [&set.pattern].into_iter().chain(&set.alike) {
-                let own = pattern.sets_in(system, &tree, &net).into_iter();
-                sets.extend(own.map(|one| (kind, set.is_exact, weight(&one, &initial), one)));
-            }
-        }
-        sets.retain(|(kind, _, start, _)| kind.admits_initial(*start));
+        let sets = members(system, (&tree, &net), &reason.sets);
         let check = ErrorCheck::new(system, &net, &error.formula);
         for_each_marking(&net, |marking| {
             if check.holds(&net, marking) == Some(true) {
-                let is_excluded = sets.iter().any(|(kind, is_exact, start, set)| {
-                    let now = weight(set, marking);
-                    kind.refutes(*start, now) || *is_exact && now != *start
-                });
-                assert!(is_excluded, "{what}: {marking:?} of {tree:?}");
+                assert!(sets.iter().any(|set| set.excludes(marking)), "{what}: {marking:?} of {tree:?}");
             }
         });
     }
     looked_at
 }
 
-fn for_each_marking(net: &Net, mut look: impl FnMut(&Marking)) {
-    let mut marking: Marking = net.components().iter().map(|_| StateId::new(0)).collect();
-    let mut more = true;
-    while more {
-        look(&marking);
-        more = net.components().enumerate().any(|(id, component)| {
-            let next = (marking[id].index() + 1) % component.state_count;
-            marking[id] = StateId::new(next);
-            next > 0
-        });
-    }
-}
-
 /// A lock for `writers` kinds of clients that write, and for `others` kinds that do nothing of interest; the error is
 /// that so many write at once.
-fn lock(writers: usize, others: usize, many: usize) -> String {
+pub(super) fn lock(writers: usize, others: usize, many: usize) -> String {
     let mut text =
         "component Permit { states free, held; init free; free -get-> held; held -put-> free; }\n".to_owned();
     let mut clients = Vec::new();
@@ -109,17 +77,15 @@ fn the_instance_shown_can_be_in_the_error() {
         let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
         let explanation = &found.explanation;
         assert_eq!(explanation.no_error_up_to, None, "{what}");
-        let has_error = explanation.reason.error_markings > 0 || explanation.reason.is_enough == Some(true);
+        let has_error =
+            assert_excludes(&system, &error, &found, &what) > 0 || explanation.reason.is_enough == Some(true);
         assert!(has_error, "{what}: {explanation:?}");
         assert!(!explanation.reason.sets.is_empty(), "{what}");
         // No smaller instance has so many writers beside the permit.
-        assert!(explanation.size > many, "{what}");
+        assert!(found.tree.size() > many, "{what}");
         assert_true(&system, &found, &what);
         assert_claim(&system, &error, &found, &what);
-        if explanation.too_large.is_none() {
-            assert_excludes(&system, &error, &found, &what);
-        }
-        sizes.push(explanation.size);
+        sizes.push(found.tree.size());
     }
     assert!(sizes.iter().all(|size| *size <= 24), "{sizes:?}");
 }
@@ -133,7 +99,7 @@ fn an_error_that_no_instance_has_is_said_to_be_one() {
         explained(&system, &error, &InvariantChoice::only([InvariantKind::MUTEX])).expect("it is proved");
     let explanation = &found.explanation;
     assert!(explanation.no_error_up_to.is_some(), "{explanation:?}");
-    assert!(!explanation.reason.sets.is_empty() && explanation.reason.error_markings == 0, "{explanation:?}");
+    assert!(!explanation.reason.sets.is_empty(), "{explanation:?}");
     assert_true(&system, &found, "two hundred");
     // One that contradicts itself has none at all.
     let system = support::system(&format!("{}\nerror never = #writing >= 1 & #writing == 0;", lock(1, 1, 2)));

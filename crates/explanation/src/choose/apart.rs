@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_model::system::System;
 
-use super::{Case, Chosen};
+use super::{Case, Chosen, retain_marked};
+use crate::fixpoint::reachable;
 use crate::grammar::Grammar;
-use crate::pattern::{Pattern, Places, Start};
+use crate::pattern::{Pattern, Places, Start, Way};
 
 /// No pattern is taken apart into more.
 const MAX_PARTS: usize = 6;
@@ -56,11 +57,8 @@ fn parts(system: &System, whole: &Pattern) -> Vec<Pattern> {
         for kept in &groups {
             let is_other = |at: usize| groups.iter().any(|group| group != kept && group.contains(&at));
             let mut part = pattern.clone();
-            let mut position = 0;
-            part.roles[role].ways.retain(|_| {
-                position += 1;
-                !is_other(position - 1)
-            });
+            let is_kept: Vec<bool> = (0..part.roles[role].ways.len()).map(|at| !is_other(at)).collect();
+            retain_marked(&mut part.roles[role].ways, &is_kept);
             open.push(part.simplified(system));
         }
     }
@@ -88,7 +86,7 @@ fn differing_ways(pattern: &Pattern) -> Option<(usize, Vec<Vec<usize>>)> {
         // Where a set begins either here or, as another one, further down, these are two descriptions.
         for ((rule, starts), groups) in &mut by_rule {
             let stops = groups.values().flatten().map(|at| &role.ways[*at]);
-            let next = reached(pattern, stops.flat_map(|way| &way.below).flatten().copied());
+            let next = reached(pattern, stops.flat_map(Way::roles));
             let passes = role.ways.iter().enumerate().filter(|(_, way)| {
                 let mut below = way.below.iter().flatten();
                 let leads_apart = below.all(|below| *below != number && !next.contains(below));
@@ -108,28 +106,11 @@ fn differing_ways(pattern: &Pattern) -> Option<(usize, Vec<Vec<usize>>)> {
 
 /// The roles that are reached from these, and they themselves.
 fn reached(pattern: &Pattern, from: impl Iterator<Item = usize>) -> BTreeSet<usize> {
-    let mut open: Vec<usize> = from.collect();
-    let mut seen: BTreeSet<usize> = open.iter().copied().collect();
-    while let Some(role) = open.pop() {
-        for below in pattern.roles[role].ways.iter().flat_map(|way| &way.below).flatten() {
-            if seen.insert(*below) {
-                open.push(*below);
-            }
-        }
-    }
-    seen
+    reachable(from, |role| pattern.roles[role].ways.iter().flat_map(Way::roles))
 }
 
 /// Whether a node with this role, where the set begins to have something, may have another one below it.
 fn leads_back(pattern: &Pattern, role: usize) -> bool {
-    let (mut seen, mut open) = (BTreeSet::new(), vec![role]);
-    while let Some(from) = open.pop() {
-        let ways = pattern.roles[from].ways.iter().filter(|way| from != role || !way.is_pass());
-        for below in ways.flat_map(|way| &way.below).flatten() {
-            if seen.insert(*below) {
-                open.push(*below);
-            }
-        }
-    }
-    seen.contains(&role)
+    let stops = pattern.roles[role].ways.iter().filter(|way| !way.is_pass());
+    reached(pattern, stops.flat_map(Way::roles)).contains(&role)
 }

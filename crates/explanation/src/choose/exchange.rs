@@ -4,10 +4,11 @@
 //! one family at a time. Here each is tried against others that exclude what only it does, derived without one of
 //! its productions: for of two families that exclude the same marking, one may exclude what a third is there for.
 
+use itertools::Itertools;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use super::{Case, Chosen, Excluded, length, one_family};
+use super::{Case, Chosen, Excluded, one_family, retain_marked};
 use crate::NotExplained;
 use crate::grammar::Grammar;
 
@@ -21,37 +22,23 @@ const MAX_SIZE: usize = 1 << 20;
 /// Which of these are needed to exclude what all exclude together: first those are dropped that stand first in
 /// `order`.
 pub(super) fn needed(cases: &[Case], all: &[&Excluded], order: &[usize]) -> Vec<bool> {
-    let mut counts: Vec<Vec<u32>> = cases.iter().map(|case| vec![0; case.errors.len()]).collect();
-    for (case, counts) in counts.iter_mut().enumerate() {
-        for one in all {
-            counts
-                .iter_mut()
-                .zip(&one[case])
-                .for_each(|(count, is_excluded)| *count += u32::from(*is_excluded));
-        }
-    }
+    // The number of those that exclude each marking, of all cases in a row.
+    let mut counts = vec![0_u32; cases.iter().map(|case| case.errors.len()).sum()];
+    let excluded_by = |at: usize| all[at].iter().flatten().positions(|is_excluded| *is_excluded);
+    (0..all.len()).flat_map(excluded_by).for_each(|marking| counts[marking] += 1);
     let mut kept = vec![true; all.len()];
     for &at in order {
-        let pairs = || counts.iter().flatten().zip(all[at].iter().flatten());
-        if pairs().any(|(count, is_excluded)| *is_excluded && *count == 1) {
-            continue;
-        }
-        kept[at] = false;
-        for (counts, excluded) in counts.iter_mut().zip(all[at]) {
-            counts
-                .iter_mut()
-                .zip(excluded)
-                .for_each(|(count, is_excluded)| *count -= u32::from(*is_excluded));
+        if excluded_by(at).all(|marking| counts[marking] > 1) {
+            kept[at] = false;
+            excluded_by(at).for_each(|marking| counts[marking] -= 1);
         }
     }
     kept
 }
 
 /// How much there is to say: families, then what they take.
-fn effort(system: &System, grammar: &Grammar, families: &[&Chosen]) -> (usize, usize) {
-    let lengths =
-        families.iter().map(|one| length(system, grammar, &one.family)).map(|(nodes, ways)| nodes + ways);
-    (families.len(), lengths.sum())
+fn effort(families: &[&Chosen]) -> (usize, usize) {
+    (families.len(), families.iter().map(|one| one.pattern.size()).map(|(nodes, ways)| nodes + ways).sum())
 }
 
 /// See the module's text. `reasons` are there beside the families, and stay.
@@ -73,11 +60,11 @@ pub(super) fn exchange(
         if families.len() < 2 || markings.saturating_mul(families.len()) > MAX_SIZE {
             return Ok(());
         }
-        let others: Vec<&Excluded> =
-            families.iter().enumerate().filter(|(one, _)| *one != at).map(|(_, one)| &one.excluded).collect();
+        let others: Vec<&Chosen> = families[..at].iter().chain(&families[at + 1..]).collect();
         let is_own = |case: usize, marking: usize| {
             families[at].excluded[case][marking]
-                && !others.iter().chain(reasons).any(|excluded| excluded[case][marking])
+                && !others.iter().any(|other| other.excluded[case][marking])
+                && !reasons.iter().any(|excluded| excluded[case][marking])
         };
         let own: Vec<(usize, usize)> = (0..cases.len())
             .flat_map(|case| (0..cases[case].errors.len()).map(move |marking| (case, marking)))
@@ -91,7 +78,7 @@ pub(super) fn exchange(
                     return Ok(());
                 }
                 tried += 1;
-                budget.check().map_err(NotExplained::Stopped)?;
+                budget.check()?;
                 let instance = &cases[*case];
                 let place = (&instance.tree, &instance.net, &instance.errors[*marking]);
                 let Some(family) = one_family(system, grammar, place, |id| id != without) else { continue };
@@ -99,14 +86,12 @@ pub(super) fn exchange(
                     continue;
                 }
                 let new = Chosen::new(system, grammar, cases, family);
-                budget.spend(new.work()).map_err(NotExplained::Stopped)?;
+                budget.spend(new.work())?;
                 if !own.iter().all(|(case, marking)| new.excluded[*case][*marking]) {
                     continue;
                 }
                 // The new one stays; of the others those go first that say least.
-                let all: Vec<&Chosen> =
-                    families.iter().enumerate().filter(|(one, _)| *one != at).map(|(_, one)| one).collect();
-                let all: Vec<&Chosen> = all.into_iter().chain([&new]).collect();
+                let all: Vec<&Chosen> = others.iter().copied().chain([&new]).collect();
                 let excluded: Vec<&Excluded> =
                     all.iter().map(|one| &one.excluded).chain(reasons.iter().copied()).collect();
                 let count = |one: &usize| excluded[*one].iter().flatten().filter(|one| **one).count();
@@ -116,14 +101,10 @@ pub(super) fn exchange(
                 let left: Vec<&Chosen> =
                     all.iter().zip(&kept).filter(|(_, kept)| **kept).map(|(one, _)| *one).collect();
                 let before: Vec<&Chosen> = families.iter().collect();
-                if effort(system, grammar, &left) < effort(system, grammar, &before) {
+                if effort(&left) < effort(&before) {
                     let place = kept.iter().take(at).filter(|kept| **kept).count();
                     families.remove(at);
-                    let mut position = 0;
-                    families.retain(|_| {
-                        position += 1;
-                        kept[position - 1]
-                    });
+                    retain_marked(families, &kept);
                     families.insert(place, new);
                     at = 0;
                     continue 'again;

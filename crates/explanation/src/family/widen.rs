@@ -11,7 +11,9 @@ use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
 
 use super::Family;
+use crate::fixpoint::{iterate, reachable};
 use crate::grammar::{Grammar, Production};
+use crate::pattern::{Weighted, weighted_states};
 
 impl Family {
     /// Whether a production rests on nothing that never fires but what the family rests on anyway.
@@ -25,21 +27,13 @@ impl Family {
     /// grammar lets have none.
     fn idle(&self, grammar: &Grammar) -> BTreeSet<usize> {
         let known: Vec<&Production> = self.productions.iter().map(|id| &grammar.productions[*id]).collect();
-        let has_own: BTreeSet<usize> = known.iter().map(|one| one.shape).collect();
-        let nothing = grammar.nothing();
-        let mut idle = nothing.clone();
-        loop {
+        iterate(grammar.nothing(), |idle| {
             let is_idle = |shape: &usize| {
                 let mut own = known.iter().filter(|one| one.shape == *shape);
-                !has_own.contains(shape)
-                    || own.all(|one| one.is_empty() && one.children.iter().all(|child| idle.contains(child)))
+                own.all(|one| one.is_empty() && one.children.iter().all(|child| idle.contains(child)))
             };
-            let left: BTreeSet<usize> = idle.iter().copied().filter(is_idle).collect();
-            if left.len() == idle.len() {
-                return left;
-            }
-            idle = left;
-        }
+            idle.iter().copied().filter(is_idle).collect()
+        })
     }
 
     /// Adds productions for trees that the family says nothing of, though it has some that differ in one node
@@ -98,7 +92,7 @@ impl Family {
     }
 
     /// The states, with their weights, that the family's nodes of a shape have in the set.
-    fn states<'s>(&self, grammar: &Grammar, system: &'s System, shape: usize) -> BTreeSet<(&'s str, i64)> {
+    fn states(&self, grammar: &Grammar, system: &System, shape: usize) -> BTreeSet<Weighted> {
         let own = self.productions.iter().filter(|id| grammar.productions[**id].shape == shape);
         own.flat_map(|id| named_states(grammar, system, *id)).collect()
     }
@@ -157,26 +151,17 @@ impl Family {
                 _ => None,
             }
         };
-        let mut reached = BTreeSet::from([self.root]);
-        let mut open = vec![self.root];
-        while let Some(shape) = open.pop() {
-            let below =
-                self.productions.iter().filter_map(|id| leads(*id)).filter(|(from, _)| *from == shape);
-            open.extend(below.map(|(_, child)| child).filter(|child| reached.insert(*child)));
-        }
+        let below = reachable([self.root], |shape| {
+            let steps = self.productions.iter().filter_map(|id| leads(*id));
+            steps.filter(move |(from, _)| *from == shape).map(|(_, child)| child)
+        });
         let all: Vec<(usize, (usize, usize))> = (0..grammar.productions.len())
             .filter(|id| needs_no_more(*id))
             .filter_map(|id| Some((id, leads(id)?)))
             .collect();
-        loop {
-            let before = reached.len();
-            let from = all.iter().filter(|(_, (_, child))| reached.contains(child));
-            let new: Vec<usize> = from.map(|(_, (shape, _))| *shape).collect();
-            reached.extend(new);
-            if reached.len() == before {
-                break;
-            }
-        }
+        let reached = reachable(below, |shape| {
+            all.iter().filter(move |(_, (_, child))| *child == shape).map(|(_, (above, _))| *above)
+        });
         let between = all.iter().filter(|(_, (_, child))| reached.contains(child));
         if self
             .productions
@@ -235,26 +220,17 @@ impl Family {
 
     /// The productions that occur in derivations from the root.
     pub(crate) fn trim(&mut self, grammar: &Grammar) {
-        let mut open = vec![self.root];
-        let mut seen = BTreeSet::from([self.root]);
-        let mut kept = BTreeSet::new();
-        while let Some(shape) = open.pop() {
-            for id in self.productions.iter().filter(|id| grammar.productions[**id].shape == shape) {
-                kept.insert(*id);
-                open.extend(grammar.productions[*id].children.iter().filter(|child| seen.insert(**child)));
-            }
-        }
-        self.productions = kept;
+        let shapes = reachable([self.root], |shape| {
+            let productions = self.productions.iter().map(|id| &grammar.productions[*id]);
+            productions.filter(move |one| one.shape == shape).flat_map(|one| &one.children).copied()
+        });
+        self.productions.retain(|id| shapes.contains(&grammar.productions[*id].shape));
     }
 }
 
 /// The states, with their weights, that a production puts in the set.
-fn named_states<'s>(grammar: &Grammar, system: &'s System, production: usize) -> BTreeSet<(&'s str, i64)> {
+fn named_states(grammar: &Grammar, system: &System, production: usize) -> BTreeSet<Weighted> {
     let production = &grammar.productions[production];
     let atoms = system.rules[production.rule].instance_atoms().zip(&production.places);
-    let states = atoms.flat_map(|(atom, weights)| {
-        let states = system.types[atom.component].states.iter().zip(weights);
-        states.map(|(state, weight)| (state.name.as_str(), *weight))
-    });
-    states.filter(|(_, weight)| *weight != 0).collect()
+    atoms.flat_map(|(atom, weights)| weighted_states(system, atom.component, weights)).collect()
 }

@@ -32,7 +32,7 @@ impl<'a> Collectives<'a> {
         budget: &Budget,
     ) -> Result<Self, NotExplained> {
         let firings: Vec<_> = dropped.iter().filter_map(|one| one.collective.clone()).collect();
-        let plan = Plan::of_steps(system, &firings, budget).map_err(NotExplained::Stopped)?;
+        let plan = Plan::of_steps(system, &firings, budget)?;
         let needs = (0..dropped.len()).filter(|at| dropped[*at].collective.is_some()).collect();
         Ok(Collectives { system, plan, algebra: Algebra::default(), needs })
     }

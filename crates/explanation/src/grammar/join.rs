@@ -46,7 +46,7 @@ impl Join<'_, '_> {
             return Err(NotExplained::TooLarge);
         }
         if self.attempts.is_multiple_of(1024) {
-            self.budget.check().map_err(NotExplained::Stopped)?;
+            self.budget.check()?;
         }
         let (id, rule) = self.steps.rule;
         match rule.atoms.get(position) {

@@ -10,7 +10,8 @@ use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-use super::{Content, Shape, Weights, falls_into_parts, type_named};
+use super::{Content, Shape, Weights, falls_into_parts, is_nothing, type_named};
+use crate::pattern::weighted_states;
 
 /// Per kind, rule and variable what a set may have of its component.
 pub(super) type Parts = BTreeMap<(InvariantKind, RuleId, VariableId), Vec<Content>>;
@@ -58,18 +59,13 @@ fn levelled(weights: &Weights, initial: i64) -> Weights {
 /// Adds to the parts of each variable what the certificate lists of variables of other types, where the states
 /// have the same names: what holds of an inner node, say, may hold of the root too. Every production is checked.
 pub(super) fn also_of_like_types(system: &System, parts: &mut Parts) {
-    let named = |(component, weights): &Content| -> BTreeMap<&str, i64> {
-        let states = system.types[*component].states.iter().zip(weights);
-        states
-            .map(|(state, weight)| (state.name.as_str(), *weight))
-            .filter(|(_, weight)| *weight != 0)
-            .collect()
-    };
-    let mut listed: BTreeSet<(InvariantKind, BTreeMap<&str, i64>)> = BTreeSet::new();
+    let mut listed: BTreeSet<(InvariantKind, BTreeMap<String, i64>)> = BTreeSet::new();
     for ((kind, ..), contents) in parts.iter() {
-        listed.extend(contents.iter().map(|content| (*kind, named(content))));
+        for (component, weights) in contents.iter().filter(|(_, weights)| !is_nothing(weights)) {
+            let states = weighted_states(system, *component, weights);
+            listed.insert((*kind, states.into_iter().map(|one| (one.state, one.weight)).collect()));
+        }
     }
-    let listed: Vec<_> = listed.into_iter().filter(|(_, states)| !states.is_empty()).collect();
     for ((kind, rule, variable), known) in parts.iter_mut() {
         let mut atoms = system.rules[*rule].instance_atoms();
         let Some(atom) = atoms.find(|atom| atom.variable == *variable) else { continue };

@@ -13,6 +13,8 @@ use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId}
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
+use crate::fixpoint::reachable;
+
 /// The most markings of an instance that an argument is spelled out in.
 const MAX_MARKINGS: usize = 20_000;
 
@@ -54,13 +56,10 @@ impl Late {
     ) -> States {
         let moves = self.left.iter().flat_map(|&one| &net.transitions()[one].moves);
         let moves = moves.filter(|one| one.component == id).collect_vec();
-        let (mut open, mut found) = (Vec::from_iter(start), States::new());
-        while let Some(state) = open.pop() {
-            if self.states[id].contains(&state) && found.insert(state) {
-                open.extend(moves.iter().filter(|one| one.from == state).map(|one| one.to));
-            }
-        }
-        found
+        let is_possible = |state: &StateId| self.states[id].contains(state);
+        reachable(start.into_iter().filter(is_possible), |state| {
+            moves.iter().filter(move |one| one.from == state).map(|one| one.to).filter(is_possible)
+        })
     }
 }
 

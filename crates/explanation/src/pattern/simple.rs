@@ -8,10 +8,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
 use paramcheck_model::rule::Rule;
 use paramcheck_model::system::System;
 
 use super::{Pattern, Role, Start, Way};
+use crate::fixpoint::iterate;
+use crate::grammar::rule_named;
 
 /// More roles are not put together: the pattern stays as it is.
 const MAX_ROLES: usize = 200;
@@ -43,11 +46,6 @@ impl Pattern {
     }
 }
 
-/// The rule with this label.
-fn rule<'a>(system: &'a System, label: &str) -> Option<&'a Rule> {
-    system.rules.iter().find(|rule| rule.label == label)
-}
-
 /// The rules of a predicate.
 pub(crate) fn rules_of<'a>(system: &'a System, predicate: &str) -> Vec<&'a Rule> {
     system.rules.iter().filter(|rule| system.predicates[rule.head].name == predicate).collect()
@@ -55,23 +53,12 @@ pub(crate) fn rules_of<'a>(system: &'a System, predicate: &str) -> Vec<&'a Rule>
 
 /// The ways in which the components of a rule may start, as states by variable; `None` where there are too many.
 fn starts_of<'a>(system: &'a System, rule: &'a Rule) -> Option<Vec<Vec<(&'a str, &'a str)>>> {
-    let mut all = vec![Vec::new()];
-    for atom in rule.instance_atoms() {
-        let variable = rule.variables[atom.variable].name.as_str();
-        let states = &system.types[atom.component].states;
-        all = (all.iter())
-            .flat_map(|start: &Vec<_>| {
-                atom.initial.iter().map(move |state| {
-                    start.iter().copied().chain([(variable, states[*state].name.as_str())]).collect()
-                })
-            })
-            .take(MAX_STARTS + 1)
-            .collect();
-        if all.len() > MAX_STARTS {
-            return None;
-        }
-    }
-    Some(all)
+    let starts = rule.instance_atoms().map(|atom| {
+        let (variable, states) = (&rule.variables[atom.variable].name, &system.types[atom.component].states);
+        atom.initial.iter().map(move |state| (variable.as_str(), states[*state].name.as_str()))
+    });
+    let all = starts.multi_cartesian_product().take(MAX_STARTS + 1).collect_vec();
+    (all.len() <= MAX_STARTS).then_some(all)
 }
 
 impl Way {
@@ -85,18 +72,10 @@ impl Way {
 
 /// The roles with nothing in the set at the node and below, whatever way is taken.
 fn without_places(roles: &[Role]) -> Any {
-    let mut empty: Any = (0..roles.len()).collect();
-    loop {
-        let is_empty = |role: &usize| {
-            let mut ways = roles[*role].ways.iter();
-            ways.all(|way| way.places.is_empty() && way.below.iter().flatten().all(|one| empty.contains(one)))
-        };
-        let left: Any = empty.iter().copied().filter(is_empty).collect();
-        if left.len() == empty.len() {
-            return left;
-        }
-        empty = left;
-    }
+    iterate((0..roles.len()).collect(), |empty| {
+        let is_empty = |way: &Way| way.places.is_empty() && way.roles().all(|role| empty.contains(&role));
+        roles.iter().positions(|role| role.ways.iter().all(is_empty)).collect()
+    })
 }
 
 /// Per predicate, for each tree of it that there is, the roles of `among` that accept it; `None` where there are
@@ -107,18 +86,12 @@ fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeM
         let before: usize = classes.values().map(BTreeSet::len).sum();
         for rule in system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable) {
             let head = system.predicates[rule.head].name.as_str();
-            let mut below: Vec<Vec<&Any>> = vec![Vec::new()];
-            for call in rule.predicate_atoms() {
-                let known = classes.get(system.predicates[call.predicate].name.as_str());
-                below = (below.iter())
-                    .flat_map(|start| {
-                        let known = known.into_iter().flatten();
-                        known.map(move |one| start.iter().copied().chain([one]).collect())
-                    })
-                    .collect();
-                if below.len() > MAX_TUPLES {
-                    return None;
-                }
+            let known = rule.predicate_atoms().map(|call| {
+                classes.get(system.predicates[call.predicate].name.as_str()).into_iter().flatten()
+            });
+            let below = known.multi_cartesian_product().take(MAX_TUPLES + 1).collect_vec();
+            if below.len() > MAX_TUPLES {
+                return None;
             }
             let mut new = BTreeSet::new();
             for starts in starts_of(system, rule)? {
@@ -150,21 +123,13 @@ fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeM
 
 /// Drops ways that no tree can take to its leaves.
 fn productive(roles: &[Role]) -> Vec<Role> {
-    let mut ends: Any = BTreeSet::new();
-    loop {
-        let is_new = |role: &usize| {
-            let leads = |way: &Way| way.below.iter().flatten().all(|one| ends.contains(one));
-            !ends.contains(role) && roles[*role].ways.iter().any(leads)
-        };
-        let new: Vec<usize> = (0..roles.len()).filter(is_new).collect();
-        if new.is_empty() {
-            break;
-        }
-        ends.extend(new);
-    }
+    let leads_to = |way: &Way, ends: &Any| way.roles().all(|role| ends.contains(&role));
+    let ends = iterate(Any::new(), |ends| {
+        roles.iter().positions(|role| role.ways.iter().any(|way| leads_to(way, ends))).collect()
+    });
     let mut roles = roles.to_vec();
     for role in &mut roles {
-        role.ways.retain(|way| way.below.iter().flatten().all(|one| ends.contains(one)));
+        role.ways.retain(|way| leads_to(way, &ends));
     }
     roles
 }
@@ -185,7 +150,7 @@ fn round(system: &System, pattern: &Pattern) -> Option<Pattern> {
     };
     for role in &mut roles[..count] {
         for way in &mut role.ways {
-            let default = below(rule(system, &way.rule)?);
+            let default = below(&system.rules[rule_named(system, &way.rule)?]);
             for (one, default) in way.below.iter_mut().zip(default) {
                 one.get_or_insert(default);
             }
@@ -280,7 +245,7 @@ fn both(system: &System, one: &Wide, other: &Wide, canonical: &impl Fn(Any) -> A
     if !differs.is_empty() {
         return None;
     }
-    let rule = rule(system, &one.0.rule)?;
+    let rule = &system.rules[rule_named(system, &one.0.rule)?];
     let all = |way: &Way| -> Vec<Start> {
         let start = |atom: &paramcheck_model::rule::InstanceAtom| {
             let variable = rule.variables[atom.variable].name.clone();
@@ -302,18 +267,18 @@ fn both(system: &System, one: &Wide, other: &Wide, canonical: &impl Fn(Any) -> A
 }
 
 /// Roles that come to the same are one (partition refinement); those that nothing leads to are dropped.
-fn without_twins(roles: Vec<Role>) -> Pattern {
+pub(super) fn without_twins(roles: Vec<Role>) -> Pattern {
+    let renumbered = |role: &Role, number: &dyn Fn(usize) -> Option<usize>| -> BTreeSet<Way> {
+        let below = |way: &Way| way.below.iter().map(|role| role.and_then(number)).collect();
+        role.ways.iter().map(|way| Way { below: below(way), ..way.clone() }).collect()
+    };
     let mut class: Vec<usize> = vec![0; roles.len()];
     let mut count = 1;
     loop {
         let mut numbers: BTreeMap<(&str, BTreeSet<Way>), usize> = BTreeMap::new();
         let next = roles.iter().map(|role| {
-            let ways = role.ways.iter().map(|way| {
-                let below = way.below.iter().map(|one| one.map(|role| class[role])).collect();
-                Way { below, ..way.clone() }
-            });
             let number = numbers.len();
-            *numbers.entry((&role.predicate, ways.collect())).or_insert(number)
+            *numbers.entry((&role.predicate, renumbered(role, &|below| Some(class[below])))).or_insert(number)
         });
         class = next.collect();
         if numbers.len() == count {
@@ -334,12 +299,7 @@ fn without_twins(roles: Vec<Role>) -> Pattern {
     }
     let number = |role: usize| order.iter().position(|one| *one == class[role]);
     let kept = order.iter().filter_map(|number| member(*number)).map(|role| {
-        let ways: BTreeSet<Way> = (roles[role].ways.iter())
-            .map(|way| Way {
-                below: way.below.iter().map(|one| one.and_then(number)).collect(),
-                ..way.clone()
-            })
-            .collect();
+        let ways = renumbered(&roles[role], &number);
         Role { predicate: roles[role].predicate.clone(), ways: ways.into_iter().collect() }
     });
     Pattern { roles: kept.collect() }

@@ -3,15 +3,13 @@
 use std::collections::BTreeSet;
 
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_nets::instance::net::Marking;
-use paramcheck_text::index::Idx;
 
 use super::Sides;
-use crate::Reason;
 use crate::choose::Case;
+use crate::family::{breaks, weight};
 use crate::goal::{Goal, MAX_MARKINGS};
 use crate::telling::MAX_FAR;
-use crate::{Place, ShownSet};
+use crate::{Reason, ShownSet};
 
 /// More values are given as a range.
 const MAX_VALUES: usize = 4;
@@ -53,7 +51,7 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
     }
     for (position, (set, broken)) in reason.sets.iter().zip(broken).enumerate() {
         let Some((broken, values)) = broken else { continue };
-        let these = match (reason.sets.len() == 1, set.sets.len() + set.alike_sets.len() > 1) {
+        let these = match (reason.sets.len() == 1, set.shown_members().len() > 1) {
             (true, false) => "these places".to_owned(),
             (true, true) => "one of these sets".to_owned(),
             (false, false) => format!("the states of invariant {}", position + 1),
@@ -81,11 +79,6 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
 /// Of a proof that needs no set.
 pub(crate) fn nowhere_an_error() -> String {
     "no marking is an error, reachable or not, whatever the instance".to_owned()
-}
-
-/// Of an instance in which no marking is an error; another one is shown.
-pub(crate) fn without_error(term: &str) -> String {
-    format!("no marking of {term} is an error, reachable or not: so another instance is shown")
 }
 
 /// What is known of an instance that has too many markings to look at each, where others were of up to `sizes`
@@ -125,10 +118,8 @@ fn subject(broken: usize, count: usize, what: &str) -> String {
 /// What an error has of a set.
 fn states(set: &ShownSet, values: &BTreeSet<i64>, these: &str, is_singular: bool) -> String {
     let has = if is_singular { "has" } else { "have" };
-    let kind: Option<InvariantKind> = set.kind.parse().ok();
-    let is_sum = kind.is_some_and(InvariantKind::is_weighted);
-    let places = set.sets.iter().chain(&set.alike_sets).flatten();
-    let sides = Sides::with(places.map(|place| place.weight));
+    let is_sum = set.kind.is_weighted();
+    let sides = Sides::with(set.shown_members().iter().copied().flatten().flatten().copied());
     // What only counts against a sum is said to add up.
     let negated: BTreeSet<i64> = values.iter().map(|value| -value).collect();
     let values = if is_sum && !sides.left { &negated } else { values };
@@ -136,7 +127,7 @@ fn states(set: &ShownSet, values: &BTreeSet<i64>, these: &str, is_singular: bool
         (Some(0), Some(0)) if !is_sum => "none".to_owned(),
         (Some(least), Some(most)) if values.len() > MAX_VALUES => {
             // What never changes may be exceeded in both directions.
-            let is_exact = set.is_exact || matches!(kind, Some(InvariantKind::Exactly(_)));
+            let is_exact = set.is_exact || matches!(set.kind, InvariantKind::Exactly(_));
             let gap = (*least..=*most).find(|value| !values.contains(value)).filter(|_| is_exact);
             let gap = gap.map_or_else(String::new, |value| format!(" other than {value}"));
             format!("{least} to {most}{gap}")
@@ -158,37 +149,16 @@ fn states(set: &ShownSet, values: &BTreeSet<i64>, these: &str, is_singular: bool
 
 /// How many error markings a set excludes, and what they mark of it.
 fn broken_by(set: &ShownSet, case: &Case) -> Option<(usize, BTreeSet<i64>)> {
-    let kind: InvariantKind = set.kind.parse().ok()?;
     let initial = case.net.initial();
-    let weight = |weights: &[Vec<i64>], marking: &Marking| -> i64 {
-        weights.iter().zip(marking).map(|(one, state)| one.get(state.index()).copied().unwrap_or(0)).sum()
-    };
-    let sets = set.sets.iter().chain(&set.alike_sets).map(|places| weights(places, case));
-    let sets: Vec<_> = sets.map(|set| (weight(&set, &initial), set)).collect();
+    let sets: Vec<_> = set.shown_members().into_iter().map(|set| (weight(set, &initial), set)).collect();
     let (mut broken, mut values) = (0, BTreeSet::new());
     for marking in &case.errors {
         let found = sets.iter().find_map(|(start, one)| {
             let now = weight(one, marking);
-            (kind.refutes(*start, now) || set.is_exact && now != *start).then_some(now)
+            breaks(set.kind, set.is_exact, *start, now).then_some(now)
         });
         broken += usize::from(found.is_some());
         values.extend(found);
     }
     (broken > 0).then_some((broken, values))
-}
-
-/// Per component the weights of its states.
-fn weights(places: &[Place], case: &Case) -> Vec<Vec<i64>> {
-    let mut weights = vec![Vec::new(); case.net.components().len()];
-    for (id, component) in case.net.components().enumerate() {
-        let own = places.iter().filter(|place| place.component == component.name);
-        for place in own {
-            let row: &mut Vec<i64> = &mut weights[id.index()];
-            row.resize(component.state_count, 0);
-            if let Some(at) = row.get_mut(place.number) {
-                *at = place.weight;
-            }
-        }
-    }
-    weights
 }

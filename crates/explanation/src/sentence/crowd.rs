@@ -1,6 +1,5 @@
 //! A crowd in words: for which components it holds, and its places, a line each.
 
-use itertools::Itertools;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::system::System;
 
@@ -8,16 +7,14 @@ use super::places::states_of;
 use super::{Scope, Sides, holds};
 use crate::ShownSet;
 use crate::grammar::{Crowd, Weights};
-use crate::pattern::Weighted;
+use crate::pattern::weighted_states;
 
 /// `set`, said as the crowd that it is.
 pub(crate) fn as_crowd(system: &System, crowd: &Crowd, scope: &Scope, set: ShownSet) -> ShownSet {
     let sides = Sides::of(&set.pattern);
     let mut places = Vec::new();
     let mut say = |component: TypeId, weights: &Weights, whose: String| {
-        let states = system.types[component].states.iter().zip(weights).filter(|(_, weight)| **weight != 0);
-        let states =
-            states.map(|(state, &weight)| Weighted { state: state.name.clone(), weight }).collect_vec();
+        let states = weighted_states(system, component, weights);
         if !states.is_empty() {
             let lines = states_of(&states, crowd.kind.is_weighted().then_some(sides));
             places.extend(lines.into_iter().map(|states| format!("{states} of {whose}")));

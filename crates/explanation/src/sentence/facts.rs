@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_invariants::pairs::view::{Class, Relation, View};
 use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::rule::{Atom, PredicateId};
+use paramcheck_model::rule::{Atom, PredicateId, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
+
+use crate::fixpoint::reachable;
 
 type Place = (TypeId, StateId);
 
@@ -75,25 +76,20 @@ fn sentence(
 
 /// The classes of two components of which the first is left of the second, over all instances.
 fn in_order(system: &System) -> BTreeSet<(Class, Class)> {
-    let mut below: IndexVec<PredicateId, BTreeSet<Class>> =
-        system.predicates.iter().map(|_| BTreeSet::new()).collect();
-    let rules = || system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
-    let of_atom = |below: &IndexVec<PredicateId, BTreeSet<Class>>, rule, atom: &Atom| match atom {
+    let rules_of = |predicate: PredicateId| system.predicates[predicate].rules.iter().copied();
+    let calls = |id: RuleId| system.rules[id].predicate_atoms().map(|call| call.predicate);
+    let created = |id: RuleId| system.rules[id].instance_atoms().map(move |atom| Class::of(id, atom));
+    let of_atom = |rule, atom: &Atom| match atom {
         Atom::Instance(instance) => BTreeSet::from([Class::of(rule, instance)]),
-        Atom::Predicate(call) => below[call.predicate].clone(),
-    };
-    let mut has_grown = true;
-    while std::mem::take(&mut has_grown) {
-        for (id, rule) in rules() {
-            for class in rule.atoms.iter().flat_map(|atom| of_atom(&below, id, atom)).collect_vec() {
-                has_grown |= below[rule.head].insert(class);
-            }
+        Atom::Predicate(call) => {
+            let below = reachable([call.predicate], |predicate| rules_of(predicate).flat_map(calls));
+            below.into_iter().flat_map(rules_of).flat_map(created).collect()
         }
-    }
+    };
     let mut pairs = BTreeSet::new();
-    for (id, rule) in rules() {
+    for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
         let mut before = BTreeSet::new();
-        for own in rule.atoms.iter().map(|atom| of_atom(&below, id, atom)) {
+        for own in rule.atoms.iter().map(|atom| of_atom(id, atom)) {
             pairs.extend(before.iter().copied().cartesian_product(own.iter().copied()));
             before.extend(own);
         }

@@ -6,8 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
 use paramcheck_model::system::System;
 
+use crate::fixpoint::reachable;
 use crate::pattern::{Pattern, Way, rules_of};
 
 /// See the module's text.
@@ -69,11 +71,7 @@ impl<'a> Nodes<'a> {
 
     /// The named roles that a node with `role` is, or leads to without a name between.
     fn targets(&self, role: usize) -> BTreeSet<usize> {
-        let (mut seen, mut open) = (BTreeSet::from([role]), vec![role]);
-        while let Some(role) = open.pop() {
-            let below = self.passes(role).flat_map(|way| way.below.iter().flatten());
-            open.extend(below.copied().filter(|one| seen.insert(*one)));
-        }
+        let seen = reachable([role], |role| self.passes(role).flat_map(Way::roles));
         seen.into_iter().filter(|role| self.stops(*role).next().is_some()).collect()
     }
 
@@ -126,14 +124,8 @@ impl<'a> Nodes<'a> {
 
     /// The named roles next below one, the last first.
     fn next(&self, role: usize) -> Vec<usize> {
-        let mut all = Vec::new();
-        for below in self.stops(role).flat_map(|way| way.below.iter().flatten()) {
-            for one in self.targets(*below) {
-                if !all.contains(&one) {
-                    all.push(one);
-                }
-            }
-        }
+        let below = self.stops(role).flat_map(Way::roles);
+        let mut all = below.flat_map(|below| self.targets(below)).unique().collect_vec();
         all.reverse();
         all
     }
@@ -283,21 +275,13 @@ impl<'a> Nodes<'a> {
         };
         // "Any node by R", where nothing else is to be said.
         let is_any = matches!(Vec::from_iter(&forward)[..], [Reached::Down(..)]);
-        let mut text = match (is_any, &by) {
-            (true, Some(by)) => {
-                let places: Vec<String> = forward.iter().map(|one| self.phrase(one)).collect();
-                places.join("").replacen("any node", &format!("any node by {by}"), 1)
-            }
-            (_, by) => {
-                let places: Vec<String> = forward.iter().map(|one| self.phrase(one)).collect();
-                let places = places.join(" or ");
-                // Where other nodes have conditions, its own rules come first: one could take them for another's.
-                match by {
-                    Some(by) if places.contains(" is by ") => format!("a node by {by}, namely {places}"),
-                    Some(by) => format!("{places}, by {by}"),
-                    None => places,
-                }
-            }
+        let places = forward.iter().map(|one| self.phrase(one)).join(" or ");
+        let mut text = match by {
+            Some(by) if is_any => places.replacen("any node", &format!("any node by {by}"), 1),
+            // Where other nodes have conditions, its own rules come first: one could take them for another's.
+            Some(by) if places.contains(" is by ") => format!("a node by {by}, namely {places}"),
+            Some(by) => format!("{places}, by {by}"),
+            None => places,
         };
         let own: Vec<String> = own.iter().map(|one| self.below_it(one)).collect();
         if !own.is_empty() {

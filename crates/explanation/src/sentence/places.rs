@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_model::system::System;
 
+use super::enumeration;
 use super::nodes::{Nodes, ordinal, with_starts};
 use super::sums::Sides;
 use crate::pattern::{Pattern, Places, Way, Weighted};
@@ -89,11 +90,7 @@ pub(crate) fn words(system: &System, pattern: &Pattern, is_everywhere: bool, is_
 /// condition; where that is the same for several, `either …`, `or …`.
 fn alternatives(nodes: &Nodes<'_>, role: usize, sides: Option<Sides>) -> Vec<String> {
     let ways: Vec<&Way> = nodes.stops(role).collect();
-    let key = |way: &Way| {
-        let below: Vec<Option<String>> =
-            way.below.iter().map(|one| one.map(|one| nodes.letters(one))).collect();
-        (way.rule.clone(), below)
-    };
+    let key = |way: &Way| (way.rule.clone(), letters_below(nodes, way));
     let is_told = |(at, one): (usize, &&Way)| {
         ways[..at].iter().all(|other| key(other) != key(one) || other.places == one.places)
     };
@@ -122,31 +119,28 @@ fn alternatives(nodes: &Nodes<'_>, role: usize, sides: Option<Sides>) -> Vec<Str
     lines.collect()
 }
 
+/// The positions at which a way continues, each with the letters of the nodes there.
+fn letters_below(nodes: &Nodes<'_>, way: &Way) -> Vec<(usize, String)> {
+    way.below.iter().enumerate().filter_map(|(at, role)| Some((at, nodes.letters((*role)?)))).collect()
+}
+
 /// `C by Chain.1`, and where another way by this rule goes on elsewhere, where this one does.
 fn condition(nodes: &Nodes<'_>, role: usize, way: &Way, ways: &[&Way]) -> String {
-    let letters = |way: &Way| -> Vec<Option<String>> {
-        way.below.iter().map(|one| one.map(|one| nodes.letters(one))).collect()
-    };
-    let own = letters(way);
+    let own = letters_below(nodes, way);
     let by = format!("{} by {}", nodes.letter(role), with_starts(way));
-    if ways.iter().all(|other| other.rule != way.rule || letters(other) == own) {
+    if ways.iter().all(|other| other.rule != way.rule || letters_below(nodes, other) == own) {
         return by;
     }
-    let on = own.iter().enumerate().filter_map(|(at, letters)| Some((at, letters.clone()?)));
-    format!("{by}, where {}", goes_on(own.len(), &on.collect::<Vec<_>>()))
+    format!("{by}, where {}", goes_on(way.below.len(), &own))
 }
 
 /// `the Inner`, `the Inner or Leaf`, `the End, Inner or Leaf x`.
 fn one_of(components: &[String]) -> String {
-    match components {
-        [first, between @ .., last] => {
-            let name = |one: &String| one.strip_prefix("the ").unwrap_or(one).to_owned();
-            let others = between.iter().map(|one| format!(", {}", name(one)));
-            format!("{first}{} or {}", others.collect::<String>(), name(last))
-        }
-        [only] => only.clone(),
-        [] => String::new(),
-    }
+    let names = components.iter().enumerate().map(|(position, name)| match position {
+        0 => name.as_str(),
+        _ => name.strip_prefix("the ").unwrap_or(name),
+    });
+    enumeration(names, "or")
 }
 
 /// Of several ways by one rule, some may have other places: those that have these, by the nodes that come next.
@@ -162,9 +156,7 @@ fn in_which(
         let own = way.places.iter().filter(|one| one.component == component && one.states == states);
         let own: BTreeSet<Made<'_>> = own.map(|one| (way.rule.as_str(), one.variable.as_str())).collect();
         let has = own.is_subset(made) && !own.is_empty();
-        let on = way.below.iter().enumerate();
-        let on: Vec<(usize, String)> =
-            on.filter_map(|(at, below)| Some((at, nodes.letters((*below)?)))).collect();
+        let on = letters_below(nodes, way);
         if has {
             with.insert((way.below.len(), on));
         } else {
@@ -268,12 +260,7 @@ fn by_rules(made: &[(&str, &str)]) -> String {
         let variables: Vec<&str> = chunk.iter().map(|(_, variable)| *variable).collect();
         format!("{} ({})", chunk.first().map_or("", |one| one.0), variables.join(", "))
     });
-    let rules: Vec<String> = rules.collect();
-    match rules.split_last() {
-        Some((last, [])) => last.clone(),
-        Some((last, others)) => format!("{} or {last}", others.join(", ")),
-        None => String::new(),
-    }
+    enumeration(rules, "or")
 }
 
 /// `busy`, `waiting`; of a sum its terms, a text per side.

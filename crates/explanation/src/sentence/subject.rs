@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
+
 use super::nodes::{Nodes, Reached, ordinal};
+use crate::fixpoint::reachable;
 
 /// No more nodes are said.
 const MAX_PARTS: usize = 3;
@@ -41,10 +44,8 @@ pub(super) fn subject(nodes: &Nodes<'_>) -> String {
     let is_vague = parts.len() > MAX_PARTS;
     let subject = match parts.split_last() {
         _ if parts.len() > MAX_PARTS => {
-            let mut all: Vec<&str> = nodes.order.iter().flat_map(|role| types(nodes, *role)).collect();
-            all.sort_unstable();
-            all.dedup();
-            format!("some nodes of the tree ({})", all.join(", "))
+            let all: BTreeSet<&str> = nodes.order.iter().flat_map(|role| types(nodes, *role)).collect();
+            format!("some nodes of the tree ({})", all.iter().join(", "))
         }
         Some((last, [])) => last.clone(),
         Some((last, [only])) if !only.contains(',') => format!("{only} and {last}"),
@@ -58,7 +59,7 @@ pub(super) fn subject(nodes: &Nodes<'_>) -> String {
         has_starts || !is_any && nodes.by(*role).is_some()
     };
     // Nodes below which the set may end, or go on elsewhere, need not be there.
-    let always = always_there(nodes);
+    let always = reachable(nodes.order.first().copied(), |role| nodes.needed_below(role));
     // A set from the root on is there once or not at all.
     let is_once = nodes.order.first().is_some_and(|role| nodes.reached(*role).0.contains(&Reached::Root));
     match (always.iter().any(is_restricted), is_once) {
@@ -86,27 +87,10 @@ fn if_there(part: &str) -> String {
     format!("{head} {there}{rest}")
 }
 
-/// The roles of nodes that are there wherever the set is.
-fn always_there(nodes: &Nodes<'_>) -> BTreeSet<usize> {
-    let mut open: Vec<usize> = nodes.order.first().copied().into_iter().collect();
-    let mut always = BTreeSet::new();
-    while let Some(role) = open.pop() {
-        if always.insert(role) {
-            open.extend(nodes.needed_below(role));
-        }
-    }
-    always
-}
-
 /// The types of which a node has components in the set.
 fn types<'a>(nodes: &Nodes<'a>, role: usize) -> Vec<&'a str> {
-    let mut types: Vec<&str> = Vec::new();
-    for places in nodes.stops(role).flat_map(|way| &way.places) {
-        if !types.contains(&places.component.as_str()) {
-            types.push(&places.component);
-        }
-    }
-    types
+    let places = nodes.stops(role).flat_map(|way| &way.places);
+    places.map(|places| places.component.as_str()).unique().collect()
 }
 
 /// `the second child of any of these`: where a node is that child of each node before it.

@@ -29,8 +29,7 @@ pub(crate) struct Sides {
 
 impl Sides {
     pub(crate) fn of(pattern: &Pattern) -> Sides {
-        let ways = pattern.roles.iter().flat_map(|role| &role.ways);
-        let weights = ways.flat_map(|way| &way.places).flat_map(|places| &places.states);
+        let weights = pattern.ways().flat_map(|way| &way.places).flat_map(|places| &places.states);
         Sides::with(weights.map(|state| state.weight))
     }
 
@@ -61,18 +60,15 @@ impl Sides {
                 true => "left − right is always what it is at the start".to_owned(),
                 false => "left − right is never more than at the start".to_owned(),
             },
-            (Sides { right: true, .. }, start) => match (start, is_constant) {
-                (Some(start), true) => format!("the sum is always {}", -start),
-                (Some(start), false) => format!("the sum is never less than {}", -start),
-                (None, true) => "the sum is always what it is at the start".to_owned(),
-                (None, false) => "the sum is never less than at the start".to_owned(),
-            },
-            (_, start) => match (start, is_constant) {
-                (Some(start), true) => format!("the sum is always {start}"),
-                (Some(start), false) => format!("the sum is never more than {start}"),
-                (None, true) => "the sum is always what it is at the start".to_owned(),
-                (None, false) => "the sum is never more than at the start".to_owned(),
-            },
+            (Sides { right, .. }, start) => {
+                let (direction, factor) = if right { ("less", -1) } else { ("more", 1) };
+                match (start.map(|start| start * factor), is_constant) {
+                    (Some(start), true) => format!("the sum is always {start}"),
+                    (Some(start), false) => format!("the sum is never {direction} than {start}"),
+                    (None, true) => "the sum is always what it is at the start".to_owned(),
+                    (None, false) => format!("the sum is never {direction} than at the start"),
+                }
+            }
         }
     }
 

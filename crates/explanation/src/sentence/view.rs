@@ -29,5 +29,5 @@ pub(crate) fn view(system: &System, view: &View, count: usize) -> ShownPair {
              step leads from a marking in which all hold to one in which some does not"
         ),
     };
-    ShownPair { relation, places, says, because }
+    ShownPair { view: view.clone(), says, because }
 }

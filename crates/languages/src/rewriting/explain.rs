@@ -17,6 +17,8 @@ use paramcheck_verdict::advice::nearest;
 use paramcheck_verdict::live::{LiveUnknown, LiveVerdict};
 use paramcheck_verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
 
+pub(super) use invariants::{families, representative};
+
 use super::instance::Instance;
 use super::pictures::{self, Scene};
 use super::{Evidence, words};
@@ -89,9 +91,7 @@ impl Explainer<'_> {
     }
 
     fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
-        // A series of pictures shows how the same invariants grow with the instance.
-        let explain = if self.with_pictures { explained_uniformly } else { explained };
-        match explain(self.system, verdict, chosen.as_ref().map(|instance| &instance.tree), self.budget) {
+        match explained(self.system, verdict, self.budget) {
             Ok(explained) => self.invariants(&explained, chosen),
             Err(reason) => {
                 let remarks = vec![format!("the proof was not explained: {reason}")];
@@ -147,36 +147,14 @@ impl Explainer<'_> {
     }
 }
 
-/// Like [`explained`], but with the same invariants for every size: `tree` matters only if it uses rules that the
-/// explanation would not cover otherwise.
-fn explained_uniformly(
-    system: &System,
-    verdict: &Verdict,
-    tree: Option<&RewritingTree>,
-    budget: &Budget,
-) -> Result<Explained, String> {
-    let general = explained(system, verdict, None, budget);
-    let Some(tree) = tree else { return general };
-    let is_used = |label: &String| tree.nodes.iter().any(|node| system.rules[node.rule].label == *label);
-    if general.as_ref().is_ok_and(|found| !found.explanation.missing_rules.iter().any(is_used)) {
-        return general;
-    }
-    explained(system, verdict, Some(tree), budget).or(general)
-}
-
-/// The invariants of a safety proof, in the instance of `tree` or else in a small one.
-pub(super) fn explained(
-    system: &System,
-    verdict: &Verdict,
-    tree: Option<&RewritingTree>,
-    budget: &Budget,
-) -> Result<Explained, String> {
+/// The invariants of a safety proof. They do not depend on the instance in which they are shown.
+pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> Result<Explained, String> {
     let Status::Proved(proved @ Proved { certificate: Some(certificate), .. }) = &verdict.status else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
     let error = &verdict.error;
     let mut best =
-        explanation::explain(system, error, certificate, tree, budget).map_err(|reason| reason.to_string());
+        explanation::explain(system, error, certificate, budget).map_err(|reason| reason.to_string());
     // Unless the user has chosen the invariants, another proof may be easier to follow.
     let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
     if is_clear || verdict.allowed != InvariantChoice::default() {
@@ -191,7 +169,7 @@ pub(super) fn explained(
         if !kinds.iter().any(is_new) {
             continue;
         }
-        let Ok(mut other) = explanation::explain(system, error, &other, tree, budget) else { continue };
+        let Ok(mut other) = explanation::explain(system, error, &other, budget) else { continue };
         if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
             other.explanation.instead = Some(kinds.iter().join(" + "));
             best = Ok(other);
@@ -205,7 +183,7 @@ pub(super) fn explained(
 fn difficulty(explained: &Explained) -> (usize, usize) {
     let reasons = || invariants::reasons(&explained.explanation);
     let weight = |set: &ShownSet| {
-        let each = if set.kind == InvariantKind::MUTEX.to_string() { 1 } else { 2 };
+        let each = if set.kind == InvariantKind::MUTEX { 1 } else { 2 };
         each * (1 + set.alike.len())
     };
     let sets = || reasons().flat_map(|reason| &reason.sets);

@@ -110,7 +110,7 @@ pub(super) fn draw(
         "proof" | "limit" if about.as_dot => {
             Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))
         }
-        "proof" => evidence::draw_proof(system, scene.map(|scene| scene.tree), about, budget),
+        "proof" => evidence::draw_proof(system, scene, about, budget),
         "limit" => evidence::draw_limit(system, about),
         _ => {
             automata::check_name(picture)?;

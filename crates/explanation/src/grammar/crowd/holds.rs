@@ -45,7 +45,7 @@ pub(super) fn holds(
     let mut shown: BTreeMap<usize, Vec<Shown>> = BTreeMap::new();
     let mut done = BTreeSet::new();
     loop {
-        budget.check().map_err(NotExplained::Stopped)?;
+        budget.check()?;
         let before = done.len();
         for (number, production) in productions.iter().enumerate() {
             let rule = &system.rules[production.rule];

@@ -5,17 +5,18 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_explanation::{Explained, Place, ShownSet};
+use paramcheck_explanation::{Set, ShownSet};
 use paramcheck_interface::{About, Answer, Failure, Selection, Verdict};
 use paramcheck_invariants::direct::live::Limit;
+use paramcheck_model::component::StateId;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{Comparison, ErrorFormula, NamedError};
 use paramcheck_model::live::NamedLive;
 use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::structure::ground;
+use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
@@ -24,7 +25,7 @@ use paramcheck_verdict::Status;
 
 use super::{Chip, Scene, View, architecture};
 use crate::rewriting::Evidence;
-use crate::rewriting::explain::explained;
+use crate::rewriting::explain::{explained, families, representative};
 use crate::rewriting::instance::Instance;
 
 /// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
@@ -97,13 +98,20 @@ pub(in crate::rewriting) fn framed(scene: Scene<'_>, components: &[ComponentId])
 /// Draws an invariant, given as the weight of each state of each component.
 pub(in crate::rewriting) fn invariant(scene: Scene<'_>, weights: &[Vec<i64>]) -> Result<String, TooLarge> {
     let legend = vec!["the states of the invariant; bold ones are initial".to_owned()];
-    let mut view = View { legend, ..View::default() };
-    for (component, weights) in scene.net.components().indices().zip(weights) {
-        let states =
-            scene.type_of(component).states.indices().zip(weights).filter(|(_, weight)| **weight != 0);
-        view.chips.extend(states.map(|(state, _)| Chip { component, state, color: 0 }));
-    }
-    draw_generously(scene, view)
+    let chips =
+        weighted_places(scene, weights).map(|(component, state, _)| Chip { component, state, color: 0 });
+    draw_generously(scene, View { legend, chips: chips.collect(), ..View::default() })
+}
+
+/// The states that an invariant counts, with their weights.
+fn weighted_places(
+    scene: Scene<'_>,
+    weights: &[Vec<i64>],
+) -> impl Iterator<Item = (ComponentId, StateId, i64)> {
+    scene.net.components().indices().zip(weights).flat_map(move |(component, weights)| {
+        let states = scene.type_of(component).states.indices().zip(weights);
+        states.filter(|(_, weight)| **weight != 0).map(move |(state, weight)| (component, state, *weight))
+    })
 }
 
 /// Draws a potential counterexample to a liveness property: a recurring state, and the steps that recur with it.
@@ -162,13 +170,13 @@ struct Member<'a> {
     /// The number of the family, from 1, as `--why` prints it.
     number: usize,
     family: &'a ShownSet,
-    places: &'a [Place],
+    weights: Set,
 }
 
-/// Draws the picture `proof`, in the instance of `tree` or else in one that the explanation chooses.
+/// Draws the picture `proof`, in the instance of `scene` or else in the one that `--why` shows.
 pub(super) fn draw_proof(
     system: &System,
-    tree: Option<&RewritingTree>,
+    scene: Option<Scene<'_>>,
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
@@ -179,20 +187,25 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let Explained { explanation, mut tree, mut net, .. } =
-        explained(system, verdict, tree, budget).map_err(|reason| undrawable(reason, HELP))?;
-    let families = &explanation.reason.sets;
-    let member = |number: usize, nth: usize| {
-        let family = families.get(number - 1)?;
-        Some(Member { number, family, places: family.spelled_out().get(nth - 1)?.0 })
+    let explained = explained(system, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
+    let families = families(&explained.explanation);
+    let mut instance = match scene {
+        Some(scene) => Instance { tree: scene.tree.clone(), net: scene.net.clone(), marking: None },
+        None => representative(system, &explained, budget),
+    };
+    let members = |number: usize, instance: &Instance| {
+        let family = families[number - 1];
+        let all = family.members(system, &instance.tree, &instance.net).into_iter().flatten();
+        all.map(|weights| Member { number, family, weights }).collect_vec()
     };
     let mut numbers = (1, 1);
     match about.set {
         Some("all") => {
-            let in_instance = (1..=families.len()).filter(|number| families[number - 1].elsewhere.is_none());
-            let members = in_instance.filter_map(|number| member(number, 1)).take(FRAMES.len()).collect_vec();
-            if !members.is_empty() {
-                return draw_members(system, &tree, &net, &members, families.len());
+            let first =
+                (1..=families.len()).filter_map(|number| members(number, &instance).into_iter().next());
+            let first = first.take(FRAMES.len()).collect_vec();
+            if !first.is_empty() {
+                return draw_members(system, &instance, &first, families.len());
             }
         }
         Some(text) => numbers = parse_numbers(text)?,
@@ -206,16 +219,18 @@ pub(super) fn draw_proof(
             HELP,
         ));
     };
-    let term = family.elsewhere.as_ref().map_or(&explanation.instance, |elsewhere| &elsewhere.instance);
-    if family.elsewhere.is_some() {
-        Instance { tree, net, .. } = Instance::select(system, &Selection::Tree(term.clone()), budget)?;
+    if let (None, Some(term)) = (scene, &family.elsewhere)
+        && members(number, &instance).is_empty()
+    {
+        instance = Instance::select(system, &Selection::Tree(term.clone()), budget)?;
     }
-    let Some(member) = member(number, nth) else {
-        let count = plural(family.spelled_out().len(), "member");
+    let members = members(number, &instance);
+    let Some(member) = members.get(nth - 1..nth) else {
+        let (count, term) = (plural(members.len(), "member"), print_term(system, &instance.tree));
         let message = format!("invariant {number} has {count} in {term}");
         return Err(undrawable(message, "`--size N` or `--tree TREE` selects another instance"));
     };
-    draw_members(system, &tree, &net, &[member], families.len())
+    draw_members(system, &instance, member, families.len())
 }
 
 /// Parses `2` or `2.3`: the number of a family, and of a member.
@@ -232,25 +247,24 @@ fn parse_numbers(text: &str) -> Result<(usize, usize), Failure> {
 
 fn draw_members(
     system: &System,
-    tree: &RewritingTree,
-    net: &Net,
+    Instance { tree, net, .. }: &Instance,
     members: &[Member<'_>],
     total: usize,
 ) -> Result<String, Failure> {
     let scene = Scene { system, tree, net, marking: &net.initial() };
     let mut view = View::default();
-    for (color, Member { number, family, places }) in members.iter().enumerate() {
-        for (component, known) in net.components().enumerate() {
-            let own = places.iter().filter(|place| place.component == known.name);
-            let states = own.filter_map(|place| scene.type_of(component).state_named(&place.state));
-            view.chips.extend(states.map(|state| Chip { component, state, color }));
-        }
+    for (color, Member { number, family, weights }) in members.iter().enumerate() {
         let mut entry = format!("invariant {number} of {total} ({})", family.kind);
         if members.len() > 1 {
             entry += &format!(": {}", family.summary);
         }
-        for place in places.iter().filter(|place| place.weight != 1) {
-            entry += &format!("; {} {} has weight {}", place.component, place.state, place.weight);
+        for (component, state, weight) in weighted_places(scene, weights) {
+            view.chips.insert(Chip { component, state, color });
+            if weight != 1 {
+                let (name, state) =
+                    (&net.components()[component].name, &scene.type_of(component).states[state].name);
+                entry += &format!("; {name} {state} has weight {weight}");
+            }
         }
         view.legend.push(entry);
     }
