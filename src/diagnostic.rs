@@ -5,6 +5,11 @@ use paramcheck_text::source::{SourceFile, Span};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+/// The word for a severity, in text and JSON.
+pub(crate) fn severity_name(severity: Severity) -> &'static str {
+    if severity == Severity::Error { "error" } else { "warning" }
+}
+
 /// An error or a warning.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct DiagnosticReport {
@@ -35,7 +40,7 @@ impl DiagnosticReport {
         let labels: Vec<LabelReport> = labels.collect();
         DiagnosticReport {
             code: diagnostic.code.id,
-            severity: if severity == Severity::Error { "error" } else { "warning" },
+            severity: severity_name(severity),
             message: diagnostic.message.clone(),
             help: diagnostic.help.clone(),
             source: source.map(|source| source.name.clone()),

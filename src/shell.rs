@@ -7,10 +7,10 @@ use paramcheck_interface::{Schedule, Settings};
 /// given if the extension does not imply it.
 pub(crate) fn spell(path: &str, language: Option<&str>, settings: &Settings, command: &[String]) -> String {
     let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
-    let is_ambiguous = path != "-" && (path.starts_with('-') || !path.contains(['.', '/']));
+    let may_be_command = path != "-" && !path.contains(['.', '/']);
     let mut words =
         ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
-    words.push(if is_ambiguous { format!("./{path}") } else { path.to_owned() });
+    words.push(if may_be_command { format!("./{path}") } else { argument(path) });
     let Settings { parameters, schedule, fairness, options: own } = settings;
     words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
     let common = [
@@ -27,6 +27,11 @@ pub(crate) fn spell(path: &str, language: Option<&str>, settings: &Settings, com
         }
     }
     words.iter().chain(options).map(|word| quoted(word)).join(" ")
+}
+
+/// A path, spelled so that it cannot be taken for an option.
+pub(crate) fn argument(path: &str) -> String {
+    if path != "-" && path.starts_with('-') { format!("./{path}") } else { path.to_owned() }
 }
 
 /// A text as one word for a POSIX shell.

@@ -1,6 +1,7 @@
 //! `paramcheck api`: one call of the web page's API. It reads one line of JSON, and prints lines of JSON.
 //!
-//! The answers come from [`page`]; this module has the streams and the limits.
+//! The answers come from [`page`]; this module has the streams and the limits. The jobs of the language server use
+//! the same streams.
 
 use std::io::{self, BufRead, Read, Write};
 use std::path::PathBuf;
@@ -70,7 +71,12 @@ impl Run for Arguments {
             time_limit: self.limits.time_limit.or(Some(DEFAULT_TIME_LIMIT)),
             memory_limit: self.limits.memory_limit.or(Some(DEFAULT_MEBIBYTES)),
         })?;
-        let result = read().and_then(|request| self.answer(session.languages, &request));
+        let result = read().and_then(|request| {
+            if std::env::var_os(ATTACHED).is_some() {
+                end_with_input();
+            }
+            self.answer(session.languages, &request)
+        });
         let _atomically = io::stdout().lock();
         let exit = result.map_or_else(refuse, |()| Exit::Success);
         supervisor::finished(exit);
@@ -100,19 +106,21 @@ impl Arguments {
 }
 
 /// Reads the line of the request.
-fn read() -> Result<String, Failure> {
+pub(super) fn read() -> Result<String, Failure> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
     read.map_err(|error| {
         Failure::invalid(format!("cannot read the request: {error}"), "send JSON in UTF-8")
     })?;
-    if std::env::var_os(ATTACHED).is_some() {
-        std::thread::spawn(|| {
-            let _ = io::copy(&mut io::stdin(), &mut io::sink());
-            end(Exit::Interrupted)
-        });
-    }
     Ok(request)
+}
+
+/// Ends the process when its input is closed. That happens when the parent ends, even if it is killed.
+pub(super) fn end_with_input() {
+    std::thread::spawn(|| {
+        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        end(Exit::Interrupted)
+    });
 }
 
 fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
@@ -191,14 +199,14 @@ fn refuse(failure: Failure) -> Exit {
 }
 
 /// Prints the only line of an answer, so that no refusal can follow it.
-fn print_last(value: &impl Serialize) {
+pub(super) fn print_last(value: &impl Serialize) {
     let _atomically = io::stdout().lock();
     print(value);
     supervisor::finished(Exit::Success);
 }
 
 /// Prints a line. If nobody reads it, the process ends.
-fn print(value: &impl Serialize) {
+pub(super) fn print(value: &impl Serialize) {
     let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
     let mut output = io::stdout().lock();
     if writeln!(output, "{}", printable::filter(&line, false)).and_then(|()| output.flush()).is_err() {

@@ -6,8 +6,11 @@ use std::sync::Arc;
 use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_driver::text;
+use paramcheck_files::Mode;
 use paramcheck_interface::cluster::Cluster;
-use paramcheck_interface::{Advice, Answer, Explanation, Failure, Inclusion, Kind, Options, Verdict};
+use paramcheck_interface::{
+    Advice, Answer, Explanation, Failure, Inclusion, Kind, Options, Selection, Verdict,
+};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
@@ -15,6 +18,7 @@ use super::answers::Task;
 use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
+use super::exit::Exit;
 use super::model::{Input, Subject};
 use super::options::{
     self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
@@ -23,6 +27,7 @@ use super::options::{
 use super::outputs::Format;
 use super::session::Session;
 use super::{files, trace, watch};
+use crate::shell;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("check", "Decide the properties of models (the default command)");
@@ -48,8 +53,8 @@ struct Arguments {
     search: SearchOptions,
     #[command(flatten)]
     presentation: Presentation,
-    /// Explain proofs for all sizes by their invariants, shown in the instance of --size or --tree
-    #[arg(long, conflicts_with_all = ["quiet", "marking"], help_heading = options::OUTPUT)]
+    /// Explain proofs for all sizes by their invariants
+    #[arg(long, conflicts_with = "quiet", help_heading = options::OUTPUT)]
     why: bool,
     #[command(flatten)]
     full: Full,
@@ -72,6 +77,12 @@ impl Run for Arguments {
         self.cluster.exclude("--simulate", self.random.is_given())?;
         // Only the default engine is distributed, and two engines would mix up their rounds.
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
+        if self.why && self.scope.is_given() {
+            return Err(Error::usage(
+                "--why explains a proof for all sizes: leave out --size, --max-size, --tree and --marking. \
+                 `paramcheck draw FILE --what proof --size N` shows an invariant in one instance",
+            ));
+        }
         if !self.watch {
             return self.run_once(session);
         }
@@ -100,7 +111,8 @@ impl Arguments {
         self.cluster.each_input(session, &inputs, self.limits, &mut |session, input, cluster| {
             self.check(session, input, cluster, &mut trace_path)
         })?;
-        if let Some(path) = trace_path {
+        // After an error, the properties may not have been checked at all.
+        if let Some(path) = trace_path.filter(|_| session.exit() < Exit::InputError) {
             session.note(&format!("no trace written to {}: no violation was found", files::name(path)));
         }
         Ok(())
@@ -114,11 +126,9 @@ impl Arguments {
         cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
-        let mut subject = Subject::load(session, input)?;
+        let mut subject = Subject::load(session, input)?.narrow(&self.scope)?;
         if self.why {
             subject.family("--why")?;
-        } else {
-            subject.narrow(&self.scope)?;
         }
         let mut requests = self.properties.clone();
         if self.scope.marking.is_some() && requests.is_given() {
@@ -183,8 +193,7 @@ impl Arguments {
         if !self.why || answer.verdict() == Verdict::Violated {
             return Ok(None);
         }
-        let shown = self.scope.selection()?.unwrap_or_default();
-        match subject.family("--why")?.explain(answer, &shown, false, budget) {
+        match subject.family("--why")?.explain(answer, &Selection::Typical, false, budget) {
             Ok(explanation) => Ok(Some(explanation)),
             // The verdict stands without its explanation.
             Err(Failure::Stopped(stop)) => Ok(Some(Explanation {
@@ -206,18 +215,14 @@ impl Arguments {
             session.note(&format!("no certificate written to {name}: the property is not proved"));
             return Ok(());
         };
-        files::replace(path, &text)
-            .map_err(|error| files::unwritable(&format!("the certificate to `{name}`"), &error).into())
+        Ok(files::save(path, Mode::Replace, "the certificate to ", &text)?)
     }
 }
 
 /// Writes the counterexample, and makes stepping through it the first suggestion.
 fn write_trace(path: &Path, answer: &mut Arc<Answer>) -> Result<(), Error> {
     answer.trace().map(|found| trace::write(path, found)).transpose()?;
-    let option = match path.to_string_lossy() {
-        name if name.starts_with('-') => format!("./{name}"),
-        name => name.into_owned(),
-    };
+    let option = shell::argument(&path.to_string_lossy());
     let text = format!("the trace was written to {}; to step through it:", files::name(path));
     Arc::make_mut(answer)
         .advice

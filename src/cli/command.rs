@@ -6,12 +6,12 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{ArgMatches, Args};
+use clap::{ArgMatches, Args, ColorChoice};
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 
 use super::error::Error;
-use super::options::{self, Color, GlobalOptions};
+use super::options::{self, GlobalOptions};
 use super::session::Session;
 use super::{COMMANDS, Languages, check};
 
@@ -112,7 +112,7 @@ impl Call {
     }
 
     /// Parses the arguments of the command.
-    pub(super) fn parse(&self, color: Color) -> Result<ArgMatches, Error> {
+    pub(super) fn parse(&self, color: ColorChoice) -> Result<ArgMatches, Error> {
         if let Some(message) = self.word.as_deref().and_then(renamed) {
             return Err(Error::Usage(message));
         }
@@ -125,7 +125,7 @@ impl Call {
         // The message quotes arguments, which may be file names with control characters.
         let rest = self.rest.iter().map(|word| printable::escape(&word.to_string_lossy()));
         let words = ["paramcheck".to_owned()].into_iter().chain(self.word.clone()).chain(rest);
-        let program = definition(self.languages).color(color.for_clap());
+        let program = definition(self.languages).color(color);
         let error = program.try_get_matches_from(words).err().unwrap_or(error);
         let text = |kind| match error.get(kind) {
             Some(ContextValue::String(text)) => Some(text),
@@ -143,8 +143,8 @@ impl Call {
     }
 
     /// The definition whose usage is printed with an error in this call.
-    pub(super) fn definition(&self, color: Color) -> clap::Command {
-        let mut program = definition(self.languages).color(color.for_clap());
+    pub(super) fn definition(&self, color: ColorChoice) -> clap::Command {
+        let mut program = definition(self.languages).color(color);
         program.build();
         self.word.as_ref().and_then(|word| program.find_subcommand(word)).cloned().unwrap_or(program)
     }

@@ -8,13 +8,14 @@
 
 use std::io::{self, IsTerminal, Write};
 
-use anstream::{AutoStream, ColorChoice};
+use anstream::AutoStream;
+use clap::ColorChoice;
 use paramcheck_text::diagnostic::{Diagnostic, Severity, render};
 use paramcheck_text::source::SourceFile;
 use paramcheck_text::{line, printable};
 
-use super::options::Color;
 use super::supervisor::progress;
+use crate::diagnostic::severity_name;
 
 /// The two streams.
 #[derive(Clone, Copy)]
@@ -26,9 +27,11 @@ pub(super) struct Console {
 
 impl Console {
     /// The streams of this process.
-    pub(super) fn new(color: Color) -> Self {
-        let has_color =
-            |automatic| color == Color::Always || color == Color::Auto && automatic != ColorChoice::Never;
+    pub(super) fn new(color: ColorChoice) -> Self {
+        let has_color = |automatic| {
+            color == ColorChoice::Always
+                || color == ColorChoice::Auto && automatic != anstream::ColorChoice::Never
+        };
         Console {
             output_color: has_color(AutoStream::choice(&io::stdout())),
             error_color: has_color(AutoStream::choice(&io::stderr())),
@@ -58,8 +61,7 @@ impl Console {
         if let Some(source) = source.filter(|_| !diagnostic.labels.is_empty()) {
             return self.line(&render::render_as(source, diagnostic, severity, self.error_color));
         }
-        let title = if severity == Severity::Error { "error" } else { "warning" };
-        self.titled(&format!("{title}[{}]", diagnostic.code.id), &diagnostic.message);
+        self.titled(&format!("{}[{}]", severity_name(severity), diagnostic.code.id), &diagnostic.message);
         if let Some(help) = &diagnostic.help {
             self.note(&format!("  = help: {help}"));
         }

@@ -99,16 +99,12 @@ impl Run for Arguments {
 }
 
 impl Arguments {
-    fn selects_instance(&self) -> Result<bool, Error> {
-        Ok(self.scope.selection()?.is_some() || self.scope.marking.is_some())
-    }
-
     /// The picture that `--what` names, or else the first one that shows what the call gives.
     fn picture(&self, info: &'static Info) -> Result<&'static Output, Error> {
         let needs = match (&self.trace.trace, self.step) {
             (Some(_), None) => Needs::Trace,
             (Some(_), Some(_)) => Needs::Instance,
-            (None, _) if self.selects_instance()? => Needs::Instance,
+            (None, _) if self.scope.is_given() => Needs::Instance,
             (None, _) => Needs::Nothing,
         };
         let is_wanted =
@@ -138,7 +134,7 @@ impl Arguments {
             ("--set", about.set.is_some() && needs != Needs::Answer),
             ("--as dot", about.as_dot && needs == Needs::Trace),
             ("--marking", self.scope.marking.is_some() && needs == Needs::Answer),
-            ("an instance", self.selects_instance()? && needs == Needs::Nothing),
+            ("an instance", self.scope.is_given() && needs == Needs::Nothing),
             ("a property", self.properties.is_given() && needs == Needs::Nothing),
         ];
         match unused.into_iter().find(|&(_, is_unused)| is_unused) {
@@ -181,7 +177,7 @@ impl Arguments {
         let mut subject = Subject::load(session, input)?;
         let budget = supervisor::budget();
         if picture.needs == Needs::Instance {
-            subject.narrow(&self.scope)?;
+            subject = subject.narrow(&self.scope)?;
             if let Some(family) = subject.model.family() {
                 subject.model = family.select(&Selection::Typical, None, &budget)?;
             }
@@ -195,13 +191,11 @@ impl Arguments {
             )));
         }
         let mut answer = None;
-        if picture.needs == Needs::Answer {
+        if let (Needs::Answer, &[id]) = (picture.needs, &properties[..]) {
             // The result is about all sizes. The selected instance only illustrates it.
-            answer = driver::answers(&*subject.model, &properties, &Options::default(), &budget)?
-                .into_iter()
-                .next();
+            answer = Some(driver::answer(&*subject.model, id, &Options::default(), &budget)?);
             budget.check()?;
-            subject.narrow(&self.scope)?;
+            subject = subject.narrow(&self.scope)?;
         }
         let about = About { properties: &properties, answer: answer.as_ref(), ..about };
         Ok(subject.model.draw(picture.name, &about, &budget)?)

@@ -91,8 +91,7 @@ impl Run for Arguments {
                 return Err(Error::usage(format!("`--as {name}` writes no trace: leave out --trace")));
             }
             (None, _) => {
-                let mut subject = Subject::load(session, &input)?;
-                subject.narrow(&self.scope)?;
+                let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
                 if self.properties.is_given() {
                     properties = subject.select(session, &self.properties)?;
                 }
@@ -103,9 +102,7 @@ impl Run for Arguments {
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let answer = match (needs, &properties[..]) {
-            (Needs::Answer, [_]) => {
-                driver::answers(&*subject.model, &properties, &options, &budget)?.into_iter().next()
-            }
+            (Needs::Answer, &[id]) => Some(driver::answer(&*subject.model, id, &options, &budget)?),
             (Needs::Answer, _) => return Err(Error::usage(format!("`--as {name}` needs one --property"))),
             _ => None,
         };

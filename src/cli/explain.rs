@@ -4,13 +4,14 @@ pub(super) mod glossary;
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_text::diagnostic::{Code, Severity, codes};
+use paramcheck_text::diagnostic::codes;
 use paramcheck_text::nearest::nearest;
 
 use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
 use super::session::Session;
+use crate::diagnostic::severity_name;
 
 pub(super) const COMMAND: Command =
     Command::new::<Explain>("explain", "Explain a diagnostic code or a technical term");
@@ -25,8 +26,8 @@ struct Explain {
 impl Run for Explain {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         if self.words.is_empty() {
-            let codes =
-                codes::all().map(|code| format!("{}  {:<7}  {}\n", code.id, severity(code), code.title));
+            let codes = codes::all()
+                .map(|code| format!("{}  {:<7}  {}\n", code.id, severity_name(code.severity), code.title));
             let terms = glossary::wrap(&format!("Terms: {}", glossary::names().unique().join(", ")));
             return Ok(session.console.print(&format!("{}\n{terms}", codes.format("")))?);
         }
@@ -39,11 +40,8 @@ impl Run for Explain {
                 let near = nearest(&word.to_uppercase(), codes::all().map(|code| code.id))
                     .or_else(|| nearest(&whole.to_lowercase(), glossary::names()));
                 let hint = near.map(|near| format!("did you mean `{near}`? ")).unwrap_or_default();
-                session.console.problem(&format!("there is no code or term `{word}`"));
-                session
-                    .console
-                    .note(&format!("  = help: {hint}`paramcheck explain` lists all codes and terms"));
-                session.raise(Exit::InputError);
+                let help = format!("{hint}`paramcheck explain` lists all codes and terms");
+                session.fail(&format!("there is no code or term `{word}`"), &help, Exit::InputError);
             }
         }
         Ok(())
@@ -52,12 +50,11 @@ impl Run for Explain {
 
 fn explain(word: &str) -> Option<String> {
     let Some(code) = codes::find(word.trim()) else { return glossary::define(word) };
-    Some(format!("{} ({}): {}\n\n{}\n", code.id, severity(code), code.title, code.explanation.trim()))
-}
-
-fn severity(code: Code) -> &'static str {
-    match code.severity {
-        Severity::Error => "error",
-        Severity::Warning => "warning",
-    }
+    Some(format!(
+        "{} ({}): {}\n\n{}\n",
+        code.id,
+        severity_name(code.severity),
+        code.title,
+        code.explanation.trim()
+    ))
 }

@@ -59,8 +59,7 @@ impl Arguments {
         input: &Input,
         cluster: Option<&dyn Cluster>,
     ) -> Result<(), Error> {
-        let mut subject = Subject::load(session, input)?;
-        subject.narrow(&self.scope)?;
+        let subject = Subject::load(session, input)?.narrow(&self.scope)?;
         let options = Options { cluster, ..self.search.options(None) };
         driver::validate(session.languages, subject.info, &options)?;
         session.header(&subject)?;

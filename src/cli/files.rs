@@ -37,6 +37,11 @@ pub(super) fn is_stdin(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
+/// Whether `path` is standard input, a pipe or a device, which cannot be read twice.
+pub(super) fn is_stream(path: &Path) -> bool {
+    is_stdin(path) || path.exists() && !path.is_file() && !path.is_dir()
+}
+
 /// The name of `path` in messages.
 pub(super) fn name(path: &Path) -> String {
     if is_stdin(path) { "<stdin>".to_owned() } else { printable::escape(&path.display().to_string()) }
@@ -144,8 +149,8 @@ fn neighbor(path: &Path, folder: &Path) -> Option<String> {
     names.into_iter().find(|name| stem(name).as_deref() == Some(near))
 }
 
-/// The diagnostic for a failed write. `what` describes the file and includes its name.
-pub(super) fn unwritable(what: &str, error: &io::Error) -> Diagnostic {
+/// The diagnostic for a failed write. `what` comes before the file's name, as in `the trace to `.
+pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "create the folder first",
@@ -153,7 +158,7 @@ pub(super) fn unwritable(what: &str, error: &io::Error) -> Diagnostic {
         io::ErrorKind::StorageFull => "make room on the disk, or write to another one",
         _ => "choose a file in a folder that you may write to",
     };
-    plain(&codes::UNWRITABLE, format!("cannot write {what}: {}", reason(error))).help(help)
+    plain(&codes::UNWRITABLE, format!("cannot write {what}`{}`: {}", name(path), reason(error))).help(help)
 }
 
 fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Rejected>> {
@@ -189,10 +194,7 @@ fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Reject
 /// The message of an error, without the system's error number.
 pub(super) fn reason(error: &io::Error) -> String {
     let text = error.to_string();
-    match text.find(" (os error") {
-        Some(end) => text.get(..end).unwrap_or(&text).to_owned(),
-        None => text,
-    }
+    text.split(" (os error").next().unwrap_or_default().to_owned()
 }
 
 /// Writes a file atomically.
@@ -203,7 +205,7 @@ pub(super) fn write(path: &Path, mode: Mode, contents: &str) -> io::Result<()> {
     paramcheck_files::write(path, mode, |file| file.write_all(contents.as_bytes()))
 }
 
-/// Writes a file that the user has named as an output.
-pub(super) fn replace(path: &Path, contents: &str) -> io::Result<()> {
-    write(path, Mode::Replace, contents)
+/// Like [`write`], with the diagnostic of [`unwritable`].
+pub(super) fn save(path: &Path, mode: Mode, what: &str, contents: &str) -> Result<(), Diagnostic> {
+    write(path, mode, contents).map_err(|error| unwritable(what, path, &error))
 }

@@ -81,8 +81,7 @@ impl Arguments {
             return Ok(());
         }
         if self.write {
-            let written = files::write(path, Mode::RewriteInput, &formatted);
-            return written.map_err(|error| files::unwritable(&format!("`{name}`"), &error).into());
+            return Ok(files::save(path, Mode::RewriteInput, "", &formatted)?);
         }
         session.raise(Exit::Violated);
         match self.diff {

@@ -63,6 +63,5 @@ pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
 
 /// Whether a file has the extension of a language.
 pub(super) fn is_model(languages: Languages, path: &Path) -> bool {
-    let mut extensions = languages.iter().flat_map(|language| language.info().extensions);
-    extensions.any(|extension| path.extension().is_some_and(|own| own == *extension))
+    languages.iter().any(|language| paramcheck_driver::claims(language.info(), path))
 }

@@ -3,7 +3,7 @@
 //! For each property, the server starts this program again as the hidden command `lsp-job`, which checks the
 //! property under the supervisor and prints the result.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{self, BufReader};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,11 +12,10 @@ use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Job, Reply, 
 
 use super::command::{Command, Run};
 use super::error::Error;
-use super::exit::Exit;
 use super::explain::glossary;
 use super::options::Limits;
 use super::session::Session;
-use super::{files, supervisor};
+use super::{api, supervisor};
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
 pub(super) const JOB: Command =
@@ -36,18 +35,17 @@ struct Server {
 
 impl Run for Server {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        let Limits { time_limit, memory_limit } = self.limits;
+        let limits = self.limits;
         let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
         let job_command = move |time_limit: Duration| {
             let mut command = std::process::Command::new(&program);
-            command.arg(JOB.name).arg(format!("--time-limit={}", time_limit.as_secs_f64()));
-            command.args(memory_limit.map(|mebibytes| format!("--memory-limit={mebibytes}")));
+            command.arg(JOB.name).args(Limits { time_limit: Some(time_limit), ..limits }.arguments());
             command
         };
         let configuration = Configuration {
             languages: session.languages,
             job_command: Arc::new(job_command),
-            time_limit: time_limit.unwrap_or(DEFAULT_TIME_LIMIT),
+            time_limit: limits.time_limit.unwrap_or(DEFAULT_TIME_LIMIT),
             glossary: glossary::define,
         };
         serve(BufReader::new(io::stdin()), io::stdout(), configuration).map_err(|reason| {
@@ -65,28 +63,16 @@ struct Child {
 
 impl Run for Child {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::on_overrun(|stop| print(&Reply::Failed(stop.to_string())).map(|()| stop.into()));
-        supervisor::enforce(self.limits)?;
-        let mut line = String::new();
-        let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut line);
-        let job = read.ok().and_then(|_| serde_json::from_str::<Job>(&line).ok());
-        let job =
-            job.ok_or_else(|| Error::usage("expected a job from `paramcheck lsp` on standard input"))?;
-        // The server closes the input when it ends, even if it is killed.
-        std::thread::spawn(|| {
-            let _ = io::copy(&mut io::stdin(), &mut io::sink());
-            std::process::exit(Exit::Interrupted.code().into())
+        supervisor::on_overrun(|stop| {
+            api::print(&Reply::Failed(stop.to_string()));
+            Ok(stop.into())
         });
+        supervisor::enforce(self.limits)?;
+        let job = api::read().ok().and_then(|line| serde_json::from_str::<Job>(&line).ok());
+        let job = job.ok_or(Error::usage("expected a job from `paramcheck lsp` on standard input"))?;
+        api::end_with_input();
         supervisor::handle_signals();
-        let reply = job.run(session.languages, &supervisor::budget());
-        let _atomically = io::stdout().lock();
-        supervisor::finished(Exit::Success);
-        Ok(print(&reply)?)
+        api::print_last(&job.run(session.languages, &supervisor::budget()));
+        Ok(())
     }
-}
-
-fn print(reply: &Reply) -> io::Result<()> {
-    let mut output = io::stdout().lock();
-    writeln!(output, "{}", serde_json::to_string(reply)?)?;
-    output.flush()
 }

@@ -5,9 +5,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, Request, Selected};
-use paramcheck_interface::{
-    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Selection, Settings,
-};
+use paramcheck_interface::{Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Settings};
 use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
 
@@ -82,7 +80,10 @@ impl SettingOptions {
                 inputs.push(input);
                 continue;
             }
-            for values in &combinations {
+            // A language without parameters rejects them once, not for each value.
+            for values in
+                combinations.iter().take(if language.info().has_parameters { usize::MAX } else { 1 })
+            {
                 let mut input = input.clone();
                 input.settings.parameters.extend(values.iter().cloned());
                 inputs.push(input);
@@ -195,16 +196,13 @@ impl Subject {
 
     /// Restricts the model to the instances that the call selects, if it selects any. Call this before
     /// [`Subject::select`], because an instance may have properties of its own.
-    pub(super) fn narrow(&mut self, scope: &ScopeOptions) -> Result<(), Error> {
-        let marking = scope.marking.as_deref();
-        let selection = match scope.selection()? {
-            Some(selection) => selection,
-            None if marking.is_some() => Selection::Typical,
-            None => return Ok(()),
-        };
-        self.model =
-            self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
-        Ok(())
+    pub(super) fn narrow(self, scope: &ScopeOptions) -> Result<Subject, Error> {
+        if !scope.is_given() {
+            return Ok(self);
+        }
+        let (selection, marking) = (scope.selection()?.unwrap_or_default(), scope.marking.as_deref());
+        let model = self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
+        Ok(Subject { model, ..self })
     }
 
     /// The properties that the call names or declares, or else the default ones.
@@ -238,8 +236,7 @@ impl Input {
     /// The call of a command about this model, for a POSIX shell. `command` is its name, followed by its options.
     pub(super) fn spell(&self, command: &[String]) -> String {
         let info = self.language.info();
-        let is_implied = !self.is_language_known
-            || self.path.extension().is_some_and(|own| info.extensions.iter().any(|it| own == *it));
+        let is_implied = !self.is_language_known || driver::claims(info, &self.path);
         shell::spell(
             &self.path.to_string_lossy(),
             (!is_implied).then_some(info.name),

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
-use paramcheck_driver::language_of;
+use paramcheck_driver::{claims, language_of};
 use paramcheck_files::Mode;
 use paramcheck_interface::{Failure, Info, Template};
 
@@ -14,7 +14,7 @@ use super::error::Error;
 use super::options::LanguageName;
 use super::session::Session;
 use super::{Languages, files, folders};
-use crate::shell::quoted;
+use crate::shell::{argument, quoted};
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>("new", "Write a commented model to start from");
 
@@ -42,7 +42,7 @@ impl Run for Arguments {
         let path = self.path(session.languages, info)?;
         let (file, stem) = (files::name(&path), files::name(Path::new(path.file_stem().unwrap_or_default())));
         files::write(&path, Mode::Create, &instantiate(template, &stem, &file)).map_err(|error| {
-            let diagnostic = files::unwritable(&format!("`{file}`"), &error);
+            let diagnostic = files::unwritable("", &path, &error);
             match error.kind() {
                 io::ErrorKind::AlreadyExists => {
                     diagnostic.help("choose another name; nothing is overwritten")
@@ -50,7 +50,7 @@ impl Run for Arguments {
                 _ => diagnostic,
             }
         })?;
-        let word = quoted(&if file.starts_with('-') { format!("./{file}") } else { file.clone() });
+        let word = quoted(&argument(&file));
         let call = ["paramcheck", &word].iter().chain(template.parameters).join(" ");
         session.print(&format!("{file}: written; `{call}` checks it\n"))
     }
@@ -78,7 +78,7 @@ impl Arguments {
             Some(name) if name.trim().is_empty() => "is blank",
             // `file_name` ignores a trailing separator or dot.
             Some(name) if text.ends_with(&*name) => {
-                if info.extensions.iter().any(|&own| path.extension() == Some(own.as_ref())) {
+                if claims(info, path) {
                     return Ok(path.clone());
                 }
                 if !folders::is_model(languages, path) {

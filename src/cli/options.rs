@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::builder::PossibleValuesParser;
-use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, FromArgMatches, ValueEnum, ValueHint};
+use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, ColorChoice, FromArgMatches, ValueHint};
 use itertools::Itertools;
 use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
@@ -37,41 +37,21 @@ pub(super) struct GlobalOptions {
     /// Use colors: auto (on terminals; the default), always or never
     #[arg(long, value_name = "WHEN", value_enum, default_value_t, help_heading = OUTPUT)]
     #[arg(hide_possible_values = true, hide_default_value = true)]
-    pub color: Color,
+    pub color: ColorChoice,
     /// Treat these warnings as errors: `warnings` for all, or a list of codes
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = values::parse_denied)]
     #[arg(help_heading = OUTPUT)]
     pub deny: Vec<Denied>,
 }
 
-/// The value of `--color`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub(super) enum Color {
-    #[default]
-    Auto,
-    Always,
-    Never,
-}
-
-impl Color {
-    /// The choice for the argument parser's own messages.
-    pub(super) fn for_clap(self) -> clap::ColorChoice {
-        match self {
-            Color::Auto => clap::ColorChoice::Auto,
-            Color::Always => clap::ColorChoice::Always,
-            Color::Never => clap::ColorChoice::Never,
-        }
-    }
-}
-
 /// The value of `--color`, found before parsing so that the parser's messages obey it.
-pub(super) fn color_of(arguments: &[OsString]) -> Color {
+pub(super) fn color_of(arguments: &[OsString]) -> ColorChoice {
     let words =
         arguments.iter().filter_map(|word| word.to_str()).take_while(|&word| word != "--").chain([""]);
     let values = words.tuple_windows().filter_map(|(word, next)| {
         if word == "--color" { Some(next) } else { word.strip_prefix("--color=") }
     });
-    values.filter_map(|value| Color::from_str(value, false).ok()).last().unwrap_or_default()
+    values.filter_map(|value| value.parse().ok()).last().unwrap_or_default()
 }
 
 /// `FILE... [k=v]...` and the settings. See [`model`](super::model) for its methods.
@@ -233,6 +213,11 @@ pub(super) struct ScopeOptions {
 }
 
 impl ScopeOptions {
+    /// Whether the call selects instances or a state.
+    pub(super) fn is_given(&self) -> bool {
+        self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some() || self.marking.is_some()
+    }
+
     /// The selected instances, if the call selects any.
     pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
         Ok(match (&self.size, self.instance) {
@@ -353,6 +338,12 @@ pub(super) struct Limits {
 }
 
 impl Limits {
+    /// The options that give these limits to a child process.
+    pub(super) fn arguments(&self) -> impl Iterator<Item = String> {
+        let time = self.time_limit.map(|limit| format!("--time-limit={}", limit.as_secs_f64()));
+        time.into_iter().chain(self.memory_limit.map(|limit| format!("--memory-limit={limit}")))
+    }
+
     /// The memory limit in bytes.
     pub(super) fn memory_bytes(&self) -> Option<u64> {
         self.memory_limit.map(|mebibytes| mebibytes.saturating_mul(1 << 20))

@@ -5,6 +5,8 @@
 
 use std::path::Path;
 
+use paramcheck_files::Mode;
+
 use super::error::Error;
 use super::session::Session;
 use super::{Languages, files};
@@ -88,8 +90,7 @@ pub(super) fn protect(input: &Path) {
 /// Writes `text` to `output`, or prints it if that is absent or `-`.
 pub(super) fn deliver(session: &Session, output: Option<&Path>, text: &str) -> Result<(), Error> {
     match output.filter(|path| !files::is_stdin(path)) {
-        Some(path) => files::replace(path, text)
-            .map_err(|error| files::unwritable(&format!("`{}`", files::name(path)), &error).into()),
+        Some(path) => Ok(files::save(path, Mode::Replace, "", text)?),
         None => session.print(text),
     }
 }

@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_driver::text::{self, plural};
+use paramcheck_files::Mode;
 use paramcheck_interface::{Bug, Failure, Verdict};
 use paramcheck_text::limits::Stop;
 use paramcheck_text::printable;
@@ -131,9 +132,9 @@ impl Arguments {
                 false => page::markdown(&models),
             };
             let Some(path) = output else { return session.print(&text) };
-            (files::replace(path, &text), path.to_owned())
+            (files::write(path, Mode::Replace, &text), path.to_owned())
         };
-        written.map_err(|error| files::unwritable(&format!("`{}`", files::name(&path)), &error))?;
+        written.map_err(|error| files::unwritable("", &path, &error))?;
         supervisor::on_overrun(|stop| Ok(stop.into()));
         session.print(&format!("{}: written, {count}\n", files::name(&path)))
     }
@@ -192,10 +193,10 @@ fn check(
         session.source = Some(Arc::clone(&source));
         let reported = session.search(|session, budget| {
             session.show_progress(Some(&file));
-            let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
-            let share = left.map(|left| left.div_f64((count - models.len()) as f64));
-            let (time, budget) =
-                (share.unwrap_or(TIME_PER_PROPERTY), budget.within(share.unwrap_or(Duration::MAX)));
+            let budget = paramcheck_driver::share(budget, count - models.len());
+            let time = budget
+                .deadline
+                .map_or(TIME_PER_PROPERTY, |end| end.saturating_duration_since(Instant::now()));
             Reported::new(session.languages, example, is_html, time, &budget, &|event| {
                 verdicts.observe(&file, event)
             })

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum, ValueHint};
 use paramcheck_interface::Failure;
-use paramcheck_web_server::{Answerer, Asset, Server, Site};
+use paramcheck_web_server::{Answerer, Asset, Server};
 
 use super::api::{ATTACHED, Call};
 use super::command::{Command, Run};
@@ -60,33 +60,20 @@ struct Arguments {
     limits: Limits,
 }
 
-struct Page {
-    program: PathBuf,
-    arguments: Arguments,
-}
-
-impl Site for Page {
-    fn assets(&self) -> &[Asset] {
-        &ASSETS
-    }
-
-    fn answerer(&self, call: &str) -> Option<Answerer> {
+impl Arguments {
+    /// The child process that answers a call of the page.
+    fn answerer(&self, program: &Path, call: &str) -> Option<Answerer> {
         let streams = Call::from_str(call, false).ok()? == Call::Ask;
-        let Arguments { root, limits, .. } = &self.arguments;
-        let mut command = std::process::Command::new(&self.program);
+        let mut command = std::process::Command::new(program);
         command.env(ATTACHED, "1").args(["api", call]);
-        command.args(limits.time_limit.map(|limit| format!("--time-limit={}", limit.as_secs_f64())));
-        command.args(limits.memory_limit.map(|limit| format!("--memory-limit={limit}")));
-        command.arg("--").args(root);
+        command.args(self.limits.arguments()).arg("--").args(&self.root);
         Some(Answerer { command, streams })
     }
 }
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        let is_stream =
-            |root: &Path| files::is_stdin(root) || root.exists() && !root.is_dir() && !root.is_file();
-        if self.root.as_deref().is_some_and(is_stream) {
+        if self.root.as_deref().is_some_and(files::is_stream) {
             return Err(Error::usage("a pipe or a device cannot be served: name a file or a folder"));
         }
         gallery::of(session.languages, self.root.as_deref())?;
@@ -96,8 +83,10 @@ impl Run for Arguments {
         })?;
         session.print(&format!("{}\n", server.address()))?;
         session.note("Open this address in a browser. Ctrl-C ends the server.");
-        let served =
-            std::env::current_exe().and_then(|program| server.run(Page { program, arguments: self.clone() }));
+        let arguments = self.clone();
+        let served = std::env::current_exe().and_then(|program| {
+            server.run(&ASSETS, Box::new(move |call| arguments.answerer(&program, call)))
+        });
         served.map_err(|error| {
             Failure::invalid(format!("cannot serve: {}", files::reason(&error)), "start the server again")
                 .into()

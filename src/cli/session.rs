@@ -294,6 +294,13 @@ impl Session {
         self.final_exit = Some(exit);
     }
 
+    /// Reports a problem that has no diagnostic code, and makes the exit code at least `exit`.
+    pub(super) fn fail(&self, message: &str, help: &str, exit: Exit) {
+        self.console.problem(message);
+        self.console.note(&format!("  = help: {help}"));
+        self.raise(exit);
+    }
+
     /// The severity of a diagnostic under `--deny`.
     pub(super) fn severity(&self, code: Code) -> Severity {
         if self.denied.iter().any(|denied| denied.includes(code)) { Severity::Error } else { code.severity }

@@ -68,8 +68,7 @@ impl Run for Arguments {
                 (traced.subject, Some(traced.trace))
             }
             None => {
-                let mut subject = Subject::load(session, &input)?;
-                subject.narrow(&self.scope)?;
+                let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
                 subject.select(session, &self.properties)?;
                 (subject, None)
             }

@@ -11,7 +11,7 @@
 //! supervisor therefore also watches virtual memory, and ends the process while it could still double.
 
 pub(super) mod leftovers;
-mod memory;
+pub(super) mod memory;
 pub(super) mod progress;
 #[cfg(test)]
 mod tests;

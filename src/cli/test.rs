@@ -126,8 +126,7 @@ impl Arguments {
             session.recover(result)?;
         }
         if tester.changes > 0 && !supervisor::is_interrupted() {
-            files::write(&path, Mode::RewriteInput, &update::text(&tester.document, &source.text))
-                .map_err(|error| files::unwritable(&format!("`{}`", source.name), &error))?;
+            files::save(&path, Mode::RewriteInput, "", &update::text(&tester.document, &source.text))?;
             tester.tally.written += tester.changes;
             session.print(&format!("{}: written\n", source.name))?;
         }

@@ -24,7 +24,7 @@ use super::{files, supervisor};
 pub(super) fn write(path: &Path, trace: &Trace) -> Result<(), Diagnostic> {
     let text = serde_json::to_string_pretty(trace).map_err(std::io::Error::from);
     text.and_then(|text| files::write(path, Mode::Replace, &(text + "\n")))
-        .map_err(|error| files::unwritable(&format!("the trace to `{}`", files::name(path)), &error))
+        .map_err(|error| files::unwritable("the trace to ", path, &error))
 }
 
 /// The keys that distinguish a trace from the output of `--json`.
@@ -168,7 +168,7 @@ impl Traced {
         properties: &PropertyOptions,
         scope: &ScopeOptions,
     ) -> Result<Self, Error> {
-        if scope.selection()?.is_some() || scope.marking.is_some() {
+        if scope.is_given() {
             return Err(Error::usage(
                 "--trace determines the instance: leave out --size, --tree and --marking",
             ));

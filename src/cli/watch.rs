@@ -4,6 +4,7 @@
 //! Polling a few files costs nothing, and unlike notifications it works on network drives.
 
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -85,11 +86,7 @@ fn stamps(paths: &[PathBuf]) -> Vec<Stamp> {
 
 fn stamp(path: &Path) -> Stamp {
     let found = fs::metadata(path).ok()?;
-    #[cfg(unix)]
-    let inode = std::os::unix::fs::MetadataExt::ino(&found);
-    #[cfg(not(unix))]
-    let inode = 0;
-    Some((found.modified().unwrap_or(UNIX_EPOCH), found.len(), inode))
+    Some((found.modified().unwrap_or(UNIX_EPOCH), found.len(), found.ino()))
 }
 
 /// The time of day in UTC.

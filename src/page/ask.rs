@@ -14,8 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    Answer, CheckedBy, Explanation, Failure, Inclusion, Options, PropertyId, Selection, Settings, Status,
-    Verdict,
+    Answer, CheckedBy, Explanation, Failure, Options, PropertyId, Selection, Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
@@ -156,7 +155,11 @@ pub fn ask(
     let Reading { subject, overview, .. } = Reading::new(languages, &request.model, budget)?;
     emit(AskEvent::Model { model: overview });
     if let Some(subject) = &subject {
-        let properties = subject.find(request.properties.as_deref())?;
+        let named = request.properties.iter().flatten().map(|name| subject.find(name));
+        let properties = match request.properties {
+            Some(_) => Vec::from_iter(named.collect::<Result<BTreeSet<_>, _>>()?),
+            None => driver::defaults(&*subject.model),
+        };
         Inquiry { subject, with_evidence: request.evidence != Some(false), time, budget, emit }
             .run(&properties)?;
     }
@@ -293,21 +296,13 @@ impl Inquiry<'_> {
 }
 
 impl Subject {
-    /// The properties with these names, or else the default ones.
-    pub(super) fn find(&self, names: Option<&[String]>) -> Result<Vec<PropertyId>, Failure> {
-        let properties = self.model.properties();
-        if let Some(name) =
-            names.into_iter().flatten().find(|name| properties.iter().all(|it| it.name != **name))
-        {
-            return Err(Failure::invalid(
-                format!("the model has no property `{name}`"),
-                "has the model changed?",
-            ));
-        }
-        let selected = properties.iter().enumerate().filter(|(_, property)| {
-            names.map_or(property.inclusion == Inclusion::Default, |names| names.contains(&property.name))
-        });
-        Ok(selected.map(|(index, _)| PropertyId::new(index)).collect())
+    /// The property with this name.
+    pub(super) fn find(&self, name: &str) -> Result<PropertyId, Failure> {
+        let id =
+            self.model.properties().iter().position(|property| property.name == name).map(PropertyId::new);
+        id.ok_or_else(|| {
+            Failure::invalid(format!("the model has no property `{name}`"), "has the model changed?")
+        })
     }
 
     /// Fails only with a bug. Evidence that is too large, or that reaches a limit, is replaced by a remark.

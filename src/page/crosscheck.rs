@@ -3,8 +3,6 @@
 //! For a parameterized model, that is the exploration of its small instances. For a single system, it is the
 //! reference semantics of the language. A disagreement is a bug in this program.
 
-use std::time::Instant;
-
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -41,11 +39,8 @@ pub fn crosscheck(
     at_most(MAX_COMPONENTS, request.max_size.unwrap_or(0), "sizes")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     // A hard property must leave time for the comparison.
-    let half = match budget.deadline {
-        Some(deadline) => budget.within(deadline.saturating_duration_since(Instant::now()) / 2),
-        None => budget.clone(),
-    };
-    let answers = driver::answers(&*subject.model, &subject.find(None)?, &Options::default(), &half)?;
+    let (model, half) = (&*subject.model, driver::share(budget, 2));
+    let answers = driver::answers(model, &driver::defaults(model), &Options::default(), &half)?;
     subject.compare(&answers, request.max_size, budget)
 }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{
-    Bug, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
+    Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
 };
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
@@ -37,13 +37,12 @@ pub fn explain(
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
-    let (family, ids) = (subject.family()?, subject.find(Some(std::slice::from_ref(&request.property)))?);
+    let (family, id) = (subject.family()?, subject.find(&request.property)?);
     let shown = request.instance.selection()?;
     subject.with_system(&shown, budget, |system| {
         at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")
     })?;
-    let results = driver::answers(&*subject.model, &ids, &Options::default(), budget)?;
-    let answer = results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))?;
+    let answer = driver::answer(&*subject.model, id, &Options::default(), budget)?;
     // An interrupted search may have found other invariants than those that the page shows.
     budget.check()?;
     family.explain(&answer, &shown, true, budget)
@@ -81,12 +80,10 @@ pub fn certify(
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
         // The page shows only the model's own properties, so the formula of another would be hidden.
-        Ok(Certified::Accepted(answer)) => {
-            match subject.find(Some(std::slice::from_ref(&answer.property.name))) {
-                Ok(_) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
-                Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
-            }
-        }
+        Ok(Certified::Accepted(answer)) => match subject.find(&answer.property.name) {
+            Ok(_) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
+            Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
+        },
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
         Err(failure) => Err(failure),

@@ -128,7 +128,7 @@ impl Reported {
             _ = sender.send(event);
         };
         let inquiry = Inquiry { subject, with_evidence: true, time, budget, emit };
-        match inquiry.run(&subject.find(None)?) {
+        match inquiry.run(&paramcheck_driver::defaults(&*subject.model)) {
             Err(Failure::Input(error)) => {
                 reported.about.diagnostics.push(DiagnosticReport::new(
                     &error,

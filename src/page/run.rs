@@ -7,10 +7,9 @@ use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use paramcheck_driver::with_simulator;
+use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
-    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, PropertyId, Selection, Simulator,
-    Step, Trace,
+    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step, Trace,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, palette};
 use paramcheck_text::index::Idx;
@@ -234,13 +233,9 @@ impl Player<'_> {
     }
 
     fn violated(&mut self) -> Result<Vec<String>, Failure> {
-        let mut names = Vec::new();
-        for (index, property) in self.system.properties().iter().enumerate() {
-            if on_fault(self.simulator.violates(PropertyId::new(index)), false)? {
-                names.push(property.name.clone());
-            }
-        }
-        Ok(names)
+        let properties = self.system.properties();
+        let ids = violated(self.simulator, properties, self.budget)?;
+        Ok(ids.into_iter().map(|id| properties[id.index()].name.clone()).collect())
     }
 
     fn wander(&mut self, RandomSteps { steps, seed }: RandomSteps) -> Result<(), Failure> {

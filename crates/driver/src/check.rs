@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use itertools::Itertools;
-use paramcheck_interface::{Answer, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict};
+use paramcheck_interface::{Answer, Bug, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Outcome, Stop};
 
@@ -120,6 +120,23 @@ pub fn answers(
     Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
 }
 
+/// Like [`answers`], for one property.
+pub fn answer(
+    model: &dyn Model,
+    id: PropertyId,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Answer, Failure> {
+    let first = answers(model, &[id], options, budget)?.into_iter().next();
+    Ok(first.ok_or_else(|| Bug::new("the property has no result"))?)
+}
+
+/// `budget`, with one of `parts` equal shares of its remaining time.
+pub fn share(budget: &Budget, parts: usize) -> Budget {
+    let left = budget.deadline.filter(|_| parts > 1).map(|end| end.saturating_duration_since(Instant::now()));
+    left.map_or_else(|| budget.clone(), |left| budget.within(left.div_f64(parts as f64)))
+}
+
 /// Properties that are decided in one search.
 type Group = Vec<PropertyId>;
 
@@ -202,12 +219,7 @@ impl Run<'_, '_> {
 
     /// The budget of the next of `open` pieces of work.
     fn share(&self, open: usize) -> Budget {
-        match self.budget.deadline {
-            Some(deadline) if open > 1 && self.options.cluster.is_none() => {
-                self.budget.within(deadline.saturating_duration_since(Instant::now()).div_f64(open as f64))
-            }
-            _ => self.budget.clone(),
-        }
+        share(self.budget, if self.options.cluster.is_none() { open } else { 1 })
     }
 
     fn decide(

@@ -259,17 +259,7 @@ impl<'a> Interpreter<'a> {
 
     /// The properties that the current state violates.
     fn violated(&mut self) -> Result<Vec<PropertyId>, Halt> {
-        let mut violated = Vec::new();
-        for id in (0..self.properties.len()).map(PropertyId::new) {
-            self.budget.check()?;
-            match self.simulator.violates(id) {
-                Ok(true) => violated.push(id),
-                // `properties` reports a formula that cannot be evaluated.
-                Ok(false) | Err(Halt::Fault(_) | Halt::Rejected(_)) => {}
-                Err(halt) => return Err(halt),
-            }
-        }
-        Ok(violated)
+        Ok(crate::violated(self.simulator, self.properties, self.budget)?)
     }
 
     fn judge_all(&mut self) -> Result<String, Halt> {

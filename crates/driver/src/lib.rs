@@ -15,9 +15,9 @@ mod select;
 pub mod text;
 mod walk;
 
-pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, answers, check, check_all};
+pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, answer, answers, check, check_all, share};
 pub use declaration::Declaration;
-pub use load::{language_of, load, parse_parameter, require, validate, validate_settings};
+pub use load::{claims, language_of, load, parse_parameter, require, validate, validate_settings};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};
-pub use select::{Problem, Request, Selected, property, select};
-pub use walk::{Walk, with_simulator};
+pub use select::{Problem, Request, Selected, defaults, property, select};
+pub use walk::{Walk, violated, with_simulator};

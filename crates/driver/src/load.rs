@@ -18,14 +18,24 @@ pub fn language_of<'a>(
     file_name: &str,
     explicit: Option<&str>,
 ) -> Result<&'a dyn Language, Failure> {
-    let extension = Path::new(file_name).extension().and_then(|extension| extension.to_str());
-    let claims = |word: &str| languages.iter().find(|language| language.info().extensions.contains(&word));
+    let has_extension =
+        |word: &str| languages.iter().find(|language| language.info().extensions.contains(&word));
     let found = match explicit {
-        Some(name) => languages.iter().find(|language| language.info().name == name).or_else(|| claims(name)),
-        None => extension.and_then(claims).or(languages.first()),
+        Some(name) => {
+            languages.iter().find(|language| language.info().name == name).or_else(|| has_extension(name))
+        }
+        None => languages
+            .iter()
+            .find(|language| claims(language.info(), Path::new(file_name)))
+            .or(languages.first()),
     };
     let names = languages.iter().map(|language| language.info().name);
     found.copied().ok_or_else(|| no_such_value("language", explicit.unwrap_or_default(), names))
+}
+
+/// Whether a file has one of the extensions of a language.
+pub fn claims(info: &Info, path: &Path) -> bool {
+    path.extension().is_some_and(|own| info.extensions.iter().any(|extension| own == *extension))
 }
 
 /// Validates `settings` against the language's [`Info`], then loads the text.
@@ -36,10 +46,16 @@ pub fn load(
     settings: &Settings,
     budget: &Budget,
 ) -> Loaded {
-    match validate_settings(languages, language.info(), settings) {
-        Err(Failure::Input(diagnostic)) => Loaded { diagnostics: vec![diagnostic], ..Loaded::default() },
-        _ => language.load(source, settings, budget),
+    let Err(Failure::Input(mut diagnostic)) = validate_settings(languages, language.info(), settings) else {
+        return language.load(source, settings, budget);
+    };
+    if !settings.parameters.is_empty()
+        && !language.info().has_parameters
+        && language.load(source, &Settings::default(), budget).model.is_some_and(|it| it.family().is_some())
+    {
+        diagnostic = diagnostic.help("the model covers all sizes; `--size 3` or `--size 2..5` selects some");
     }
+    Loaded { diagnostics: vec![diagnostic], ..Loaded::default() }
 }
 
 /// Checks that a language declares everything in `settings`.

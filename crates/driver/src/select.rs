@@ -49,8 +49,7 @@ impl Selected {
 pub fn select(model: &mut dyn Model, requests: &[Request]) -> Selected {
     let mut selected = Selected::default();
     if requests.is_empty() {
-        let defaults = model.properties().iter().positions(|it| it.inclusion == Inclusion::Default);
-        selected.properties = defaults.map(PropertyId::new).collect();
+        selected.properties = defaults(model);
     }
     for request in requests {
         let option = if request.kind == Some(Kind::Error) { "--error" } else { "--property" };
@@ -71,6 +70,16 @@ pub fn select(model: &mut dyn Model, requests: &[Request]) -> Selected {
     }
     selected.properties = selected.properties.into_iter().unique().collect();
     selected
+}
+
+/// The properties that are checked if the user selects none.
+pub fn defaults(model: &dyn Model) -> Vec<PropertyId> {
+    model
+        .properties()
+        .iter()
+        .positions(|it| it.inclusion == Inclusion::Default)
+        .map(PropertyId::new)
+        .collect()
 }
 
 /// The property with this id.

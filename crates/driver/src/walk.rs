@@ -6,7 +6,8 @@ use paramcheck_interface::{
     Bug, Enabled, End, Event, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Semantics,
     Simulator, Start, Step, Trace, Truth, Value, Variable,
 };
-use paramcheck_text::limits::Budget;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 
 use crate::replay::{end_in, mismatch, record, replay};
 
@@ -25,6 +26,27 @@ pub fn with_simulator<T: Send>(
     let (mut with, mut result) = (Some(with), None);
     model.simulate(budget, &mut |simulator| result = with.take().map(|with| with(simulator)))?;
     result.ok_or_else(|| Bug::new("the model did not provide its simulator exactly once").into())
+}
+
+/// The properties that the current state violates. A formula that cannot be evaluated counts as not violated.
+///
+/// # Errors
+/// A limit is reached.
+pub fn violated(
+    simulator: &mut dyn Simulator,
+    properties: &[Property],
+    budget: &Budget,
+) -> Result<Vec<PropertyId>, Stop> {
+    let mut violated = Vec::new();
+    for id in (0..properties.len()).map(PropertyId::new) {
+        budget.check()?;
+        match simulator.violates(id) {
+            Ok(true) => violated.push(id),
+            Ok(false) | Err(Halt::Fault(_) | Halt::Rejected(_)) => {}
+            Err(Halt::Stopped(stop)) => return Err(stop),
+        }
+    }
+    Ok(violated)
 }
 
 /// A run of `S` and a position on it. The run begins with the choices of initial values, if there are any.

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
+use paramcheck_driver::claims;
 use paramcheck_interface::{Language, Settings};
 use paramcheck_text::source::{SourceFile, Span};
 
@@ -116,11 +117,9 @@ fn language_of(
         return languages.first().copied();
     }
     let id = id.strip_prefix("paramcheck-").unwrap_or(id);
-    let extension = file_name.rsplit_once('.').map(|(_, extension)| extension);
     let by_id = |language: &&dyn Language| {
         language.info().name == id || language.info().extensions.first() == Some(&id)
     };
-    let by_extension =
-        |language: &&dyn Language| language.info().extensions.iter().any(|&own| Some(own) == extension);
+    let by_extension = |language: &&dyn Language| claims(language.info(), file_name.as_ref());
     languages.iter().copied().find(by_id).or_else(|| languages.iter().copied().find(by_extension))
 }

@@ -17,7 +17,7 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_driver::{Plan, Request, check_all, language_of, load, prepare, replay_on, select, text};
+use paramcheck_driver::{Request, answers, language_of, load, prepare, replay_on, select, text};
 use paramcheck_interface::{Answer, Bug, End, Failure, Language, Model, Options, Settings, Trace, Verdict};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
@@ -124,9 +124,7 @@ impl Job {
             return Err(Bug::new("the model loads in the server, but not in its child").into());
         };
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
-        let results =
-            check_all(model.as_ref(), &selected.properties, &Plan::default(), &Options::default(), budget)?;
-        let mut answers = results.into_iter().collect::<Result<Vec<Answer>, Bug>>()?;
+        let mut answers = answers(model.as_ref(), &selected.properties, &Options::default(), budget)?;
         // Advice suggests commands, which are for the command line.
         answers.iter_mut().for_each(|answer| answer.advice.clear());
         let answer = answers.iter().find(|answer| answer.property.name == property);

@@ -214,9 +214,7 @@ impl Server {
     }
 
     fn publish(&self, params: PublishDiagnosticsParams) {
-        if let Ok(params) = serde_json::to_value(params) {
-            self.outgoing.notify("textDocument/publishDiagnostics", params);
-        }
+        self.outgoing.send(Notification::new("textDocument/publishDiagnostics".to_owned(), params));
     }
 }
 

@@ -6,8 +6,7 @@
 use std::io::{self, BufRead, Read, Write};
 use std::sync::{Mutex, PoisonError};
 
-use lsp_server::{Message, Notification, Request, RequestId, Response};
-use serde_json::Value;
+use lsp_server::{Message, RequestId, Response};
 
 /// The maximum size of a message.
 const MAX_MESSAGE_BYTES: u64 = 1 << 28;
@@ -111,16 +110,6 @@ impl Outgoing {
     pub(crate) fn send(&self, message: impl Into<Message>) {
         let mut output = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let _: io::Result<()> = message.into().write(&mut *output);
-    }
-
-    /// Sends a notification.
-    pub(crate) fn notify(&self, method: &str, params: Value) {
-        self.send(Notification { method: method.to_owned(), params });
-    }
-
-    /// Sends a request whose answer does not matter.
-    pub(crate) fn request(&self, id: String, method: &str) {
-        self.send(Request { id: RequestId::from(id), method: method.to_owned(), params: Value::Null });
     }
 
     /// Reports a malformed message, in a response without an id.

@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
+use lsp_server::Request;
 use rustc_hash::FxHashMap;
 
 use crate::Configuration;
@@ -135,6 +136,6 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
         state.refreshes += 1;
         let id = format!("refresh-{}", state.refreshes);
         drop(state);
-        outgoing.request(id, "workspace/codeLens/refresh");
+        outgoing.send(Request::new(id.into(), "workspace/codeLens/refresh".to_owned(), ()));
     }
 }

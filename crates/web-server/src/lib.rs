@@ -1,7 +1,7 @@
 //! The HTTP server behind `paramcheck serve`: files of the page go out, calls come in.
 //!
-//! It knows nothing of models. Whoever starts it hands in a [`Site`]: the files, the names of the calls, and
-//! the command that answers one. Each call runs in a process of its own (`call`), so it has its own memory, and
+//! It knows nothing of models. Whoever starts it provides the files and the [`Calls`], each with
+//! the command that answers it. Each call runs in a process of its own (`call`), so it has its own memory, and
 //! ends when its connection closes. Nothing is kept between calls. `guard` says who may ask.
 //! `connections` and `upload` bound the time and memory that unfinished requests can take.
 //!
@@ -58,13 +58,8 @@ pub struct Answerer {
     pub streams: bool,
 }
 
-/// What is served.
-pub trait Site: Send + Sync + 'static {
-    /// The files of the page.
-    fn assets(&self) -> &[Asset];
-    /// Who answers the call of this name; `None` where there is no such call.
-    fn answerer(&self, call: &str) -> Option<Answerer>;
-}
+/// Finds the answerer of a call by its name; `None` if there is no such call.
+pub type Calls = Box<dyn Fn(&str) -> Option<Answerer> + Send + Sync>;
 
 /// A server that has its port and its token.
 #[derive(Debug)]
@@ -79,7 +74,7 @@ pub struct Server {
 
 /// What all requests share.
 struct Shared {
-    site: Box<dyn Site>,
+    answerer: Calls,
     guard: Guard,
     calls: Arc<Semaphore>,
     /// The memory that is free for bodies, in bytes.
@@ -112,10 +107,10 @@ impl Server {
     ///
     /// # Errors
     /// The system refuses what it takes to wait for connections.
-    pub fn run(self, site: impl Site) -> io::Result<()> {
+    pub fn run(self, assets: &[Asset], answerer: Calls) -> io::Result<()> {
         let Server { header_timeout, body_timeout, listener, guard } = self;
         let shared = Shared {
-            site: Box::new(site),
+            answerer,
             guard,
             calls: Arc::new(Semaphore::new(MAX_CALLS)),
             memory: Arc::new(Semaphore::new(upload::MAX_BUFFERED)),
@@ -124,15 +119,15 @@ impl Server {
         listener.set_nonblocking(true)?;
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener)?;
-            connections::serve(listener, router(Arc::new(shared)), header_timeout).await
+            connections::serve(listener, router(assets, Arc::new(shared)), header_timeout).await
         })
     }
 }
 
-fn router(shared: Arc<Shared>) -> Router {
+fn router(assets: &[Asset], shared: Arc<Shared>) -> Router {
     let home = shared.guard.home();
     let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(answer));
-    for &Asset { name, media_type, text } in shared.site.assets() {
+    for &Asset { name, media_type, text } in assets {
         let file = move || async move { response::of(StatusCode::OK, media_type, text) };
         router = router.route(&format!("{home}{name}"), get(file));
     }
@@ -169,7 +164,7 @@ async fn answer(
     Extension(connection): Extension<Connection>,
     body: Body,
 ) -> Response {
-    let Some(answerer) = shared.site.answerer(&call) else { return not_found() };
+    let Some(answerer) = (shared.answerer)(&call) else { return not_found() };
     match upload::receive(body, Arc::clone(&shared.memory), shared.body_timeout).await {
         Ok(request) => call::answer(answerer, request, connection, Arc::clone(&shared.calls)).await,
         Err(response) => *response,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::ArgMatches;
 use itertools::Itertools;
-use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Problem, Summary};
+use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Summary};
 use paramcheck_interface::Failure;
 use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
@@ -91,7 +91,7 @@ pub(super) fn run(
                 NotMet::Refused(problem) => (problem, Exit::InputError),
                 NotMet::Missing(problem) => (problem, Exit::Unknown),
             };
-            show(session, &problem, exit);
+            session.fail(&problem.message, &problem.help, exit);
             record(session, shape, Summary { broke_off: Some(problem.message), ..Summary::default() });
             return Ok(());
         }
@@ -109,7 +109,7 @@ pub(super) fn run(
     })?;
     let report = record(session, shape, dataflow.summary());
     if let Some(problem) = dataflow.problem() {
-        show(session, problem, Exit::InputError);
+        session.fail(&problem.message, &problem.help, Exit::InputError);
     } else if report.broke_off.is_some() {
         session.raise(Exit::Unknown);
         session.note(&report.to_string());
@@ -130,7 +130,7 @@ fn describe(inputs: &[Input]) -> Result<[(&'static str, String); 3], Error> {
     let mut texts = Vec::new();
     for path in inputs.iter().map(|input| &input.path).dedup() {
         // Each file is read twice: here, and by the command.
-        if files::is_stdin(path) || path.exists() && !path.is_file() && !path.is_dir() {
+        if files::is_stream(path) {
             return Err(Error::usage(format!("{OPTIONS} need files, not standard input or pipes")));
         }
         texts.push(files::read(path, MODEL_BYTES)?.text);
@@ -174,12 +174,6 @@ fn join(
             session.note(&format!("cluster: waiting for {missing}"));
         }
     })
-}
-
-fn show(session: &Session, Problem { message, help }: &Problem, exit: Exit) {
-    session.console.problem(message);
-    session.console.note(&format!("  = help: {help}"));
-    session.raise(exit);
 }
 
 /// Puts the report into the document.

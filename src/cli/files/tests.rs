@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use super::{Diagnostic, Rejected, SourceFile, codes, decode, name, read, replace};
+use super::{Diagnostic, Mode, Rejected, SourceFile, codes, decode, name, read, write};
 
 fn refusal(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
     let Rejected { diagnostic, source } = *decode("m.rs".into(), bytes.to_vec()).unwrap_err();
@@ -27,7 +27,7 @@ fn a_byte_order_mark_is_no_text() {
 fn reading_ends_at_the_limit() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("model.rs");
-    replace(&path, "12345").unwrap();
+    write(&path, Mode::Replace, "12345").unwrap();
     assert_eq!(read(&path, 5).unwrap().text, "12345");
     assert_eq!(read(&path, 4).unwrap_err().diagnostic.code, &codes::TOO_LARGE);
     assert_eq!(read(folder.path(), 4).unwrap_err().diagnostic.code, &codes::UNREADABLE);

@@ -4,8 +4,9 @@
 //! whole group is killed. A process that leaves the group is neither killed nor waited for.
 
 use std::io::{self, Read};
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
@@ -15,6 +16,7 @@ use paramcheck_interface::host::{Finished, HostError};
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
+use crate::cli::supervisor::memory::number_in;
 
 /// The maximum number of bytes that a child may write to a stream.
 const MAX_OUTPUT: usize = 64 << 20;
@@ -53,9 +55,8 @@ pub(super) fn run(
         .env("LC_ALL", "C")
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    #[cfg(unix)]
-    std::os::unix::process::CommandExt::process_group(&mut command, 0);
+        .stderr(Stdio::piped())
+        .process_group(0);
     budget.check().map_err(HostError::Stopped)?;
     let cannot_run =
         |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
@@ -89,15 +90,7 @@ pub(super) fn run(
     let drain = |stream: Receiver<Vec<u8>>| text(&stream.recv_timeout(DRAIN).unwrap_or_default());
     let (stdout, stderr) = (drain(output), drain(errors));
     check_output()?;
-    Ok(Finished { code: status.code(), signal: signal(status), stdout, stderr, memory })
-}
-
-/// The signal that ended a child.
-fn signal(status: ExitStatus) -> Option<i32> {
-    #[cfg(unix)]
-    return std::os::unix::process::ExitStatusExt::signal(&status);
-    #[cfg(not(unix))]
-    return status.code().and(None);
+    Ok(Finished { code: status.code(), signal: status.signal(), stdout, stderr, memory })
 }
 
 fn text(bytes: &[u8]) -> String {
@@ -146,6 +139,5 @@ fn memory_in_group(process: &Path, group: u32) -> Option<u64> {
         return None;
     }
     let status = std::fs::read_to_string(process.join("status")).ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-    line.trim().strip_suffix("kB")?.trim().parse().ok()
+    number_in(&status, "VmRSS:")
 }

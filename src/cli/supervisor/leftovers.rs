@@ -24,14 +24,11 @@ impl Leftover {
     /// Kills or deletes it. A failure means that it is gone already, or that nothing more can be done.
     fn remove(&self) {
         match self {
-            #[cfg(unix)]
             Leftover::ProcessGroup(leader) => {
                 if let Some(group) = i32::try_from(*leader).ok().and_then(rustix::process::Pid::from_raw) {
                     let _ = rustix::process::kill_process_group(group, rustix::process::Signal::KILL);
                 }
             }
-            #[cfg(not(unix))]
-            Leftover::ProcessGroup(_) => {}
             Leftover::Folder(path) => drop(std::fs::remove_dir_all(path)),
         }
     }

@@ -98,6 +98,7 @@ fn number(path: impl AsRef<Path>, key: &str) -> Option<u64> {
     number_in(&std::fs::read_to_string(path).ok()?, key)
 }
 
-fn number_in(text: &str, key: &str) -> Option<u64> {
+/// Like [`number`], in a text.
+pub(in crate::cli) fn number_in(text: &str, key: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
 }

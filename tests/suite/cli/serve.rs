@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::process::{Child, Stdio};
 use std::time::Duration;
 
-use paramcheck_web_server::{Answerer, Asset, Server, Site};
+use paramcheck_web_server::{Answerer, Server};
 use pretty_assertions::assert_eq;
 use serde_json::{Value, json};
 
@@ -226,19 +226,6 @@ fn what_cannot_be_served_is_said_at_once() {
     assert!(run(&["serve", &file(&folder("serve"), "m.rs", [0xff])]).errors_of(2).contains("UTF-8"));
 }
 
-/// A site whose calls are never started, because their requests are incomplete.
-struct Unreached;
-
-impl Site for Unreached {
-    fn assets(&self) -> &[Asset] {
-        &[]
-    }
-
-    fn answerer(&self, _: &str) -> Option<Answerer> {
-        Some(Answerer { command: command(&["--version"]), streams: false })
-    }
-}
-
 const SHORT: Duration = Duration::from_millis(200);
 const LONG: Duration = Duration::from_secs(3600);
 
@@ -248,7 +235,9 @@ fn with_timeouts(header_timeout: Duration, body_timeout: Duration) -> Client {
     assert_eq!([server.header_timeout, server.body_timeout], [5, 10].map(Duration::from_secs));
     (server.header_timeout, server.body_timeout) = (header_timeout, body_timeout);
     let client = Client::new(&server.address());
-    std::thread::spawn(|| server.run(Unreached));
+    // No call is ever started, because the requests are incomplete.
+    let answerer = |_: &str| Some(Answerer { command: command(&["--version"]), streams: false });
+    std::thread::spawn(move || server.run(&[], Box::new(answerer)));
     client
 }
 

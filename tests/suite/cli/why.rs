@@ -27,19 +27,15 @@ fn sets_are_shown_though_no_instance_with_an_error_is_small() {
         let output = run_with(&[&["-", "--why", "--error"], call].concat(), clocks()).output_of(0);
         output.split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    for call in [&["crowd"][..], &["crowd", "--size", "13"], &["two = #busy >= 2 & #s7 >= 4"]] {
+    for call in [&["crowd"][..], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
         assert!(output.contains("`busy` of every Node"), "{output}");
         assert!(output.contains("a search through all its markings finds none"), "{output}");
         assert!(output.contains("here: "), "{output}");
     }
-    // Where there is no error, that is said of the instance by its name.
-    let smallest = of(&["crowd", "--size", "4"]);
-    assert!(smallest.contains("`busy` of every Node"), "{smallest}");
-    assert!(smallest.contains("no marking of Ring.1(Chain.1) is an error, reachable or not"), "{smallest}");
     // A formula over components is not searched for: then nothing is claimed.
-    let open = of(&["here", "--size", "13"]);
-    assert!(open.contains("whether these sets are enough in"), "{open}");
+    let open = of(&["here"]);
+    assert!(open.contains("no marking that is an error was found") && !open.contains("finds none"), "{open}");
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());
     let picture = folder.join("set.svg");
