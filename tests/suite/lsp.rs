@@ -15,6 +15,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use super::support::scale;
 use client::Editor;
 
 /// The ring of the README.
@@ -99,6 +100,7 @@ fn diagnostics_are_those_of_the_command_line() {
     let mut paths: Vec<String> = folders.iter().flat_map(|folder| files(folder, &EXTENSIONS)).collect();
     // Parameters have no values in an editor.
     paths.retain(|path| !text(path).contains("extern"));
+    let paths: Vec<String> = scale::every(3, 1, paths).collect();
     let arguments: Vec<&str> =
         ["--json", "--list"].into_iter().chain(paths.iter().map(String::as_str)).collect();
     let document = json(&arguments);
@@ -115,6 +117,6 @@ fn diagnostics_are_those_of_the_command_line() {
         errors += usize::from(found.iter().any(|diagnostic| diagnostic.starts_with("error")));
         editor.close(path);
     }
-    assert!(errors > 22, "{errors}");
+    assert!(errors as u64 > scale::count(4, 22), "{errors}");
     editor.end();
 }

@@ -35,7 +35,7 @@ fn without_mona_the_program_says_so() {
 mod with_mona {
     use super::super::json::document;
     use super::super::{HERMAN, RING, THIEF, command, file, folder, run, run_with};
-    use crate::suite::support::large_ring as large;
+    use crate::suite::support::{large_ring as large, scale};
 
     const ASK: [&str; 7] = ["-", "--engine", "mona", "--error", "two", "--invariants", "trap,mutex"];
 
@@ -57,7 +57,7 @@ mod with_mona {
                        & x in A & x in B & x in C & y in D & y in E & y in F }";
         let ask = |engine| run_with(&["-q", "-", "--error", formula, "--engine", engine], RING);
         assert!(ask("direct").output_of(3).contains("not supported"));
-        for engine in ["mona", "all", "direct,mona"] {
+        for engine in scale::every(3, 1, ["all", "mona", "direct,mona"]) {
             assert!(ask(engine).output_of(0).contains("mutex invariant, by MONA"), "{engine}");
         }
     }

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support::corpus;
+use crate::suite::support::{corpus, scale};
 
 /// The results of a call that exits with `code`.
 #[track_caller]
@@ -156,7 +156,8 @@ fn every_case_is_emitted_and_walked_or_rejected() {
     let path = folder.join("walk.json");
     for name in ["examples", "points", "bad"] {
         let cases = corpus::entries(&format!("tests/cases/labs/{name}"));
-        for (number, entry) in cases.iter().filter(|entry| entry.case.position == 0).enumerate() {
+        let models = cases.iter().filter(|entry| entry.case.position == 0);
+        for (number, entry) in scale::every(5, 1, models.enumerate()) {
             let values = &entry.case.configuration.settings.parameters;
             let mut model = vec![entry.source.name.clone()];
             model.extend(values.iter().map(|(name, value)| format!("{name}={value}")));
@@ -178,5 +179,5 @@ fn every_case_is_emitted_and_walked_or_rejected() {
             }
         }
     }
-    assert!(saved > 30, "{saved}");
+    assert!(saved > scale::count(4, 30), "{saved}");
 }

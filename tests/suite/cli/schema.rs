@@ -80,7 +80,10 @@ fn problems(root: &Value, schema: &Value, value: &Value, place: &str) -> Vec<Str
             other => panic!("the schema uses `{other}`, which is not known here"),
         };
         if !is_right {
-            found.push(format!("{place}: violates `{word}`: {value}"));
+            // Most alternatives of a valid document fail too, so printing their whole values would be slow.
+            let shown =
+                if value.is_object() || value.is_array() { String::new() } else { format!(": {value}") };
+            found.push(format!("{place}: violates `{word}`{shown}"));
         }
     }
     found

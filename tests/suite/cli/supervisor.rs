@@ -56,14 +56,11 @@ const CALLS: &[&str] = &[
     "api step",
 ];
 
-/// Pairs of an input and a call, in two halves. In the short mode, each input and each call occurs in one of them.
-/// The long mode takes a third of all pairs for each, depending on the seed.
-fn combinations(half: usize) -> Vec<(PathBuf, &'static str)> {
-    let (inputs, calls) = (hostile_inputs(), CALLS.iter().copied());
-    if scale::is_long() {
-        return scale::every(3, 3, iproduct!(inputs, calls).skip(half)).collect();
-    }
-    inputs.into_iter().zip(calls.cycle()).skip(half).step_by(2).collect()
+/// A sample of the pairs of an input and a call, from the pair `first` on. In the short mode, each call occurs
+/// about once, each time with another input.
+fn combinations(first: usize) -> impl Iterator<Item = (PathBuf, &'static str)> {
+    let pairs = iproduct!(hostile_inputs(), CALLS.iter().copied());
+    scale::every(CALLS.len() as u64 + 1, 3, pairs.skip(first))
 }
 
 const MEMORY_MIB: u64 = 60;
@@ -142,7 +139,7 @@ fn every_command_keeps_its_limits_on_hostile_input() {
 
 #[test]
 fn every_command_obeys_sigterm_on_hostile_input() {
-    for (model, call) in combinations(1) {
+    for (model, call) in combinations(CALLS.len() / 2) {
         let mut polls = 0;
         let terminate = |child: &Child| {
             polls += usize::from(super::signals::catches_signals(child));

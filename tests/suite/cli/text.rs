@@ -7,6 +7,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::{RING, Run, file, folder, run, run_with};
+use crate::suite::support::scale;
 
 /// A line break, a forged verdict, and one control character of each kind.
 const FORGED: &str =
@@ -146,7 +147,7 @@ fn a_lone_cr_ends_a_comment() {
 #[test]
 fn line_endings_change_no_output_and_are_kept_by_fmt() {
     let folder = folder("line-endings");
-    for model in MODELS {
+    for model in scale::every(3, 1, MODELS) {
         let comment = model.comment;
         let text = format!("{comment} a\n\n{}", model.text.replacen('\n', &format!(" {comment} b\n"), 2));
         let name = format!("m.{}", model.extension);

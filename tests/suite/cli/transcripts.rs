@@ -20,11 +20,13 @@ use crate::suite::support::scale;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
 
-/// Parts of the commands that take a second or more. They run only in the long mode, or if their file is named.
-const SLOW: [&str; 6] = [
+/// Parts of the commands that take half a second or more. They run only in the long mode, or if their file is named.
+const SLOW: [&str; 8] = [
     "votes.rs --error mixed --quiet",
     "odometer.rs --error 'far",
+    "observer.rs --error wrongorder --quiet",
     "observer.rs --error wrongorder --invariants trap --quiet",
+    "ghost.rws --why",
     "raymond.rs --why -p tokens",
     "dijkstra3.rs --what limit",
     "system (a.0) ^ 2000",

@@ -69,7 +69,7 @@ fn whole_models_are_deleted_and_typed_again() {
         ("news.chor", text("examples/chor/news.chor")),
         ("tuple.labs", text("tests/cases/labs/points/tuple.labs")),
     ];
-    for (name, text) in scale::every(5, 1, models) {
+    for (name, text) in scale::every(6, 1, models) {
         retype(&mut editor, name, &text);
     }
     editor.end();

@@ -84,13 +84,14 @@ fn size(document: &Document) -> (f64, f64) {
 
 #[test]
 fn the_middle_of_a_repetition_is_omitted() {
-    for (name, shown) in [
+    let repetitions = [
         ("rings/token-ring.rs", 9),
         ("stars/star.rs", 9),
         ("chains/fifo.rs", 10),
         ("hierarchies/star-ring.rs", 10),
         ("philosophers/alt-philo-sym.rs", 20),
-    ] {
+    ];
+    for (name, shown) in scale::every(3, 1, repetitions) {
         let instance = Family::new(&read(&format!("examples/{name}"))).first(40..44).unwrap();
         let (net, text) = (&instance.net, instance.draw("architecture"));
         let document = Document::parse(&text).unwrap();

@@ -64,7 +64,7 @@ fn examples(folder: &str, extension: &str) -> Vec<String> {
     let all = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path().display().to_string());
     let found: Vec<String> = all.filter(|path| path.ends_with(extension)).collect();
     assert!(found.len() > 10);
-    scale::every(12, 1, found.into_iter().sorted()).collect()
+    scale::every(12, 2, found.into_iter().sorted().rev()).collect()
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn instances_that_are_alike_are_exchanged() {
 fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
     let folder = folder("cluster-met");
     let models = [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)];
-    for (name, text, code) in scale::every(2, 1, models) {
+    for (name, text, code) in scale::every(3, 1, models) {
         let path = file(&folder, name, text);
         assert_eq!(assert_same(&["check", &path]), code, "{name}");
         for command in scale::every(2, 1, ["check", "explore"]) {

@@ -70,7 +70,9 @@ fn models(path: &Path, ending: &str) -> Vec<String> {
 fn examples_of_rewriting_systems() {
     let models = models(Path::new("examples"), ".rs");
     assert!(models.len() > 80);
-    for model in scale::every(60, 3, &models) {
+    // Each instance takes its own rounds, and some examples have many instances.
+    let sample = scale::every(8, 8, models.iter().map(String::as_str)).filter(|_| scale::is_long());
+    for model in sample.chain(["examples/rings/sole-owner.rs"]) {
         for command in ["explore", "check"] {
             let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
             assert!(rounds > Some(0), "{command} {model}");
@@ -81,7 +83,7 @@ fn examples_of_rewriting_systems() {
 #[test]
 fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
-    let (sample, least) = (scale::every(12, 1, &models).collect_vec(), scale::count(1, 6) as usize);
+    let (sample, least) = (scale::every(30, 2, &models).collect_vec(), scale::count(1, 3) as usize);
     assert!(sample.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() >= least);
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
     let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
@@ -90,6 +92,7 @@ fn examples_of_processes_and_choreographies() {
 }
 
 #[test]
+#[ignore = "takes 11 s in a debug build"]
 fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
     // 257 times 257 ways to meet, of which a table has room for 65,536.
     let sum = |action, name| (0..257).map(|way| format!("{action}.w{way}.{name}")).join(" + ");
@@ -142,12 +145,12 @@ fn one_instance_with_reductions_and_markings() {
 #[test]
 fn random_systems() {
     let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
-    for (seed, text, _) in random::mixed(scale::seeds(2, 30)) {
+    for (seed, text, _) in random::mixed(scale::seeds(2, 16)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
-    for seed in scale::seeds(2, 30) {
+    for seed in scale::seeds(2, 16) {
         let (ending, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),

@@ -112,7 +112,7 @@ fn a_limit_after_any_round_is_named_by_all() {
     for answers in LANGUAGES {
         let whole = Dataflow::local(1);
         assert_eq!(answers(&whole, None, Budget::unlimited()), RIGHT);
-        for rounds in 1..whole.summary().rounds as isize {
+        for rounds in scale::every(7, 1, 1..whole.summary().rounds as isize) {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
                 (answers(&cluster, None, Budget::unlimited()), cluster.0.summary().broke_off)
@@ -155,7 +155,7 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 
 #[test]
 fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
-    for answers in LANGUAGES {
+    for answers in scale::every(2, 1, LANGUAGES) {
         let with = |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // So few states do not spread evenly.

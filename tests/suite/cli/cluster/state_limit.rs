@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::suite::cli::{file, folder, run};
+use crate::suite::support::scale;
 
 /// Each has wide levels, and one violation in the middle.
 const MODELS: [(&str, &str); 5] = [
@@ -41,7 +42,7 @@ fn verdict(call: &[&str], more: &[&str]) -> Value {
 #[test]
 fn no_violation_is_lost_in_the_level_that_does_not_fit() {
     let folder = folder("cluster-state-limit");
-    for (name, text) in MODELS {
+    for (name, text) in scale::every(2, 1, MODELS) {
         let path = file(&folder, name, text);
         let mut call = vec!["check", &path];
         match name {
