@@ -234,7 +234,7 @@ impl Checker for &Counters {
             let found = self.search(|state| self.errors[id.index()].holds(state), budget)?;
             let status = match found.run {
                 Some(run) => record(self, &run, Some(&property), budget)?.into(),
-                None => Proof::new(format!("{} states", found.states), CheckedBy::Nobody).into(),
+                None => Proof::new(format!("{} states", found.states), CheckedBy::None).into(),
             };
             results.push(Ok(Answer::new(property, self.summary().scope, status)));
         }

@@ -339,7 +339,7 @@ fn describe(checked_by: CheckedBy) -> &'static str {
             "the certificate was accepted by a checker that shares no code with the search"
         }
         CheckedBy::ReferenceSemantics => "the proof was repeated on the reference semantics of the language",
-        CheckedBy::Nobody => "the proof was not repeated by a second method",
+        CheckedBy::None => "the proof was not repeated by a second method",
         CheckedBy::OtherVerifier => "this is the result of another verifier, and was not checked",
     }
 }

@@ -41,7 +41,7 @@ export type Answer = ({
   /** The method, and who checked it. */
   proof: {
     /** The independent check that the proof has passed. */
-    checked_by: "certificate" | "reference-semantics" | "nobody" | "other-verifier";
+    checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
     /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
     invariants: Array<string>;
     /** The method, as a noun phrase: `trap invariant`, `ranking`, `45 states`. */
@@ -477,7 +477,7 @@ export type Document = {
     /** The method, and who checked it. */
     proof: {
       /** The independent check that the proof has passed. */
-      checked_by: "certificate" | "reference-semantics" | "nobody" | "other-verifier";
+      checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
       /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
       invariants: Array<string>;
       /** The method, as a noun phrase: `trap invariant`, `ranking`, `45 states`. */

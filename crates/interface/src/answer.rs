@@ -226,7 +226,7 @@ pub enum CheckedBy {
     /// It was repeated on the reference semantics.
     ReferenceSemantics,
     /// None: it is the result of one of our engines.
-    Nobody,
+    None,
     /// None: it is the result of another verifier.
     OtherVerifier,
 }

@@ -136,7 +136,7 @@ impl Record {
         let (language, scope) = self.subject.as_ref()?;
         let status = match PROGRESS.outcome(&property.name) {
             None => return Some(Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into())),
-            Some(Outcome::Proved) => Proof::new("not recorded", CheckedBy::Nobody).into(),
+            Some(Outcome::Proved) => Proof::new("not recorded", CheckedBy::None).into(),
             Some(Outcome::Violated) => empty_trace(language, scope).into(),
         };
         Some(Answer {

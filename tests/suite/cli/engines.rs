@@ -48,7 +48,7 @@ mod with_mona {
                 .contains("deadlock is unreachable, for all sizes  (trap invariant, by MONA")
         );
         let document = document(&run(&[&call[..], &["--json"]].concat()), 0);
-        assert_eq!(document["results"][0]["proof"]["checked_by"], "nobody");
+        assert_eq!(document["results"][0]["proof"]["checked_by"], "none");
     }
 
     #[test]

@@ -191,7 +191,7 @@ mod tests {
     #[test]
     fn a_conclusive_result_wins_and_a_contradiction_is_a_bug() {
         let unknown = || answer("a", Unknown::state_limit(1).into());
-        let proved = || answer("b", Proof::new("", CheckedBy::Nobody).into());
+        let proved = || answer("b", Proof::new("", CheckedBy::None).into());
         let combined = combine([unknown(), proved()].into_iter()).unwrap();
         assert_eq!((combined.verdict(), combined.engines.len()), (Verdict::Proved, 2));
         let bug = combine([unknown(), proved(), answer("c", violated())].into_iter()).unwrap_err();

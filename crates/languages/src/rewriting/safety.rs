@@ -73,7 +73,7 @@ fn proof(proved: &Proved) -> Proof {
     let method = invariants_phrase(&invariants).unwrap_or_else(|| "no state satisfies it".to_owned());
     match proved.certificate {
         Some(_) => Proof { method, invariants, checked_by: CheckedBy::Certificate },
-        None => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::Nobody },
+        None => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::None },
     }
 }
 

@@ -297,7 +297,7 @@ impl<'a> Engine<'a, InstanceModel> {
             (instances, states) => format!("{}, {}", plural(instances, "instance"), plural(states, "state")),
         };
         budget.progress.record(&task.property.name, limits::Outcome::Proved);
-        Ok(self.answer(&task, self.model.scope(), Proof::new(method, CheckedBy::Nobody).into()))
+        Ok(self.answer(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
     }
 
     /// Builds a result whose scope has the fairness that applies to the task's property.
