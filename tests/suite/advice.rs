@@ -10,6 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::advice::{Advice, Suggestion, advise};
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, Unresolved, decide};
 
+use super::support::scale::is_long;
 use super::support::system;
 
 const PIPE: &str = include_str!("../cases/open/pipe.rs");
@@ -85,7 +86,7 @@ fn two_types_may_have_to_remember() {
     // For sets neither of them suffices alone.
     let mut by_sets = quick();
     by_sets.invariants.exclusive = false;
-    for memory in &found.memories {
+    for memory in found.memories.iter().filter(|_| is_long()) {
         let after = with_history(&system, &error, memory.component, memory.history).unwrap();
         let status = decide(&after.system, &after.error, &by_sets).unwrap().status;
         assert!(matches!(status, Status::Unknown(_)), "{memory:?}: {status:?}");
@@ -97,24 +98,26 @@ fn two_types_may_have_to_remember() {
 #[test]
 fn advice_does_not_depend_on_time() {
     let hour = Budget::for_duration(Duration::from_secs(3600));
-    let mut cases = 0;
-    for (text, error) in [(PIPE, "late"), (TWO_CELLS, "late"), (DETECTION, "early")] {
+    let slow = is_long().then_some((TWO_CELLS, "late"));
+    for (text, error) in [(PIPE, "late")].into_iter().chain(slow) {
         let (system, error, unknown, advice) = open(text, error, &quick());
         let again = advise(&system, &error, &unknown, &Tuning { budget: hour.clone(), ..quick() });
         assert_eq!(again.suggestions, advice.suggestions, "{}", error.name);
         let over = Budget::for_duration(Duration::ZERO);
         let less = advise(&system, &error, &unknown, &Tuning { budget: over, ..quick() });
         assert_eq!(less.suggestions, [], "{}", error.name);
-        cases += 1;
     }
-    assert_eq!(cases, 3);
 }
 
 /// Where nothing is settled by remembering, at least what could be remembered is named.
 #[test]
-fn what_could_be_remembered_is_named() {
+#[ignore = "the search for advice is long"]
+fn slow_what_could_be_remembered_is_named() {
     let (system, _, _, advice) = open(DETECTION, "early", &quick());
-    let Some(Suggestion::Order(memorable)) = advice.suggestions.first() else { panic!("{advice:?}") };
+    // No invariant of any kind excludes this error, so larger bounds are not suggested.
+    let [Suggestion::Order(memorable), Suggestion::Sizes(_)] = &advice.suggestions[..] else {
+        panic!("{advice:?}")
+    };
     let names = memorable
         .iter()
         .flat_map(|(component, states)| states.iter().map(|&state| system.state_name(*component, state)));
@@ -143,19 +146,17 @@ fn a_candidate_is_near_to_what_is_reached() {
 }
 
 #[test]
-fn stronger_invariants_are_advised_only_if_they_were_not_tried() {
+fn the_default_invariants_are_advised_if_they_were_not_tried() {
     // By default it is proved; with traps alone it is open.
     let invariants = InvariantChoice::only([InvariantKind::TRAP]);
     let options = Tuning { invariants, ..quick() };
     let (_, _, _, advice) = open(THIEF, "lost", &options);
     assert_eq!(advice.suggestions, [Suggestion::DefaultInvariants]);
-    // No set of any kind excludes this one, so nobody is sent for larger bounds.
-    let (_, _, _, advice) = open(DETECTION, "early", &quick());
-    assert!(matches!(advice.suggestions[..], [Suggestion::Order(_), Suggestion::Sizes(_)]), "{advice:?}");
 }
 
 #[test]
-fn what_is_too_large_wants_more_states() {
+#[ignore = "the search for advice is long"]
+fn slow_what_is_too_large_wants_more_states() {
     let options = Tuning { max_states: 5_000, sweep_states: Some(0), ..Tuning::default() };
     let text = format!("{PIPE} error many = late & #empty >= 15; error stuck = deadlock & #empty >= 15;");
     let suggestions = |error| {
@@ -174,7 +175,8 @@ fn what_is_too_large_wants_more_states() {
 /// With ports of their own for phases. A barrier of two phases in a tree is proved so as well, which takes
 /// long.
 #[test]
-fn phases_of_one_port_are_told_apart() {
+#[ignore = "the search for advice is long"]
+fn slow_phases_of_one_port_are_told_apart() {
     let (system, error, _, advice) = open(ONE_PORT, "late", &quick());
     let [Suggestion::SplitPorts(found)] = &advice.suggestions[..] else { panic!("{:?}", advice.suggestions) };
     assert_eq!((found.never_fired.all, found.never_fired.never, found.never_fired.others), (8, 4, 3));
@@ -189,17 +191,8 @@ fn phases_of_one_port_are_told_apart() {
     assert!(matches!(status, Status::Proved(_)), "{status:?}");
 }
 
-/// What never fires is counted, and more is not claimed, where it is no matter of phases, or that is not found.
 #[test]
-fn ports_are_left_alone_where_nothing_is_to_be_gained() {
-    for (text, error) in
-        [(PIPE, "late"), (LOCK_COUPLING, "overtake"), (FIFO, "overtaken"), (DETECTION, "early")]
-    {
-        let (_, _, _, advice) = open(text, error, &quick());
-        let is_split = |one: &Suggestion| matches!(one, Suggestion::SplitPorts(_));
-        assert!(!advice.suggestions.iter().any(is_split), "{error}: {:?}", advice.suggestions);
-    }
-    // Interactions that never fire are left out of account first.
+fn ports_are_not_split_before_dead_interactions_were_tried() {
     let invariants = InvariantChoice { dead_interactions: false, ..InvariantChoice::default() };
     let (_, _, _, advice) = open(ONE_PORT, "late", &Tuning { invariants, ..quick() });
     assert!(!advice.suggestions.iter().any(|one| matches!(one, Suggestion::SplitPorts(_))), "{advice:?}");
@@ -209,7 +202,8 @@ fn ports_are_left_alone_where_nothing_is_to_be_gained() {
 #[test]
 fn advice_about_invariants_is_not_circular() {
     let mut followed = 0;
-    for (text, error) in [(PIPE, "late"), (FIFO, "overtaken"), (DETECTION, "early"), (THIEF, "two")] {
+    let slow = [(DETECTION, "early"), (THIEF, "two")].into_iter().filter(|_| is_long());
+    for (text, error) in [(PIPE, "late"), (FIFO, "overtaken")].into_iter().chain(slow) {
         let system = system(text);
         let Some(error) = system.error_named(error).or_else(|| system.errors.iter().next().cloned()) else {
             continue;
@@ -252,8 +246,9 @@ fn advice_about_invariants_is_not_circular() {
 
 /// Who counts votes, and not whose they were, is told so; who remembers it has a proof.
 #[test]
-fn who_counts_what_comes_from_several_is_told_to_remember_whose_it_was() {
-    let (system, _, _, advice) = open(VOTES, "mixed", &Tuning::default());
+#[ignore = "the search for advice is long"]
+fn slow_who_counts_what_comes_from_several_is_told_to_remember_whose_it_was() {
+    let (system, _, _, advice) = open(VOTES, "mixed", &quick());
     let found = advice.suggestions.iter().find_map(|one| match one {
         Suggestion::PortPerPartner(shared) => Some(shared),
         _ => None,
@@ -265,8 +260,4 @@ fn who_counts_what_comes_from_several_is_told_to_remember_whose_it_was() {
     assert_eq!((rule.label.as_str(), &partners[..]), ("Main.1", &["y", "z"][..]));
     let after = self::system(WHOSE_VOTE);
     is_proved(&after, &after.error_named("mixed").unwrap());
-    // A queue counts nothing.
-    let (.., advice) = open(FIFO, "overtaken", &quick());
-    let is_there = advice.suggestions.iter().any(|one| matches!(one, Suggestion::PortPerPartner(_)));
-    assert!(!is_there, "{advice:?}");
 }

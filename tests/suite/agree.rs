@@ -7,9 +7,9 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::explore::engine::End;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_verdict::{InvariantChoice, Status};
 
-use super::support::scale::count;
+use super::support::scale::assert_enough;
 use super::support::{self, NoScout, naive, random};
 
 fn choices() -> Vec<Vec<InvariantKind>> {
@@ -18,45 +18,47 @@ fn choices() -> Vec<Vec<InvariantKind>> {
     single.chain([vec![Kind::TRAP, Kind::MUTEX], Kind::all_up_to(2)]).collect()
 }
 
-/// Same verdict, and where it is open a candidate of the same size, for every kind of invariant.
+/// Same verdict, and where it is open a candidate of the same size. The kinds of invariants take turns.
 #[test]
 fn engine_agrees_with_its_naive_twin() {
-    let mut compared = 0;
-    for seed in support::seeds(60, 300) {
+    let (choices, mut compared) = (choices(), 0);
+    for seed in support::seeds(30, 400) {
         let Some((text, system)) = random::system(seed) else { continue };
-        let errors = support::errors(&system);
-        for kinds in choices() {
-            let formulas = errors.iter().map(|error| &error.formula);
-            let twin = naive::decide_all(&system, formulas, &kinds, &naive::DeadSet::new());
-            for (error, naive) in errors.iter().zip(twin) {
-                if naive == naive::NaiveAnswer::TooBig {
-                    continue;
-                }
-                let invariants = InvariantChoice::only(kinds.iter().copied());
-                let direct =
-                    Direct::new(&system).decide(error, &invariants, &mut NoScout, &Budget::unlimited());
-                let direct = match direct {
-                    Outcome::Proved { .. } => naive::NaiveAnswer::Proved,
-                    Outcome::Candidate { tree, .. } => naive::NaiveAnswer::Fails { size: tree.size() },
-                    other => panic!("seed {seed}: {other:?}\n{text}"),
-                };
-                assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);
-                compared += 1;
+        let (errors, kinds) = (support::errors(&system), &choices[seed as usize % choices.len()]);
+        let formulas = errors.iter().map(|error| &error.formula);
+        let twin = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
+        for (error, naive) in errors.iter().zip(twin) {
+            if naive == naive::NaiveAnswer::TooBig {
+                continue;
             }
+            let invariants = InvariantChoice::only(kinds.iter().copied());
+            let direct = Direct::new(&system).decide(error, &invariants, &mut NoScout, &Budget::unlimited());
+            let direct = match direct {
+                Outcome::Proved { .. } => naive::NaiveAnswer::Proved,
+                Outcome::Candidate { tree, .. } => naive::NaiveAnswer::Fails { size: tree.size() },
+                other => panic!("seed {seed}: {other:?}\n{text}"),
+            };
+            assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);
+            compared += 1;
         }
     }
-    assert!(compared > count(50, 500), "only {compared} questions were small enough to compare");
+    assert_enough!(compared > 30, "{compared} compared");
 }
 
 /// With dead interactions dropped the engine proves just what its twin proves.
 #[test]
 fn dead_interactions_agree_with_the_naive_twin() {
-    let kinds = InvariantKind::all_up_to(2);
-    let invariants =
-        InvariantChoice { dead_interactions: true, ..InvariantChoice::only(kinds.iter().copied()) };
     let mut compared = 0;
-    for seed in support::seeds(150, 150) {
+    for seed in support::seeds(40, 300) {
         let Some((text, system)) = random::system(seed) else { continue };
+        // All kinds together are slow, and hide each other's faults.
+        let kinds = if seed % 8 == 0 {
+            InvariantKind::all_up_to(2)
+        } else {
+            vec![InvariantKind::TRAP, InvariantKind::MUTEX]
+        };
+        let invariants =
+            InvariantChoice { dead_interactions: true, ..InvariantChoice::only(kinds.iter().copied()) };
         let Some(dead) = naive::dead_interactions(&system, &kinds) else { continue };
         for error in support::errors(&system) {
             let naive = naive::decide(&system, &error.formula, &kinds, &dead);
@@ -73,7 +75,7 @@ fn dead_interactions_agree_with_the_naive_twin() {
             }
         }
     }
-    assert!(compared > 50, "only {compared} questions were small enough to compare");
+    assert_enough!(compared > 30, "{compared} compared");
 }
 
 /// What is proved is not reached in any small instance; what is violated was replayed. Certificates are
@@ -81,18 +83,17 @@ fn dead_interactions_agree_with_the_naive_twin() {
 #[test]
 fn verdicts_survive_exploration() {
     let (mut proved, mut violated) = (0, 0);
-    for seed in support::seeds(300, 300) {
+    for seed in support::seeds(50, 500) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            let options =
-                Tuning { max_states: 2_000, invariants: InvariantChoice::default(), ..Tuning::default() };
-            let verdict = match decide(&system, &error, &options) {
-                Ok(verdict) => verdict,
-                Err(bug) => panic!("seed {seed}, {}: {bug:?}\n{text}", error.name),
+            let case = format!("seed {seed}, {}\n{text}", error.name);
+            let Some(status) = support::decide_briefly(&system, &error, &InvariantChoice::default(), &case)
+            else {
+                continue;
             };
-            let mut sweep = Sweep::search(&system, &error.formula, 1..=5, 20_000);
+            let mut sweep = Sweep::search(&system, &error.formula, 1..=5, 5_000);
             let found = sweep.find(&Budget::unlimited());
-            match verdict.status {
+            match status {
                 Status::Proved(_) => {
                     proved += 1;
                     assert_ne!(
@@ -117,5 +118,5 @@ fn verdicts_survive_exploration() {
             }
         }
     }
-    assert!(proved > 50 && violated > 50, "{proved} proved and {violated} violated: too few to mean much");
+    assert_enough!(proved > 50 && violated > 50, "{proved} proved and {violated} violated");
 }

@@ -16,6 +16,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::random::Random;
+use super::support::scale::assert_enough;
 use super::support::{self, reaches, scale};
 
 const DEPOTS: &str = include_str!("../cases/found-3/outside-depots.rws");
@@ -188,7 +189,7 @@ fn quantified(random: &mut Random, depth: usize, bound: usize, relation: &str) -
 #[test]
 fn the_disjuncts_of_a_quantified_formula_are_equivalent_to_it() {
     let mut split = [0, 0];
-    for (seed, relation) in scale::seeds(150, 1_000).cartesian_product(["=", "left"]) {
+    for (seed, relation) in scale::seeds(150, 1_500).cartesian_product(["=", "left"]) {
         let text = format!("wsks {{ {} }}", quantified(&mut Random::new(seed), 4, 0, relation));
         let (system, error) = with_error(RING, &text);
         let net = unfold(&system, &trees(&system, 3).next().unwrap());
@@ -213,7 +214,7 @@ fn the_disjuncts_of_a_quantified_formula_are_equivalent_to_it() {
             split[usize::from(error.formula.has_structure())] += 1;
         }
     }
-    assert!(split.iter().all(|&count| count >= 20), "{split:?}");
+    assert_enough!(split.iter().all(|&count| count >= 20), "{split:?}");
 }
 
 /// A random Boolean combination of counts. Most of its literals are unreachable where they count as `truth`.
@@ -233,7 +234,7 @@ fn boolean(random: &mut Random, depth: usize, truth: bool) -> String {
 #[test]
 fn random_errors_are_proved_if_and_only_if_exploration_agrees() {
     let (mut by_cases, mut reached) = (0, 0);
-    for seed in scale::seeds(120, 1_000) {
+    for seed in scale::seeds(40, 400) {
         let text = boolean(&mut Random::new(seed), 3, true);
         let (system, error) = with_error(RING, &text);
         let net = unfold(&system, &trees(&system, 3).next().unwrap());
@@ -245,5 +246,5 @@ fn random_errors_are_proved_if_and_only_if_exploration_agrees() {
             by_cases += usize::from(!prove(&system, &error, u64::MAX).cases.is_empty());
         }
     }
-    assert!(by_cases >= 10 && reached >= 10, "{by_cases}, {reached}");
+    assert_enough!(by_cases >= 10 && reached >= 5, "{by_cases}, {reached}");
 }

@@ -17,6 +17,7 @@ use super::support;
 use super::support::forge::{self, Edit, Need, Which};
 use super::support::random;
 use super::support::repair::{Kind, Limits, Outcome, repair};
+use super::support::scale::assert_enough;
 
 /// A ring with one token.
 const RING: &str = "
@@ -519,7 +520,7 @@ fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, 
     for seed in seeds {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            let found = Sweep::search(&system, &error.formula, 1..=5, 50_000).find(&Budget::unlimited());
+            let found = Sweep::search(&system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited());
             reached += usize::from(found.is_some());
             let kind = KINDS[seed as usize % KINDS.len()];
             // With dropped interactions, and without.
@@ -539,8 +540,8 @@ fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, 
 
 #[test]
 fn what_the_checker_accepts_is_never_reached() {
-    let (proved, reached) = prove_random_systems(support::seeds(20, 20), Limits { sets: 100, steps: 100 });
-    assert!(proved >= 10 && reached >= 5, "{proved} proofs, {reached} errors reached: too few to tell");
+    let (proved, reached) = prove_random_systems(support::seeds(12, 100), Limits { sets: 50, steps: 50 });
+    assert_enough!(proved >= 10 && reached >= 5, "{proved} proofs, {reached} errors reached");
 }
 
 /// The checker and the engine must not share a mistake: the checker sees the model and the document. That it

@@ -21,19 +21,20 @@ use paramcheck_nets::instance::unfold::{unfold, unfold_within};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::support::scale::assert_enough;
 use super::support::{case, plain, seeds, system, with_collectives};
 
 /// Calls `each` with small instances of the cases and of random systems.
 fn each_instance(mut each: impl FnMut(&str, &System, &RewritingTree, &Net)) {
     let mut count = 0;
-    for (name, system) in with_collectives(seeds(60, 100)) {
+    for (name, system) in with_collectives(seeds(30, 300)) {
         let smallest = smallest_size(&system) as usize;
         for tree in (smallest..smallest + 4).filter_map(|size| trees(&system, size).take(7).last()) {
             each(&name, &system, &tree, &unfold(&system, &tree));
             count += 1;
         }
     }
-    assert!(count > 200, "{count}");
+    assert_enough!(count > 200, "{count}");
 }
 
 fn instance(system: &System, size: usize) -> Net {
@@ -133,7 +134,7 @@ fn numbered_choices_are_those_of_the_definition() {
             }
         }
     });
-    assert!(refused > 1_000, "{refused}");
+    assert_enough!(refused > 1_000, "{refused}");
 }
 
 #[test]

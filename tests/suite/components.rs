@@ -17,7 +17,7 @@ use rand::{RngExt, SeedableRng};
 pub(super) mod brute;
 pub(super) mod random;
 
-use super::support::scale::count;
+use super::support::scale::{assert_enough, seeds};
 use brute::{Components, truth};
 
 /// Three types; `s` and `t` are states of two of them, `one` is a type and a state's neighbour.
@@ -113,10 +113,10 @@ fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
 fn random_formulas_mean_what_they_should() {
     let system = system();
     let (mut held, mut failed, mut reduced, mut changing) = (0, 0, 0, 0);
-    for seed in 0..count(400, 1_500) {
+    for seed in seeds(80, 800) {
         let mut rng = SmallRng::seed_from_u64(seed);
         let (text, set_quantifiers) = random::formula(&mut rng);
-        let most = [7, 6, 4, 3][set_quantifiers.min(3)];
+        let most = [6, 5, 4, 3][set_quantifiers.min(3)];
         let all: Vec<Components> = (0..=most)
             .chain(0..=most)
             .chain([most, most, most])
@@ -129,17 +129,15 @@ fn random_formulas_mean_what_they_should() {
         changing += usize::from(yes > 0 && yes < all.len());
     }
     // The test is not vacuous: both answers, formulas with both, and mostly with counts.
-    let [each, both, counted] =
-        [count(400, 3_000), count(50, 400), count(100, 1_000)].map(|least| least as usize);
-    assert!(held > each && failed > each, "{held} {failed}");
-    assert!(changing > both && reduced > counted, "{changing} {reduced}");
+    assert_enough!(held > 200 && failed > 200, "{held} {failed}");
+    assert_enough!(changing > 10 && reduced > 20, "{changing} {reduced}");
 }
 
 #[test]
 fn counts_above_the_threshold_make_no_difference() {
     let system = system();
-    let (mut checked, mut constant) = (0, 0);
-    for seed in 0..count(200, 600) {
+    let (mut checked, mut changing) = (0, 0);
+    for seed in seeds(60, 600) {
         let mut rng = SmallRng::seed_from_u64(1_000_000 + seed);
         let (text, _) = random::formula(&mut rng);
         let (_, error) = read(&system, &text);
@@ -164,9 +162,9 @@ fn counts_above_the_threshold_make_no_difference() {
             answers.insert(expected);
             checked += 1;
         }
-        constant += u64::from(answers.len() == 1);
+        changing += usize::from(answers.len() == 2);
     }
-    assert!(checked > count(500, 3_000) && constant < count(190, 500), "{checked} {constant}");
+    assert_enough!(checked > 200 && changing > 3, "{checked} {changing}");
 }
 
 #[test]

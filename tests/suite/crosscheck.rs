@@ -13,6 +13,7 @@ use paramcheck_verdict::crosscheck::{Observation, Plan, Seen, compare, sweep};
 use paramcheck_verdict::{EngineChoice, Status, Tuning, Verdict, decide};
 
 use super::replay::{case_text, check, is_counterexample, model};
+use super::support::scale::every;
 use super::support::{case, errors, expected, system};
 
 /// States visited per model, in all instances together: this decides how far each is explored.
@@ -77,30 +78,28 @@ fn models(folder: &str) -> Vec<String> {
     names
 }
 
-/// Checks a folder of examples.
-fn examples(folder: &str) {
-    for file in models(folder) {
+/// Checks a folder of models; in the short mode, every `step`th.
+fn examples(folder: &str, step: u64) {
+    for file in every(step, 1, models(folder)) {
         Checked::new(folder, &file, EngineChoice::Direct).check();
     }
 }
 
-/// Checks a folder of cases, and that exploration found what their `expected.toml` states.
-fn cases(folder: &str, engine: &EngineChoice) {
+/// Like [`examples`], and checks that exploration found what `expected.toml` states.
+fn cases(folder: &str, step: u64, engine: &EngineChoice) {
     let folder_name = format!("tests/cases/{folder}");
     let expected = expected(folder);
-    let mut compared = 0;
-    for file in models(&folder_name) {
+    for file in every(step, 1, models(&folder_name)) {
         let checked = Checked::new(&folder_name, &file, engine.clone());
         checked.check();
         let sweep = &checked.sweep;
-        for (position, error) in checked.errors.iter().enumerate() {
-            let entry = expected.iter().find(|(model, name, _)| {
-                model.strip_prefix(folder) == Some(&format!("/{file}")) && *name == error.name
-            });
-            let Some((_, _, entry)) = entry else { continue };
-            let place = format!("{}: {}", checked.name, error.name);
+        let model = format!("{folder}/{file}");
+        let entries: Vec<_> = expected.iter().filter(|entry| entry.0 == model).collect();
+        assert!(!entries.is_empty(), "{model}");
+        for (_, name, entry) in entries {
+            let place = format!("{model}: {name}");
+            let position = checked.errors.iter().position(|error| error.name == *name).expect(&place);
             let reached = sweep.smallest[position].as_ref().map(|reached| reached.tree.size());
-            compared += 1;
             if let Some(size) = entry.outcome.size {
                 assert_eq!(reached, Some(size), "{place}");
                 assert_eq!(sweep.seen(position).holds_up_to, size - 1, "{place}");
@@ -115,100 +114,82 @@ fn cases(folder: &str, engine: &EngineChoice) {
             }
         }
     }
-    assert_eq!(compared, expected.len());
 }
 
 #[test]
 fn the_ring() {
-    examples("examples");
+    examples("examples", 1);
 }
 
 #[test]
 fn chains() {
-    examples("examples/chains");
+    examples("examples/chains", 1);
 }
 
 #[test]
 fn classic_examples() {
-    examples("examples/classic");
+    examples("examples/classic", 6);
 }
 
 #[test]
 fn hierarchies() {
-    examples("examples/hierarchies");
+    examples("examples/hierarchies", 1);
 }
 
 #[test]
 fn modelling() {
-    examples("examples/modelling");
+    examples("examples/modelling", 3);
 }
 
 #[test]
 fn unknown() {
-    examples("examples/unknown");
+    examples("examples/unknown", 9);
 }
 
 #[test]
 fn philosophers() {
-    examples("examples/philosophers");
+    examples("examples/philosophers", 1);
 }
 
 #[test]
 fn rings() {
-    examples("examples/rings");
+    examples("examples/rings", 2);
 }
 
 #[test]
 fn stars() {
-    examples("examples/stars");
+    examples("examples/stars", 2);
 }
 
 #[test]
 fn examples_of_structure() {
-    examples("examples/structure");
+    examples("examples/structure", 3);
 }
 
 #[test]
 fn trees() {
-    examples("examples/trees");
+    examples("examples/trees", 3);
 }
 
 #[test]
 fn table1() {
-    cases("table1", &EngineChoice::Direct);
+    cases("table1", 1, &EngineChoice::Direct);
 }
 
 #[test]
 fn more() {
-    cases("more", &EngineChoice::Direct);
+    cases("more", 1, &EngineChoice::Direct);
 }
 
 #[test]
 fn classic() {
-    cases("classic", &EngineChoice::Direct);
+    cases("classic", 6, &EngineChoice::Direct);
 }
 
-/// Checks every third model with quantified interactions. Their expected results go beyond [`STATES`].
-fn collectives(first: usize) {
-    let folder = "tests/cases/collectives";
-    for file in models(folder).iter().skip(first).step_by(3) {
-        Checked::new(folder, file, EngineChoice::Direct).check();
-    }
-}
-
+/// Their expected results go beyond [`STATES`].
 #[test]
-fn collectives_1() {
-    collectives(0);
-}
-
-#[test]
-fn collectives_2() {
-    collectives(1);
-}
-
-#[test]
-fn collectives_3() {
-    collectives(2);
+fn collectives() {
+    examples("tests/cases/collectives", 13);
 }
 
 #[cfg(feature = "mona")]
@@ -218,7 +199,7 @@ fn table1_by_mona() {
     use paramcheck_wsks::mona::Worker;
 
     let worker = Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() };
-    cases("table1", &EngineChoice::Mona(MonaSetup { worker, memory: None }));
+    cases("table1", 6, &EngineChoice::Mona(MonaSetup { worker, memory: None }));
 }
 
 /// Every × of the paper's Table 1, where traps and mutexes leave a candidate, is resolved: as violated, with

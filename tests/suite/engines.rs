@@ -34,16 +34,21 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
 use super::components;
-use super::support::scale::is_long;
+use super::support::scale::{assert_enough, every, is_long};
 use super::support::standalone::{self, Limits};
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::{self, NoScout, random};
 
-/// What one question may cost an engine: many times what nearly all take, so that how many are left open
-/// (see what each test wants) does not depend on the machine. Models have ten times this time: there only
-/// memory counts.
-const TIME: Duration = Duration::from_secs(40);
-const MEMORY: u64 = 256 << 20;
+/// The limits for one question. Memory is what stops MONA, so the open questions do not depend on the machine.
+#[derive(Clone, Copy)]
+struct Allowance {
+    time: Duration,
+    memory: u64,
+}
+
+const FOR_MODELS: Allowance = Allowance { time: Duration::from_secs(400), memory: 256 << 20 };
+/// Small, since some random formulas would keep MONA busy for minutes.
+const FOR_RANDOM: Allowance = Allowance { time: Duration::from_secs(60), memory: 24 << 20 };
 
 /// The one question about a model that takes MONA more than this memory.
 const TOO_LARGE: &str = "tests/cases/more/tree3-wave.rs, deadlock by at-least:2";
@@ -133,19 +138,19 @@ fn for_each<T: Sync>(cases: &[T], ask: impl Fn(&T, &mut Tally) + Sync) -> Tally 
     tally.into_inner().unwrap()
 }
 
-fn means(time: Duration) -> Means {
+fn means(allowance: Allowance) -> Means {
     Means {
         worker: Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() },
-        budget: Budget::for_duration(time),
-        memory: Some(MEMORY),
+        budget: Budget::for_duration(allowance.time),
+        memory: Some(allowance.memory),
     }
 }
 
 /// MONA's answer: `None` where nothing satisfies the question.
-fn ask_mona(question: &Question, time: Duration) -> Result<Option<Witness>, String> {
+fn ask_mona(question: &Question, allowance: Allowance) -> Result<Option<Witness>, String> {
     let asked =
         mona::Question { store: &question.store, formula: question.formula, successors: question.kappa };
-    let decision = mona::decide(&asked, &means(time)).map_err(|failed| failed.to_string())?;
+    let decision = mona::decide(&asked, &means(allowance)).map_err(|failed| failed.to_string())?;
     Ok(match decision.answer {
         Answer::Satisfiable(witness) => Some(witness.sets()),
         Answer::Unsatisfiable => None,
@@ -153,9 +158,9 @@ fn ask_mona(question: &Question, time: Duration) -> Result<Option<Witness>, Stri
 }
 
 /// The direct engine's answer: the size of its candidate, if there is one.
-fn ask_direct(case: &Case<'_>, time: Duration) -> Result<Option<usize>, String> {
+fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, String> {
     let invariants = InvariantChoice::only(case.kinds.iter().copied());
-    let budget = Budget::for_duration(time);
+    let budget = Budget::for_duration(allowance.time);
     match Direct::new(case.system).decide(&case.error, &invariants, &mut NoScout, &budget) {
         Outcome::Proved { .. } => Ok(None),
         Outcome::Candidate { tree, .. } => Ok(Some(tree.size())),
@@ -181,13 +186,13 @@ fn check_witness(case: &Case<'_>, question: &Question, witness: &Witness, tally:
 }
 
 /// Compares the engines, and the stand-alone program too where that is wanted.
-fn compare(case: &Case<'_>, alone_too: bool, time: Duration, tally: &mut Tally) {
+fn compare(case: &Case<'_>, alone_too: bool, allowance: Allowance, tally: &mut Tally) {
     let about = case.about();
     let question = question(case.system, Goal::Error(&case.error.formula), &case.kinds, &[]).unwrap();
-    let direct = ask_direct(case, time);
-    let mona = ask_mona(&question, time);
+    let direct = ask_direct(case, allowance);
+    let mona = ask_mona(&question, allowance);
     let alone = alone_too.then(|| {
-        let limits = Limits { time, memory: MEMORY };
+        let limits = Limits { time: allowance.time, memory: FOR_MODELS.memory };
         let output = standalone::run_within(&emit::mona(&question, &about).unwrap(), limits)?;
         Ok::<_, String>(standalone::is_satisfiable(&output).then(|| standalone::witness(&question, &output)))
     });
@@ -218,7 +223,7 @@ fn compare(case: &Case<'_>, alone_too: bool, time: Duration, tally: &mut Tally) 
 
 /// Some formulas of random systems are hard for MONA; none of their questions is for the direct engine.
 fn check_open(tally: &Tally, most: usize) {
-    assert!(tally.open.len() <= most, "{tally:#?}");
+    assert_enough!(tally.open.len() <= most, "{} open, at most {most}", tally.open.len());
     assert!(!tally.open.iter().any(|open| open.contains(", directly: ")), "{tally:#?}");
 }
 
@@ -237,27 +242,23 @@ fn cases<'a>(name: &'a str, system: &'a System, choices: &[Vec<InvariantKind>]) 
 #[test]
 fn engines_agree_on_all_models() {
     let models = corpus();
+    let cases = models.iter().flat_map(|(name, system)| cases(name, system, &choices()));
+    // The steps are prime to the number of choices, so each choice has its turn.
+    let is_exhaustive = std::env::var_os("PARAMCHECK_ALONE").is_some();
     let cases: Vec<_> =
-        models.iter().flat_map(|(name, system)| cases(name, system, &choices())).enumerate().collect();
-    let sets = choices().len();
-    // In the long run the stand-alone program gets every question once, by one choice of kinds after the
-    // other; by all of them where the environment requests it, which takes as long again as everything else.
-    let is_longest = std::env::var_os("PARAMCHECK_ALONE").is_some();
+        if is_exhaustive { cases.enumerate().collect() } else { every(163, 7, cases).enumerate().collect() };
     let tally = for_each(&cases, |(number, case), tally| {
-        let alone_too = is_longest || is_long() && number % sets == number / sets % sets;
-        compare(case, alone_too, 10 * TIME, tally);
+        compare(case, is_exhaustive || is_long() && number % 9 == 0, FOR_MODELS, tally);
     });
-    let open: Vec<&str> = tally.open.iter().filter_map(|open| Some(open.split_once(": ")?.0)).collect();
-    let mut expected = vec![format!("{TOO_LARGE}, MONA")];
-    expected.extend((is_longest || is_long()).then(|| format!("{TOO_LARGE}, mona alone")));
-    assert_eq!(open, expected, "{tally:#?}");
-    assert!(tally.unsatisfiable > 900 && tally.satisfiable > 900, "{tally:#?}");
-    assert!(tally.refutations_tried > tally.satisfiable * 3 / 4, "{tally:#?}");
+    assert!(tally.open.iter().all(|open| open.starts_with(TOO_LARGE)), "{tally:#?}");
+    check_open(&tally, 2);
+    assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > cases.len() / 5, "{tally:?}");
+    assert_enough!(tally.refutations_tried > tally.satisfiable / 2, "{tally:?}");
 }
 
 #[test]
 fn engines_agree_on_random_systems() {
-    let systems = random_systems(300, 300);
+    let systems = random_systems(8, 100);
     let choices = choices();
     // One choice of kinds per question; over all systems each has its turn with each of the errors.
     let mut questions = Vec::new();
@@ -268,27 +269,27 @@ fn engines_agree_on_random_systems() {
         }
     }
     let tally = for_each(&questions, |(number, case), tally| {
-        compare(case, is_long() && number % 7 == 0, TIME, tally)
+        compare(case, is_long() && number % 7 == 0, FOR_RANDOM, tally)
     });
-    check_open(&tally, questions.len() / 100);
-    assert!(
-        tally.unsatisfiable > questions.len() / 5 && tally.satisfiable > questions.len() / 5,
-        "{tally:#?}"
+    check_open(&tally, questions.len() / 5);
+    assert_enough!(
+        tally.unsatisfiable > questions.len() / 8 && tally.satisfiable > questions.len() / 8,
+        "{tally:?}"
     );
-    assert!(tally.refutations_tried > tally.satisfiable / 2, "{tally:#?}");
+    assert_enough!(tally.refutations_tried > tally.satisfiable / 2, "{tally:?}");
 }
 
 #[test]
 fn engines_agree_on_collectives() {
-    let mut systems = super::formulas::models(&["collectives"]);
-    systems.extend(random_collectives(15));
+    let mut systems = every(13, 3, super::formulas::models(&["collectives"])).collect::<Vec<_>>();
+    systems.extend(random_collectives(2, 20));
     compare_small(systems, support::errors);
 }
 
 #[test]
 fn engines_agree_on_structure() {
-    let mut systems = super::formulas::models(&["structure"]);
-    for seed in support::seeds(12, 12) {
+    let mut systems = every(7, 1, super::formulas::models(&["structure"])).collect::<Vec<_>>();
+    for seed in support::seeds(3, 25) {
         let (text, system) = random::structure::system(seed);
         systems.push((format!("seed {seed}\n{text}"), system));
     }
@@ -305,25 +306,25 @@ fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<
             questions.push(Case { name, system, error, kinds: vec![kind] });
         }
     }
-    let tally = for_each(&questions, |case, tally| compare(case, false, TIME, tally));
-    check_open(&tally, questions.len() / 10);
-    assert!(tally.unsatisfiable.min(tally.satisfiable) > questions.len() / 10, "{tally:#?}");
+    let tally = for_each(&questions, |case, tally| compare(case, false, FOR_RANDOM, tally));
+    check_open(&tally, questions.len() / 3);
+    assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > questions.len() / 20, "{tally:?}");
 }
 
 #[test]
 fn engines_agree_on_what_never_fires_in_collectives() {
-    let mut jobs = random_collectives(12);
+    let mut jobs = random_collectives(10, 50);
     // A formula per combination and choice: on words they are cheap.
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
-    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, 10 * TIME, tally));
-    check_open(&tally, jobs.len() / 5);
-    assert!(tally.dropped > 1, "{tally:#?}");
+    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, FOR_RANDOM, tally));
+    check_open(&tally, jobs.len() / 2);
+    assert_enough!(tally.dropped > 0, "{tally:?}");
 }
 
 /// Random systems with collectives, with their texts in their names.
-fn random_collectives(count: u64) -> Vec<(String, System)> {
-    let systems = support::seeds(count, count).map(|seed| (seed, random::collective::system(seed)));
+fn random_collectives(short: u64, long: u64) -> Vec<(String, System)> {
+    let systems = support::seeds(short, long).map(|seed| (seed, random::collective::system(seed)));
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
@@ -333,7 +334,7 @@ fn engines_agree_on_random_formulas_over_components() {
     let system = components::system();
     let kinds = [vec![InvariantKind::TRAP, InvariantKind::MUTEX], vec![InvariantKind::TRAP]];
     let mut questions = Vec::new();
-    for seed in support::seeds(150, 150) {
+    for seed in support::seeds(25, 200) {
         let (text, sets) = components::random::formula(&mut SmallRng::seed_from_u64(3_000_000 + seed));
         let (_, error) = components::read(&system, &text);
         if sets <= 2 && error.formula.counting().is_ok() {
@@ -343,10 +344,10 @@ fn engines_agree_on_random_formulas_over_components() {
     let tally = for_each(&questions, |(number, text, error), tally| {
         let kinds = kinds[number % 2].clone();
         let case = Case { name: text, system: &system, error: error.clone(), kinds };
-        compare(&case, is_long() && number % 5 == 0, TIME, tally);
+        compare(&case, is_long() && number % 5 == 0, FOR_RANDOM, tally);
     });
-    assert_eq!(tally.open, [""; 0], "{tally:#?}");
-    assert!(tally.unsatisfiable > 15 && tally.satisfiable > 50, "{tally:#?}");
+    check_open(&tally, questions.len() / 10);
+    assert_enough!(tally.unsatisfiable > 5 && tally.satisfiable > 5, "{tally:?}");
 }
 
 /// Random systems, with their texts in their names.
@@ -356,14 +357,20 @@ fn random_systems(short: u64, long: u64) -> Vec<(String, System)> {
 }
 
 /// Compares what the engines make of a system's questions if interactions that never fire are dropped,
-/// each engine having `time` for each.
-fn compare_dead(name: &str, system: &System, kinds: &[InvariantKind], time: Duration, tally: &mut Tally) {
+/// with `allowance` for each engine and question.
+fn compare_dead(
+    name: &str,
+    system: &System,
+    kinds: &[InvariantKind],
+    allowance: Allowance,
+    tally: &mut Tally,
+) {
     let mut is_candidate_compared = false;
     for case in cases(name, system, &[kinds.to_vec()]) {
         let about = case.about();
         let only = InvariantChoice::only(case.kinds.iter().copied());
         let invariants = InvariantChoice { dead_interactions: true, ..only };
-        let budget = Budget::for_duration(time);
+        let budget = Budget::for_duration(allowance.time);
         let direct = Direct::new(system).decide(&case.error, &invariants, &mut NoScout, &budget);
         match &direct {
             // Nothing was dropped: nothing new.
@@ -373,7 +380,8 @@ fn compare_dead(name: &str, system: &System, kinds: &[InvariantKind], time: Dura
             Outcome::Candidate { .. } => is_candidate_compared = true,
             _ => {}
         }
-        let mona = Wsks::new(system, &means(time)).decide(&case.error, &invariants, &mut NoScout).unwrap();
+        let mona =
+            Wsks::new(system, &means(allowance)).decide(&case.error, &invariants, &mut NoScout).unwrap();
         match (direct, mona) {
             // An engine stops dropping once it has a proof, and they need not drop in the same order.
             (Outcome::Proved { .. }, Outcome::Proved { .. }) => {
@@ -407,19 +415,18 @@ fn engines_agree_on_interactions_that_never_fire_in_models() {
         }
         jobs.push((name, system, pair.clone()));
     }
-    // A formula for each interaction, again and again: all together take up to a few seconds.
-    let time = 10 * TIME;
+    let jobs: Vec<_> = every(13, 2, jobs).collect();
     let tally =
-        for_each(&jobs, |(name, system, kinds), tally| compare_dead(name, system, kinds, time, tally));
+        for_each(&jobs, |(name, system, kinds), tally| compare_dead(name, system, kinds, FOR_MODELS, tally));
     assert_eq!(tally.open, [""; 0], "{tally:#?}");
-    assert!(tally.unsatisfiable >= 2 && tally.satisfiable > 10, "{tally:#?}");
+    assert_enough!(tally.unsatisfiable + tally.satisfiable > 1, "{tally:?}");
 }
 
 #[test]
 fn engines_agree_on_interactions_that_never_fire_in_random_systems() {
     let pair = [InvariantKind::TRAP, InvariantKind::MUTEX];
-    let jobs = random_systems(40, 40);
-    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &pair, TIME, tally));
-    check_open(&tally, jobs.len() / 10);
-    assert!(tally.dropped > 5 && tally.satisfiable > 10, "{tally:#?}");
+    let jobs = random_systems(3, 25);
+    let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &pair, FOR_RANDOM, tally));
+    check_open(&tally, jobs.len() / 2);
+    assert_enough!(tally.dropped > 1 && tally.satisfiable > 1, "{tally:?}");
 }

@@ -30,6 +30,7 @@ use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use super::support::scale::{assert_enough, every, is_long};
 use super::support::{self, random};
 
 /// Sets are evaluated in instances of up to this many components more than the smallest.
@@ -134,6 +135,20 @@ fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) 
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
     let certificate = proved.certificate.expect("the direct engine gives one");
     Some(explain(system, error, &certificate, &Budget::unlimited()).expect("small enough"))
+}
+
+/// Like [`explained`], for a random system: `None` also if the proof takes long.
+fn explained_briefly(
+    system: &System,
+    error: &NamedError,
+    invariants: &InvariantChoice,
+    what: &str,
+) -> Option<Explained> {
+    let Status::Proved(proved) = support::decide_briefly(system, error, invariants, what)? else {
+        return None;
+    };
+    let certificate = proved.certificate.expect("the direct engine gives one");
+    Some(explain(system, error, &certificate, &Budget::unlimited()).expect(what))
 }
 
 fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
@@ -256,7 +271,7 @@ fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking:
 /// An instance with more markings is searched by a solver.
 const MOST_LISTED: usize = 1 << 19;
 /// The number of markings of such an instance that are taken at random.
-const SOME_MARKINGS: usize = 20_000;
+const SOME_MARKINGS: usize = 2_000;
 
 fn marking_count(net: &Net) -> usize {
     net.components().iter().map(|one| one.state_count).fold(1, usize::saturating_mul)
@@ -316,9 +331,9 @@ fn what_is_said_of_the_examples_is_true() {
     // The cases of the tests are many: they wait for a long run. Those that are there for their size
     // (tests/cases/found) are left to the tests of limits.
     let folders: &[&str] =
-        if support::scale::count(0, 1) == 0 { &["examples"] } else { &["examples", "tests/cases"] };
+        if is_long() { &["examples", "tests/cases"] } else { &["examples/rings", "examples/stars"] };
     for folder in folders {
-        for path in models(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)) {
+        for path in every(4, 5, models(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))) {
             if path.iter().any(|name| name == "found" || name == "found-3") {
                 continue;
             }
@@ -339,8 +354,8 @@ fn what_is_said_of_the_examples_is_true() {
             }
         }
     }
-    assert!(explained_proofs > 60 && evaluated > 500, "{explained_proofs}, {evaluated}");
-    assert!(claimed > 100, "{claimed}");
+    assert_enough!(explained_proofs > 5 && evaluated > 20, "{explained_proofs}, {evaluated}");
+    assert_enough!(claimed > 10, "{claimed}");
     words::assert_short(lines);
 }
 
@@ -367,20 +382,19 @@ fn what_is_said_of_random_systems_is_true() {
         InvariantChoice { exclusive: true, ..InvariantChoice::only([InvariantKind::Exactly(2)]) },
     ];
     let (mut proofs, mut evaluated) = (0, 0);
-    for seed in support::seeds(20, 300) {
+    for seed in support::seeds(12, 100) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            for choice in &choices {
-                let Some(explained) = explained(&system, &error, choice) else { continue };
-                let what = format!("seed {seed}, {}\n{text}", error.name);
-                evaluated += assert_true(&system, &explained, &what);
-                assert_excludes(&system, &error, &explained, &what);
-                instances::assert_claim(&system, &error, &explained, &what);
-                proofs += 1;
-            }
+            let (choice, what) =
+                (&choices[seed as usize % choices.len()], format!("seed {seed}, {}\n{text}", error.name));
+            let Some(explained) = explained_briefly(&system, &error, choice, &what) else { continue };
+            evaluated += assert_true(&system, &explained, &what);
+            assert_excludes(&system, &error, &explained, &what);
+            instances::assert_claim(&system, &error, &explained, &what);
+            proofs += 1;
         }
     }
-    assert!(proofs > 20 && evaluated > 50, "{proofs} proofs, {evaluated} sets");
+    assert_enough!(proofs > 8 && evaluated > 20, "{proofs} proofs, {evaluated} sets");
 }
 
 /// A ring whose nodes would double the token in a state that none enters.

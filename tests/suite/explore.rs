@@ -26,6 +26,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::plain::{self, Plain, numbers};
+use super::support::scale::assert_enough;
 use super::support::{case, errors, expected, random, seeds, with_collectives};
 
 /// Sizes explored of systems without the error.
@@ -266,17 +267,17 @@ fn engine_is_what_its_naive_twin_says_on_the_corpus() {
 #[test]
 fn engine_is_what_its_naive_twin_says_on_random_systems() {
     let mut compared = 0;
-    for seed in seeds(150, 150) {
+    for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
         compared += compare_sizes(&system, 4, 2, &format!("seed {seed}:\n{text}\n"));
     }
-    assert!(compared > 300, "{compared}");
+    assert_enough!(compared > 300, "{compared}");
 }
 
 #[test]
 fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
     let (mut reached, mut unreached) = (0, 0);
-    for seed in seeds(60, 200) {
+    for seed in seeds(60, 500) {
         let Some((text, system)) = random::system(seed) else { continue };
         for tree in [6, 9, 12].into_iter().filter_map(|size| trees(&system, size).take(10).last()) {
             let net = unfold(&system, &tree);
@@ -306,7 +307,7 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
             }
         }
     }
-    assert!(reached > 100 && unreached > 100, "{reached}, {unreached}");
+    assert_enough!(reached > 100 && unreached > 100, "{reached}, {unreached}");
 }
 
 /// The representative of a marking by trying all exchanges again and again: the least marking that can be
@@ -424,13 +425,13 @@ fn reductions_keep_the_answers_on_the_corpus() {
 #[test]
 fn reductions_keep_the_answers_on_random_systems() {
     let (mut compared, mut symmetric) = (0, 0);
-    for seed in seeds(150, 150) {
+    for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
         let (more, with) = compare_reduced_sizes(&system, 5, 2, &format!("seed {seed}:\n{text}\n"));
         compared += more;
         symmetric += with;
     }
-    assert!(compared > 300 && symmetric > 100, "{compared}, {symmetric}");
+    assert_enough!(compared > 300 && symmetric > 100, "{compared}, {symmetric}");
 }
 
 /// Chains of three, whose ends are interchangeable, in an order that is not the same in each.
@@ -449,7 +450,7 @@ fn reductions_keep_the_answers_where_interchangeable_groups_cross() {
 #[test]
 fn collectives_are_explored_as_by_the_naive_twin() {
     let (mut compared, mut symmetric) = (0, 0);
-    for (name, system) in with_collectives(seeds(60, 100)) {
+    for (name, system) in with_collectives(seeds(60, 400)) {
         for tree in (1..=5).filter_map(|size| trees(&system, size).take(5).last()) {
             let (net, name) = (unfold(&system, &tree), format!("{name}, size {}", tree.size()));
             if plain::explore(&net, 100, |_| {}).is_some_and(|plain| plain.transitions < 1_000) {
@@ -458,5 +459,5 @@ fn collectives_are_explored_as_by_the_naive_twin() {
             }
         }
     }
-    assert!(compared > 200 && symmetric > 50, "{compared}, {symmetric}");
+    assert_enough!(compared > 200 && symmetric > 50, "{compared}, {symmetric}");
 }

@@ -18,6 +18,7 @@ use paramcheck_verdict::live::{LiveVerdict, decide};
 use paramcheck_verdict::{Status, Tuning};
 
 use super::support::random::{self, Random};
+use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
 
 /// A random instance with questions.
@@ -74,7 +75,7 @@ impl Case {
 fn search_and_twin_agree() {
     // By how many of the three rungs a property holds.
     let mut counts = [0; 4];
-    for case in seeds(300, 2000).filter_map(Case::new) {
+    for case in seeds(120, 1_500).filter_map(Case::new) {
         for NamedLive { form, .. } in &case.lives {
             let rungs = [Strength::Progress, Strength::Weak, Strength::Strong]
                 .map(|most| case.fairness.at_most(most));
@@ -92,7 +93,7 @@ fn search_and_twin_agree() {
             counts[holding.count()] += 1;
         }
     }
-    assert!(counts.iter().all(|&count| count >= 3), "{counts:?}");
+    assert_enough!(counts.iter().all(|&count| count >= 3), "{counts:?}");
 }
 
 /// A random walk, with random claims about it; its loop closes.
@@ -133,7 +134,7 @@ fn search_and_check_agree_on_random_walks() {
         }
     }
     // All but wrong steps, an open loop and the two limits.
-    assert!(accepted > 100 && refusals.len() == 8, "{accepted}, {refusals:?}");
+    assert_enough!(accepted > 100 && refusals.len() == 8, "{accepted}, {refusals:?}");
 }
 
 #[test]

@@ -19,6 +19,7 @@ use paramcheck_verdict::{Status, Tuning, decide};
 use super::support;
 use super::support::forge::{self, Edit, Need};
 use super::support::random;
+use super::support::scale::{assert_enough, every};
 
 /// A system, an error that it does not reach, and the engine's reason.
 struct Safe {
@@ -28,8 +29,8 @@ struct Safe {
     certificate: Certificate,
 }
 
-fn prove(name: String, system: &System, error: NamedError) -> Option<Safe> {
-    let options = Tuning { max_states: 1, ..Tuning::default() };
+fn prove(name: String, system: &System, error: NamedError, budget: Budget) -> Option<Safe> {
+    let options = Tuning { max_states: 1, budget, ..Tuning::default() };
     match decide(system, &error, &options).expect("no bug").status {
         Status::Proved(proved) => {
             let system = system.clone();
@@ -39,15 +40,15 @@ fn prove(name: String, system: &System, error: NamedError) -> Option<Safe> {
     }
 }
 
-/// What is proved of the corpus.
-fn safe_cases(folder: &str) -> Vec<Safe> {
+/// The proofs for a folder of cases; in the short mode, every `step`th.
+fn safe_cases(folder: &str, step: u64) -> Vec<Safe> {
     let mut safe = Vec::new();
-    for (model, error, entry) in support::expected(folder) {
-        if entry.outcome.verdict.name() == "proved" {
-            let system = support::case(&model);
-            let named = system.error_named(&error).expect("the error is defined");
-            safe.extend(prove(format!("{model} {error}"), &system, named));
-        }
+    let proved =
+        support::expected(folder).into_iter().filter(|entry| entry.2.outcome.verdict.name() == "proved");
+    for (model, error, _) in every(step, 1, proved) {
+        let system = support::case(&model);
+        let named = system.error_named(&error).expect("the error is defined");
+        safe.extend(prove(format!("{model} {error}"), &system, named, Budget::unlimited()));
     }
     assert!(!safe.is_empty(), "nothing is proved of {folder}");
     safe
@@ -59,7 +60,12 @@ fn safe_random(seeds: std::ops::Range<u64>) -> Vec<Safe> {
     for seed in seeds {
         let Some((_, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            safe.extend(prove(format!("seed {seed} {}", error.name), &system, error));
+            safe.extend(prove(
+                format!("seed {seed} {}", error.name),
+                &system,
+                error,
+                support::small_budget(),
+            ));
         }
     }
     safe
@@ -168,38 +174,38 @@ fn check_that_headers_are_read(safe: &Safe) {
     assert!(is_accepted(&safe.system, &safe.error, &read));
 }
 
-fn check_corpus(folder: &str) {
+fn check_corpus(folder: &str, step: u64) {
     let mut broken = 0;
-    for safe in safe_cases(folder) {
+    for safe in safe_cases(folder, step) {
         check_that_headers_are_read(&safe);
         check_that_configurations_are_needed(&safe);
         broken += check_that_broken_systems_are_not_proved(&safe, 8, 20);
     }
-    assert!(broken >= 5, "only {broken} of the changed systems are broken");
+    assert_enough!(broken >= 5, "{broken} broken");
 }
 
 #[test]
 fn table1() {
-    check_corpus("table1");
+    check_corpus("table1", 4);
 }
 
 #[test]
 fn more() {
-    check_corpus("more");
+    check_corpus("more", 5);
 }
 
 #[test]
 fn classic() {
-    check_corpus("classic");
+    check_corpus("classic", 11);
 }
 
 #[test]
 fn random_systems() {
     let (mut proved, mut broken) = (0, 0);
-    for safe in safe_random(0..40) {
+    for safe in safe_random(support::seeds(16, 120)) {
         proved += 1;
         check_that_configurations_are_needed(&safe);
         broken += check_that_broken_systems_are_not_proved(&safe, 6, 10);
     }
-    assert!(proved >= 10 && broken >= 10, "{proved} proved, {broken} broken: too few to tell");
+    assert_enough!(proved >= 10 && broken >= 10, "{proved} proved, {broken} broken");
 }

@@ -21,6 +21,7 @@ use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::random::{Random, live as random};
+use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
 
 /// Who has two coins gives one on and loses one. Everybody could go round in circles: it takes a ranking.
@@ -388,7 +389,7 @@ fn neighbours(offer: &Offer, seed: u64) -> Vec<Offer> {
 #[test]
 fn checker_and_fair_cycles_agree_on_proofs_of_other_questions() {
     let (mut accepted, mut refused) = (0, 0);
-    for seed in seeds(100, 300) {
+    for seed in seeds(20, 160) {
         let (text, mut system) = random::system(seed);
         let (fairness, lives) = random::questions(&system, seed);
         system.fairness = fairness;
@@ -405,5 +406,5 @@ fn checker_and_fair_cycles_agree_on_proofs_of_other_questions() {
             *if answer.is_ok() { &mut accepted } else { &mut refused } += 1;
         }
     }
-    assert!(accepted > 100 && refused > 100, "{accepted}, {refused}");
+    assert_enough!(accepted > 40 && refused > 40, "{accepted}, {refused}");
 }

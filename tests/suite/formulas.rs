@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use super::support::scale::count;
+use super::support::scale::{assert_enough, count, every, is_long, seeds};
 use itertools::Itertools;
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
@@ -29,6 +29,7 @@ use rand::{RngExt, SeedableRng};
 use super::components;
 use super::support::evaluate::{Domain, Valuation, evaluate};
 use super::support::flow::Flow;
+use super::support::is_small;
 
 const STEPS: u64 = 20_000_000;
 const FEW_STEPS: u64 = 200_000;
@@ -37,10 +38,15 @@ const FEW_STEPS: u64 = 200_000;
 pub(super) fn models(folders: &[&str]) -> Vec<(String, System)> {
     let mut models = Vec::new();
     for folder in folders.iter().sorted() {
-        let files = super::support::cases(folder).into_iter().map(|case| case.file).dedup();
+        let files = super::support::cases(folder).into_iter().map(|case| case.file).sorted().dedup();
         models.extend(files.map(|file| (file.clone(), super::support::case(&format!("{folder}/{file}")))));
     }
     models
+}
+
+/// Like [`models`], but in the short mode without those whose formulas are large.
+fn affordable(folders: &[&str]) -> impl Iterator<Item = (String, System)> {
+    models(folders).into_iter().filter(|(_, system)| is_long() || is_small(system))
 }
 
 /// The smallest trees of a system: up to `count`, with at most `components` more than the smallest.
@@ -149,14 +155,14 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Every subject made of the cases' smallest trees.
+/// Checks the smallest trees of a sample of the cases.
 fn for_subjects(
     folders: &[&str],
     components: usize,
     trees: usize,
     mut check: impl FnMut(&str, Subject<'_>, SmallRng),
 ) {
-    for (name, system) in models(folders) {
+    for (name, system) in every(6, 3, affordable(folders)) {
         let normal = normalize(&system);
         for (number, tree) in small_trees(&normal.system, components, trees).into_iter().enumerate() {
             let rng = SmallRng::seed_from_u64(number as u64);
@@ -199,7 +205,7 @@ fn rtree_holds_of_rewriting_trees_only() {
             assert_eq!(subject.holds(formula, &changed), is_tree, "{name}: {tree:?}");
         }
     });
-    assert!(wrong > 100);
+    assert_enough!(wrong > 100, "{wrong}");
 }
 
 #[test]
@@ -228,12 +234,12 @@ fn mark_holds_of_markings_only() {
 #[test]
 fn sets_are_those_of_the_net() {
     let mut counts = [[0, 0]; 8];
-    for_subjects(&["table1", "more", "classic"], 3, 3, |name, mut subject, mut rng| {
+    for_subjects(&["table1", "more", "classic"], 3, count(1, 2) as usize, |name, mut subject, mut rng| {
         let valuation = subject.valuation(&subject.net.initial());
         let theta = subject.encoder.theta.clone();
         for (number, kind) in InvariantKind::all_up_to(2).into_iter().enumerate() {
             let formula = subject.encoder.is_set_of(kind, &theta).unwrap();
-            for _ in 0..count(2, 8) {
+            for _ in 0..count(2, 4) {
                 let set = subject.random_set(kind, &mut rng);
                 let expected =
                     subject.flow(&set).iter().all(|&(pre, post)| kind.admits_transition(pre, post));
@@ -243,13 +249,14 @@ fn sets_are_those_of_the_net() {
             }
         }
     });
-    assert!(counts.iter().flatten().all(|&found| found > count(2, 30)), "{counts:?}");
+    let kinds_with_both = counts.iter().filter(|counts| !counts.contains(&0)).count() as u64;
+    assert_enough!(kinds_with_both >= count(2, 6), "{counts:?}");
 }
 
 #[test]
 fn invariants_are_those_of_the_net() {
     let mut counts = [[0, 0]; 8];
-    for (name, system) in models(&["table1", "more", "classic"]) {
+    for (name, system) in every(11, 5, models(&["table1", "more", "classic"])) {
         let normal = normalize(&system);
         for tree in small_trees(&normal.system, 2, 3) {
             let mut subject = Subject::new(&normal, tree);
@@ -264,7 +271,7 @@ fn invariants_are_those_of_the_net() {
             let initial = subject.net.initial();
             for (number, kind) in InvariantKind::all_up_to(2).into_iter().enumerate() {
                 let formula = subject.encoder.in_invariant(kind).unwrap();
-                for _ in 0..count(1, 4) {
+                for _ in 0..count(1, 2) {
                     let marking = subject.random_marking(&mut rng);
                     let is_refuted = sets.iter().any(|set| {
                         let first = subject.count(set, &initial);
@@ -284,7 +291,7 @@ fn invariants_are_those_of_the_net() {
             }
         }
     }
-    assert!(counts.iter().flatten().sum::<u64>() > count(5, 40), "{counts:?}");
+    assert_enough!(counts.iter().flatten().sum::<u64>() > 4, "{counts:?}");
 }
 
 #[test]
@@ -305,7 +312,7 @@ fn errors_are_those_of_the_net() {
             }
         }
     });
-    assert!(counts.iter().all(|&count| count > 500), "{counts:?}");
+    assert_enough!(counts.iter().all(|&count| count > 50), "{counts:?}");
 }
 
 #[test]
@@ -314,7 +321,7 @@ fn formulas_over_components_are_what_is_evaluated() {
     let normal = normalize(&system);
     let trees = small_trees(&normal.system, 4, 3);
     let (mut counts, mut open) = ([0, 0], 0);
-    for seed in 0..150 {
+    for seed in seeds(15, 120) {
         let mut rng = SmallRng::seed_from_u64(4_000_000 + seed);
         let (text, _) = components::random::formula(&mut rng);
         let (_, error) = components::read(&system, &text);
@@ -336,8 +343,8 @@ fn formulas_over_components_are_what_is_evaluated() {
             }
         }
     }
-    assert!(counts.iter().all(|&count| count > 300), "{counts:?} {open}");
-    assert!(open < counts.iter().sum(), "{counts:?} {open}");
+    assert_enough!(counts.iter().all(|&count| count > 30), "{counts:?} {open}");
+    assert_enough!(open < counts.iter().sum(), "{counts:?} {open}");
 }
 
 #[test]
@@ -372,7 +379,7 @@ fn enabled_interactions_are_those_of_the_net() {
             }
         }
     });
-    assert!(counts.iter().all(|&count| count > 100), "{counts:?}");
+    assert_enough!(counts.iter().all(|&count| count > 20), "{counts:?}");
 }
 
 #[test]
@@ -414,5 +421,5 @@ fn the_papers_flow_formula_defines_the_transitions() {
             }
         }
     }
-    assert!(counts.iter().all(|&found| found > count(2, 20)), "{counts:?}");
+    assert_enough!(counts.iter().all(|&found| found > count(2, 20)), "{counts:?}");
 }

@@ -11,6 +11,7 @@ use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::limits::Budget;
 
+use super::support::scale::assert_enough;
 use super::support::{errors, random, seeds};
 
 /// Instances of so many components are compared.
@@ -62,5 +63,5 @@ fn memory_changes_nothing_in_what_a_system_does() {
             }
         }
     }
-    assert!(compared > 100, "{compared}");
+    assert_enough!(compared > 100, "{compared}");
 }

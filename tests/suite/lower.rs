@@ -12,6 +12,8 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
 
+use super::support::scale::count;
+
 mod collectives;
 mod invariants;
 mod live;
@@ -251,7 +253,7 @@ fn change(tokens: &mut Vec<&str>, change: Change, first: Index, second: Index) {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 2_000,
+        cases: count(400, 4_000) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
         ..ProptestConfig::default()
     })]

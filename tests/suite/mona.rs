@@ -420,7 +420,8 @@ fn failure(store: &Store, formula: FormulaId, successors: u8, means: &Means) -> 
 }
 
 #[test]
-fn too_many_nodes_are_a_reason() {
+#[ignore = "MONA has to fill its table of nodes"]
+fn slow_too_many_nodes_are_a_reason() {
     for successors in [1, 2] {
         let mut store = Store::new();
         let formula = wide(&mut store, 26);

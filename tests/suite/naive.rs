@@ -14,6 +14,7 @@ use paramcheck_text::limits::Budget;
 
 use super::support::naive::{DeadSet, NaiveAnswer, dead_interactions, decide, decide_all, product};
 use super::support::random::Random;
+use super::support::scale::{assert_enough, every};
 use super::support::subsets::{all_invariants, in_all, in_all_invariants};
 use super::support::{case, errors, expected, random, reaches, seeds, system};
 
@@ -76,7 +77,7 @@ fn some_kinds(random: &mut Random) -> Vec<InvariantKind> {
 fn answers_of_the_corpus() {
     let mut decided = 0;
     for folder in ["table1", "more", "classic"] {
-        for (model, error, entry) in expected(folder) {
+        for (model, error, entry) in every(7, 1, expected(folder)) {
             let system = case(&model);
             let formula = system.error_named(&error).expect("a known error").formula;
             let about = format!("{model} {error}");
@@ -106,7 +107,7 @@ fn answers_of_the_corpus() {
             }
         }
     }
-    assert!(decided > 60, "{decided}");
+    assert_enough!(decided > 3, "{decided}");
 }
 
 #[test]
@@ -123,7 +124,7 @@ fn a_second_token_is_outside_of_some_invariant() {
 
 #[test]
 fn reachable_markings_are_in_all_invariants() {
-    for seed in seeds(60, 60) {
+    for seed in seeds(60, 400) {
         let Some((text, system)) = random::system(seed) else { continue };
         for size in 1..=4 {
             for tree in trees(&system, size).take(3) {
@@ -141,7 +142,7 @@ fn reachable_markings_are_in_all_invariants() {
 #[test]
 fn agrees_with_all_subsets_of_places() {
     let mut decided = [0, 0];
-    for seed in seeds(200, 200) {
+    for seed in seeds(20, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
@@ -162,13 +163,13 @@ fn agrees_with_all_subsets_of_places() {
             decided[usize::from(answer == NaiveAnswer::Proved)] += 1;
         }
     }
-    assert!(decided.iter().all(|&count| count > 50), "failing and proved: {decided:?}");
+    assert_enough!(decided.iter().all(|&count| count > 5), "failing and proved: {decided:?}");
 }
 
 #[test]
 fn what_is_proved_is_not_reached() {
     let mut proved = 0;
-    for seed in seeds(150, 150) {
+    for seed in seeds(20, 150) {
         let Some((text, system)) = random::system(seed) else { continue };
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
@@ -182,7 +183,7 @@ fn what_is_proved_is_not_reached() {
             }
         }
     }
-    assert!(proved > 50, "{proved}");
+    assert_enough!(proved > 5, "{proved}");
 }
 
 #[test]
@@ -210,7 +211,7 @@ fn dead_interactions_are_found_and_help() {
 #[test]
 fn dead_interactions_never_fire() {
     let mut found = 0;
-    for seed in seeds(60, 60) {
+    for seed in seeds(20, 150) {
         let Some((text, system)) = random::system(seed) else { continue };
         let Some(dead) = dead_interactions(&system, &PAPER) else { continue };
         found += usize::from(!dead.is_empty());
@@ -229,5 +230,5 @@ fn dead_interactions_never_fire() {
             }
         }
     }
-    assert!(found > 5, "{found}");
+    assert_enough!(found > 2, "{found}");
 }

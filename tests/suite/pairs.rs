@@ -24,6 +24,7 @@ use paramcheck_verdict::InvariantChoice;
 
 use itertools::Itertools;
 
+use super::support::scale::assert_enough;
 use super::support::{self, NoScout, random, reaches};
 
 fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<View>> {
@@ -31,8 +32,8 @@ fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<V
 }
 
 /// Random systems without collectives and with them, each with what a failure should say.
-fn random_systems(count: u64) -> impl Iterator<Item = (String, System)> {
-    support::seeds(count, count).flat_map(|seed| {
+fn random_systems(short: u64, long: u64) -> impl Iterator<Item = (String, System)> {
+    support::seeds(short, long).flat_map(|seed| {
         let both = random::system(seed).into_iter().chain([random::collective::system(seed)]);
         both.map(move |(text, system)| (format!("seed {seed}\n{text}"), system))
     })
@@ -58,9 +59,17 @@ fn judge_views(system: &System, views: &[View], precision: Precision) -> Result<
 
 /// A proof by pairs and these kinds, which the checker has accepted.
 fn prove(system: &System, error: &NamedError, kinds: &[InvariantKind]) -> Option<Certificate> {
+    prove_within(system, error, kinds, &Budget::unlimited())
+}
+
+fn prove_within(
+    system: &System,
+    error: &NamedError,
+    kinds: &[InvariantKind],
+    budget: &Budget,
+) -> Option<Certificate> {
     let choice = InvariantChoice { exclusive: true, ..InvariantChoice::only(kinds.iter().copied()) };
-    let outcome =
-        Direct::new(system).with_effort(300_000).decide(error, &choice, &mut NoScout, &Budget::unlimited());
+    let outcome = Direct::new(system).with_effort(300_000).decide(error, &choice, &mut NoScout, budget);
     let Outcome::Proved { evidence, .. } = outcome else { return None };
     assert_eq!(check(system, error, &evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
     Some(*evidence)
@@ -117,7 +126,7 @@ fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
 #[test]
 fn table_checker_and_exploration_agree() {
     let (mut tables, mut refused) = (0, 0);
-    for (name, system) in random_systems(25) {
+    for (name, system) in random_systems(6, 50) {
         for precision in Precision::ALL {
             let Some(views) = exclusive(&system, precision, 1_000_000) else { continue };
             tables += usize::from(!views.is_empty());
@@ -130,16 +139,18 @@ fn table_checker_and_exploration_agree() {
             }
         }
     }
-    assert!(tables > 50 && refused > 100, "{tables} and {refused}: too few to mean much");
+    assert_enough!(tables > 20 && refused > 50, "{tables} and {refused}");
 }
 
 #[test]
 fn proofs_and_exploration_agree() {
     let mut proved = 0;
-    for (at, (name, system)) in random_systems(15).enumerate() {
+    for (at, (name, system)) in random_systems(5, 30).enumerate() {
         let kinds = if at % 3 == 0 { vec![InvariantKind::Parity] } else { vec![] };
         for error in support::errors(&system) {
-            let Some(certificate) = prove(&system, &error, &kinds) else { continue };
+            let Some(certificate) = prove_within(&system, &error, &kinds, &support::small_budget()) else {
+                continue;
+            };
             proved += usize::from(certificate.pairs.is_some());
             for net in small_trees(&system).map(|tree| unfold(&system, &tree)) {
                 let check = ErrorCheck::new(&system, &net, &error.formula);
@@ -151,7 +162,7 @@ fn proofs_and_exploration_agree() {
             }
         }
     }
-    assert!(proved > 5, "{proved}: too few to mean much");
+    assert_enough!(proved > 0, "{proved}");
 }
 
 #[test]

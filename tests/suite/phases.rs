@@ -11,6 +11,7 @@ use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
 
+use super::support::scale::assert_enough;
 use super::support::{plain, random, seeds};
 
 /// Sizes explored from the smallest on, instances of each, and markings of an instance.
@@ -61,7 +62,7 @@ fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)
 #[test]
 fn only_what_mixes_phases_is_lost() {
     let (mut split, mut compared) = (0, 0);
-    for (seed, text, system) in random::mixed(seeds(600, 3_000)) {
+    for (seed, text, system) in random::mixed(seeds(150, 1_500)) {
         let smallest = smallest_size(&system) as usize;
         let sizes = smallest..smallest + SIZES;
         let trees: Vec<_> = sizes.flat_map(|size| trees(&system, size).take(INSTANCES)).collect();
@@ -95,5 +96,5 @@ fn only_what_mixes_phases_is_lost() {
             compared += 1;
         }
     }
-    assert!(split > 20 && compared > 60, "{split} split, {compared} compared");
+    assert_enough!(split > 5 && compared > 30, "{split} split, {compared} compared");
 }

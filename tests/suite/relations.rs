@@ -18,6 +18,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::support::random::{self, Random};
+use super::support::scale::assert_enough;
 use super::support::{case, expected, seeds, system};
 
 const CELL: &str = "component C { states a, b; init a; a -> b; b -p-> b; b -q-> b; }";
@@ -73,7 +74,7 @@ fn the_cases_are_violated_at_their_sizes() {
 #[test]
 fn rows_terms_and_tables_agree_with_the_definition() {
     let mut counts = [0, 0];
-    for seed in seeds(100, 300) {
+    for seed in seeds(100, 1_000) {
         let ((text, system), mut random) = (random::structure::system(seed), Random::new(seed));
         for net in small_nets(&system) {
             for formula in system.errors.iter().flat_map(|error| error.formula.structural_formulas()) {
@@ -94,14 +95,14 @@ fn rows_terms_and_tables_agree_with_the_definition() {
             }
         }
     }
-    assert!(counts[0] > 0 && counts[1] > 0);
+    assert_enough!(counts[0] > 0 && counts[1] > 0, "{counts:?}");
 }
 
 #[test]
 fn exchanged_markings_agree_on_the_error() {
     let mut exchanges = 0;
     let options = SearchOptions { max_states: 1, ..SearchOptions::default() };
-    for seed in seeds(150, 400) {
+    for seed in seeds(100, 1_000) {
         let ((text, system), mut random) = (random::structure::system(seed), Random::new(seed));
         for (net, error) in small_nets(&system).cartesian_product(&system.errors) {
             let found =
@@ -123,7 +124,7 @@ fn exchanged_markings_agree_on_the_error() {
             }
         }
     }
-    assert!(exchanges > 0);
+    assert_enough!(exchanges > 0, "{exchanges}");
 }
 
 #[test]

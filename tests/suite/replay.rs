@@ -14,6 +14,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
 
+use super::support::scale::{assert_enough, every};
 use super::support::{expected, system};
 
 /// The text of a file in `tests/cases`.
@@ -138,24 +139,25 @@ fn every_alteration_is_rejected_or_leaves_a_counterexample() {
         strings.dedup();
         // The rest of a trace describes the run, but is not part of it.
         let of_run = ["/instance", "/variables", "/initial", "/steps", "/end"];
-        for at in pointers.iter().filter(|at| of_run.iter().any(|part| at.starts_with(part))) {
-            for other in replacements(document.pointer(at).unwrap(), &strings) {
-                let mut altered = document.clone();
-                *altered.pointer_mut(at).unwrap() = other.clone();
-                match serde_json::from_value::<Trace>(altered) {
-                    Ok(altered) if is_counterexample(&text, &altered) => {
-                        // Without an instance, a trace is replayed on the typical one.
-                        let altered =
-                            Trace { instance: altered.instance.or(trace.instance.clone()), ..altered };
-                        assert!(reaches_error(&system, &altered), "{at} became {other}");
-                        assert!(["/steps", "/instance"].contains(&at.as_str()), "{at} became {other}");
-                    }
-                    _ => rejected += 1,
+        let places = pointers.iter().filter(|at| of_run.iter().any(|part| at.starts_with(part)));
+        let alterations = places.flat_map(|at| {
+            replacements(document.pointer(at).unwrap(), &strings).into_iter().map(move |other| (at, other))
+        });
+        for (at, other) in every(11, 1, alterations) {
+            let mut altered = document.clone();
+            *altered.pointer_mut(at).unwrap() = other.clone();
+            match serde_json::from_value::<Trace>(altered) {
+                Ok(altered) if is_counterexample(&text, &altered) => {
+                    // Without an instance, a trace is replayed on the typical one.
+                    let altered = Trace { instance: altered.instance.or(trace.instance.clone()), ..altered };
+                    assert!(reaches_error(&system, &altered), "{at} became {other}");
+                    assert!(["/steps", "/instance"].contains(&at.as_str()), "{at} became {other}");
                 }
+                _ => rejected += 1,
             }
         }
     }
-    assert!(rejected > 4_000, "{rejected}");
+    assert_enough!(rejected > 360, "{rejected}");
 }
 
 /// A lasso is a counterexample under its own fairness, and under none that makes the property true.

@@ -16,6 +16,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::instance::{InstanceRun, check_ltl, judge};
 
+use super::support::scale::assert_enough;
 use super::support::{random, seeds};
 
 /// The property that a text defines.
@@ -73,7 +74,7 @@ fn is_by(system: &System, net: &Net, transition: NetTransitionId, port: &str) ->
 #[test]
 fn properties_of_random_instances_are_those_of_their_moments() {
     let (mut violated, mut held) = (0, 0);
-    for seed in seeds(150, 1_500) {
+    for seed in seeds(80, 800) {
         let Some((_, system)) = random::system(seed) else { continue };
         let Some(port) = system.ports.iter().next().cloned() else { continue };
         let errors: Vec<_> =
@@ -127,7 +128,7 @@ fn properties_of_random_instances_are_those_of_their_moments() {
             }
         }
     }
-    assert!(held > 100 && violated > 100, "{held} hold, {violated} are violated");
+    assert_enough!(held > 100 && violated > 100, "{held} hold, {violated} are violated");
 }
 
 const RING: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }

@@ -3,6 +3,7 @@
 use paramcheck_model::system::System;
 use paramcheck_verdict::{Decider, Tuning, decide};
 
+use super::support::scale::every;
 use super::support::{case, errors, system};
 
 /// A lock with six ways to hold it, and an error per pair of states of its users. Those with `idle` are violated,
@@ -30,8 +31,8 @@ fn lock() -> System {
 #[test]
 fn answers_are_those_of_one_question_alone_in_any_order() {
     let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rs"];
-    for system in cases.map(case).into_iter().chain([lock()]) {
-        let (errors, options) = (errors(&system), Tuning::default());
+    for system in every(3, 1, cases).map(case).chain([lock()]) {
+        let (errors, options) = (errors(&system), Tuning { max_states: 2_000, ..Tuning::default() });
         let alone: Vec<_> =
             errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
         for stride in [1, errors.len() - 1] {

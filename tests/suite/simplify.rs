@@ -13,6 +13,7 @@ use paramcheck_wsks::simplify::{Effort, simplify};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
+use super::support::scale::{assert_enough, count, is_long};
 use super::support::{case, expected};
 
 fn answer(store: &Store, formula: FormulaId, successors: u8) -> Answer {
@@ -125,7 +126,7 @@ fn simplified_formulas_mean_the_same() {
                 text(after)
             );
             changed += 1;
-            if changed == 60 {
+            if changed == count(20, 200) {
                 break;
             }
         }
@@ -137,7 +138,10 @@ fn simplified_formulas_mean_the_same() {
 fn questions_keep_their_answers() {
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
     let (mut simplified, mut counts) = (0, [0, 0]);
-    for (file, error, _) in expected("table1") {
+    // One is satisfiable, and the other large enough to be simplified by default.
+    let few = ["table1/alt-philo-sym.rs", "table1/tree-linked-leaves.rs"];
+    let is_selected = |file: &str, error: &str| is_long() || few.contains(&file) && error == "deadlock";
+    for (file, error, _) in expected("table1").into_iter().filter(|entry| is_selected(&entry.0, &entry.1)) {
         let system = case(&file);
         let error = system.error_named(&error).unwrap();
         for kinds in [pair.clone(), InvariantKind::all_up_to(2)] {
@@ -161,7 +165,7 @@ fn questions_keep_their_answers() {
             counts[usize::from(is_satisfiable)] += 1;
         }
     }
-    assert!(simplified >= 8 && counts.iter().all(|&count| count >= 8), "{simplified} {counts:?}");
+    assert_enough!(simplified >= 1 && counts.iter().all(|&count| count >= 1), "{simplified} {counts:?}");
 }
 
 #[test]

@@ -8,6 +8,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::replay::{case_text, instances, is_counterexample, model, replayed};
+use super::support::scale::assert_enough;
 use super::support::{random, seeds};
 
 /// Runs a session on an instance of this size, if there is one.
@@ -42,8 +43,8 @@ fn saved(interpreter: &mut Interpreter) -> Trace {
 fn every_saved_trace_replays() {
     let lines =
         ["1", "2", "3", "17", "b", "b 3", "n", "n 2", "r", "r 7", "g 0", "g 4", "g 99", "reset", "e", "m"];
-    let plain = seeds(60, 60).filter_map(|seed| Some((seed, random::system(seed)?.0)));
-    let quantified = seeds(20, 20).map(|seed| (seed, random::collective::system(seed).0));
+    let plain = seeds(8, 60).filter_map(|seed| Some((seed, random::system(seed)?.0)));
+    let quantified = seeds(3, 20).map(|seed| (seed, random::collective::system(seed).0));
     let mut steps = 0;
     for (seed, text) in plain.chain(quantified) {
         for size in 1..5 {
@@ -62,7 +63,7 @@ fn every_saved_trace_replays() {
             });
         }
     }
-    assert!(steps > 1_000, "{steps}");
+    assert_enough!(steps > 500, "{steps}");
 }
 
 #[test]

@@ -10,8 +10,9 @@ use paramcheck_model::system::System;
 use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 pub(super) mod corpus;
 pub(super) mod dialogue;
@@ -85,6 +86,28 @@ pub(super) fn with_collectives(seeds: std::ops::Range<u64>) -> impl Iterator<Ite
 /// The errors of a system, `deadlock` first.
 pub(super) fn errors(system: &System) -> Vec<NamedError> {
     std::iter::once(System::deadlock()).chain(system.errors.iter().cloned()).collect()
+}
+
+/// The budget for one property of a random system. It counts work, so a test does the same on every machine.
+pub(super) fn small_budget() -> Budget {
+    Budget::unlimited().with_work(2_000)
+}
+
+/// The verdict on a property of a random system, or `None` if [`small_budget`] does not suffice.
+///
+/// `decide` rechecks certificates and replays traces. If that fails, this panics with `context`.
+pub(super) fn decide_briefly(
+    system: &System,
+    error: &NamedError,
+    invariants: &InvariantChoice,
+    context: &str,
+) -> Option<Status> {
+    let invariants = invariants.clone();
+    let tuning = Tuning { invariants, max_states: 2_000, budget: small_budget(), ..Tuning::default() };
+    match decide(system, error, &tuning).unwrap_or_else(|bug| panic!("{bug:?}: {context}")).status {
+        Status::Unknown(unknown) if unknown.why == Stop::Work.into() => None,
+        status => Some(status),
+    }
 }
 
 /// Whether a system with collectives has so few states that its formulas are quickly decided.

@@ -15,6 +15,7 @@ use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
+use super::support::scale::assert_enough;
 use super::support::{self, NoScout, random};
 
 /// What the direct engine finds with these kinds. The checker must accept a proof.
@@ -116,7 +117,7 @@ fn too_many_terms_end_with_the_reason() {
 #[test]
 fn verdicts_agree_with_exploration() {
     let mut statuses = Vec::new();
-    for seed in support::seeds(60, 200) {
+    for seed in support::seeds(15, 150) {
         let (text, system) = random::structure::system(seed);
         for error in &system.errors {
             let options = Tuning {
@@ -141,8 +142,6 @@ fn verdicts_agree_with_exploration() {
         }
     }
     let counts = statuses.into_iter().counts();
-    assert!(
-        counts["proved"].min(counts["violated"]) > 20 + 5 * counts.get("unknown").unwrap_or(&0),
-        "{counts:?}"
-    );
+    let count = |status| counts.get(status).copied().unwrap_or(0);
+    assert_enough!(count("proved").min(count("violated")) > 10 + 2 * count("unknown"), "{counts:?}");
 }

@@ -9,6 +9,7 @@ use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
+use super::support::scale::assert_enough;
 use super::support::{case, random, scale, system};
 
 const KINDS: [InvariantKind; 2] = [InvariantKind::TRAP, InvariantKind::MUTEX];
@@ -31,11 +32,11 @@ fn is_accepted(system: &System, certificate: &Certificate) -> bool {
 #[test]
 fn random_systems_have_the_same_answers_and_as_small_candidates() {
     let (mut merged, mut candidates) = (0, 0);
-    let structural = scale::seeds(30, 60).map(|seed| {
+    let structural = scale::seeds(20, 150).map(|seed| {
         let (text, system) = random::structure::system(seed);
         (seed, text, system)
     });
-    for (seed, text, system) in random::mixed(scale::seeds(150, 300)).chain(structural) {
+    for (seed, text, system) in random::mixed(scale::seeds(100, 700)).chain(structural) {
         for error in &system.errors {
             let [plain, coarse] = [false, true].map(|merges| {
                 let engine = Direct::new(&system).with_effort(20_000).merging_states(merges);
@@ -57,7 +58,7 @@ fn random_systems_have_the_same_answers_and_as_small_candidates() {
             }
         }
     }
-    assert!(merged >= 10 && candidates >= 10, "{merged}, {candidates}");
+    assert_enough!(merged >= 10 && candidates >= 10, "{merged}, {candidates}");
 }
 
 #[test]

@@ -9,6 +9,7 @@ use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_verdict::{Candidate, InvariantChoice, Reach, Status, Tuning, Verdict, decide};
 
+use super::support::scale::{every, is_long};
 use super::support::{self, ALONE};
 
 /// One expected answer.
@@ -52,17 +53,17 @@ impl Case {
 /// A set of invariants suffices alone exactly where the corpus states it.
 #[test]
 fn sufficient_invariants() {
-    let mut decided = 0;
-    for case in ["table1", "more", "classic"].into_iter().flat_map(cases) {
+    let cases: Vec<Case> = ["table1", "more", "classic"].into_iter().flat_map(cases).collect();
+    let claims = cases.iter().filter_map(|case| case.expected.notes["alone"].as_object());
+    assert_eq!(claims.map(|claims| claims.len()).sum::<usize>(), ALONE);
+    for case in every(3, 1, cases.iter().filter(|case| is_long() || !case.file.starts_with("classic/"))) {
         for (names, suffices) in case.expected.notes["alone"].as_object().into_iter().flatten() {
             let kinds: Vec<InvariantKind> = names.split('+').map(|name| name.parse().unwrap()).collect();
             let verdict = case.decide(InvariantChoice::only(kinds), 1_000);
             let proved = matches!(verdict.status, Status::Proved(_));
             assert_eq!(proved, suffices == true, "{} with {names}", case.name());
-            decided += 1;
         }
     }
-    assert_eq!(decided, ALONE);
 }
 
 /// The same question gets the same answer to the letter: certificate, or instance and trace.
@@ -225,7 +226,7 @@ mod with_mona {
     /// Each engine gives the expected verdict, and neither contradicts the other.
     #[test]
     fn both_engines_give_every_answer_of_table_1() {
-        for case in cases("table1") {
+        for case in every(7, 1, cases("table1")) {
             let direct = case.decide(InvariantChoice::default(), 20_000);
             let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_paramcheck")));
             case.check(&direct.status);

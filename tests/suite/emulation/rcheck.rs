@@ -14,7 +14,7 @@ use paramcheck_verdict::Status;
 use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, count, decide, started};
 
 use crate::suite::support::dialogue::Function;
-use crate::suite::support::scale::seeds;
+use crate::suite::support::scale::{assert_enough, seeds};
 
 #[path = "../../../crates/rcheck/tests/support/random.rs"]
 pub(crate) mod random;
@@ -96,14 +96,13 @@ fn programs_agree_with_the_engine() {
     let names = ["broadcast", "counter", "fair", "labels", "library", "mobile", "multicast", "quantifiers"];
     let texts = names.iter().map(|name| case(&format!("models/{name}"))).chain([case("bad/range")]);
     let known = texts.flat_map(|text| FAIRNESS.map(|fairness| (text.clone(), fairness)));
-    let random =
-        seeds(150, 150).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
+    let random = seeds(60, 400).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
     assert_programs_agree(known.chain(random), false);
 }
 
 #[test]
 fn programs_agree_with_the_engine_as_rcheck() {
-    let random = seeds(80, 150).map(|seed| (random::Systems::sensitive(seed), FAIRNESS[seed as usize % 3]));
+    let random = seeds(50, 600).map(|seed| (random::Systems::sensitive(seed), FAIRNESS[seed as usize % 3]));
     assert_programs_agree(random, true);
 }
 
@@ -136,13 +135,13 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
     }
     // With `as_rcheck` only a division by zero is a fault.
     let least_faults = if as_rcheck { 1 } else { 3 };
-    assert!(verdicts[0] > 100 && verdicts[1] > 100 && faults >= least_faults, "{verdicts:?}, {faults}");
+    assert_enough!(verdicts[0] > 50 && verdicts[1] > 50 && faults >= least_faults, "{verdicts:?}, {faults}");
 }
 
 #[test]
 fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
     let mut counts = [0, 0];
-    for text in seeds(60, 300).map(random::Systems::sensitive) {
+    for text in seeds(60, 400).map(random::Systems::sensitive) {
         let systems = [false, true].map(|as_rcheck| loaded(&text, as_rcheck));
         if !has_at_most(&systems[0], 100) || !has_at_most(&systems[1], 100) {
             continue;
@@ -162,7 +161,7 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
             counts[usize::from(is_warned)] += 1;
         }
     }
-    assert!(counts[0] > 50 && counts[1] > 5, "{counts:?}");
+    assert_enough!(counts[0] > 50 && counts[1] > 5, "{counts:?}");
 }
 
 #[test]

@@ -8,6 +8,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::InvariantChoice;
 
 use super::assert_true;
+use crate::suite::support::scale::{assert_enough, every};
 use crate::suite::support::{self, NoScout, random};
 
 /// Explains what sets prove of a system; how many sets were evaluated.
@@ -29,13 +30,17 @@ fn evaluated(system: &System, what: &str) -> usize {
 
 #[test]
 fn sets_of_classic_systems_hold() {
-    for name in ["bakery", "clusters", "herd", "mesi", "named-borrowed", "parity-flip", "tree-wave"] {
+    for name in
+        every(3, 1, ["bakery", "mesi", "named-borrowed", "clusters", "parity-flip", "herd", "tree-wave"])
+    {
         assert!(evaluated(&support::case(&format!("collectives/{name}.rs")), name) > 0, "{name}");
     }
 }
 
 #[test]
 fn sets_of_random_systems_hold() {
-    let systems = support::seeds(20, 20).map(random::collective::system);
-    assert!(systems.map(|(text, system)| evaluated(&system, &text)).sum::<usize>() > 20);
+    // Few systems have a proof that needs invariants. That of seed 11 does.
+    let systems = support::seeds(8, 60).chain([11]).map(random::collective::system);
+    let sets: usize = systems.map(|(text, system)| evaluated(&system, &text)).sum();
+    assert_enough!(sets > 10, "{sets} sets");
 }

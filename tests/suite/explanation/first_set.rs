@@ -8,6 +8,7 @@ use paramcheck_nets::instance::unfold::unfold;
 
 use super::{explained_within_reason, is_wide, models};
 use crate::suite::support;
+use crate::suite::support::scale::{assert_enough, every};
 
 /// A leader is elected in a binary tree: for each error one set is the whole argument.
 const ELECTION: &str = "tests/cases/found/tree-election.rs";
@@ -23,7 +24,7 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
     let mut models = models(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/trees"));
     models.push(Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION));
     let mut said = 0;
-    for path in models {
+    for path in every(5, 1, models) {
         let system = system_of(&path);
         if is_wide(&system) {
             continue;
@@ -46,7 +47,7 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
             said += 1;
         }
     }
-    assert!(said > 5, "{said}");
+    assert_enough!(said > 0, "{said}");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! others is true.
 
 use super::*;
+use crate::suite::support::scale::assert_enough;
 
 /// The number of instances, from the smallest on, for which sets are chosen if they are small.
 const CHOSEN_FOR: usize = 12;
@@ -114,10 +115,12 @@ fn an_error_that_no_instance_has_is_said_to_be_one() {
 #[test]
 fn instances_that_are_passed_over_have_no_error() {
     let (mut errors, mut without) = (0, 0);
-    for seed in support::seeds(30, 300) {
+    for seed in support::seeds(20, 120) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            let Some(found) = explained(&system, &error, &InvariantChoice::default()) else { continue };
+            let Some(found) = explained_briefly(&system, &error, &InvariantChoice::default(), &text) else {
+                continue;
+            };
             if found.explanation.no_error_up_to.is_none() {
                 errors += 1;
                 continue;
@@ -134,5 +137,5 @@ fn instances_that_are_passed_over_have_no_error() {
             }
         }
     }
-    assert!(errors > 10, "{errors} with an error, {without} without");
+    assert_enough!(errors > 10, "{errors} with an error, {without} without");
 }

@@ -6,6 +6,7 @@ use paramcheck_emulation::emit::pnml;
 use roxmltree::{Document, Node};
 
 use super::{Explored, FOLDERS, corpus};
+use crate::suite::support::scale::count;
 
 /// A place/transition net with arcs of weight 1.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -154,6 +155,6 @@ pub(super) fn check(explored: &Explored) {
 #[test]
 fn nets_are_read_as_they_are() {
     for folder in FOLDERS {
-        corpus(folder).for_each(|explored| check(&explored));
+        corpus(folder).take(count(6, u64::MAX) as usize).for_each(|explored| check(&explored));
     }
 }

@@ -19,6 +19,7 @@ use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
 use super::{known, random};
+use crate::suite::support::scale::{assert_enough, seeds};
 
 /// How many states are listed by the rules; larger systems are left out.
 const MOST_STATES: usize = 1_000;
@@ -219,11 +220,6 @@ fn bounded(
     count.bounded += 1;
 }
 
-fn systems() -> u64 {
-    let wanted = std::env::var("PARAMCHECK_SYSTEMS").ok().and_then(|number| number.parse().ok());
-    wanted.unwrap_or(if std::env::var_os("PARAMCHECK_LONG").is_some() { 2_000 } else { 100 })
-}
-
 fn random_rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0x7777);
     let semantics = if chance.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
@@ -242,9 +238,8 @@ fn random_rules(seed: u64) -> Rules {
 
 #[test]
 fn programs_and_rules_agree_on_random_systems() {
-    let first = std::env::var("PARAMCHECK_SEED").ok().and_then(|number| number.parse().ok()).unwrap_or(0);
     let mut count = Count::default();
-    for seed in first..first + systems() {
+    for seed in seeds(30, 200) {
         let text = random::system(seed);
         let rules = random_rules(seed);
         let what = format!("seed {seed}, {rules:?}\n{text}");
@@ -255,9 +250,9 @@ fn programs_and_rules_agree_on_random_systems() {
             Err(error) => panic!("{what}: {error:?}"),
         }
     }
-    assert!(count.stores > 1_000 && count.faults > 0, "{} {}", count.stores, count.faults);
-    assert!(
-        count.held > 20 && count.violated > 20 && count.bounded > 50,
+    assert_enough!(count.stores > 1_000 && count.faults > 0, "{} {}", count.stores, count.faults);
+    assert_enough!(
+        count.held > 5 && count.violated > 5 && count.bounded > 15,
         "{} {}",
         count.held,
         count.violated

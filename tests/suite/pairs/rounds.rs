@@ -11,6 +11,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::InvariantChoice;
 
+use super::super::support::scale::assert_enough;
 use super::super::support::{self, NoScout};
 use super::{judge, judge_views, one_too_many, prove, random_systems};
 
@@ -58,7 +59,7 @@ fn a_ring_that_anybody_starts_is_proved() {
 #[test]
 fn tables_and_checker_agree_without_some_transitions() {
     let (mut larger, mut refused) = (0, 0);
-    for (at, (name, system)) in random_systems(20).enumerate() {
+    for (at, (name, system)) in random_systems(20, 120).enumerate() {
         let gone: Vec<_> = suspects(&system, &Alive::default()).into_iter().skip(at % 3).step_by(2).collect();
         let precision = Precision::ALL[at / 2 % 4];
         let found = exclusive_without(&system, &gone, precision, 500_000, &Budget::unlimited());
@@ -79,5 +80,5 @@ fn tables_and_checker_agree_without_some_transitions() {
             refused += 1;
         }
     }
-    assert!(larger > 5 && refused > 20, "{larger} and {refused}: too few to mean much");
+    assert_enough!(larger > 5 && refused > 20, "{larger} and {refused}");
 }

@@ -11,6 +11,7 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
 use super::triples::{lts, random, structure, with_agents};
+use crate::suite::support::scale::assert_enough;
 use crate::suite::support::seeds;
 
 /// Random systems with more states are not compared.
@@ -113,5 +114,5 @@ fn what_the_recheck_of_triples_accepts_is_the_process() {
             accepted += 1;
         }
     }
-    assert!(refused > 300 && accepted > 50, "{refused} refused, {accepted} accepted");
+    assert_enough!(refused > 300 && accepted > 50, "{refused} refused, {accepted} accepted");
 }

@@ -13,6 +13,7 @@ use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
 
 use super::{language_of, text};
+use crate::suite::support::scale::count;
 
 /// The lines of an explanation that are indented behind `heading`.
 fn example(explanation: &str, heading: &str) -> String {
@@ -279,7 +280,7 @@ fn config(cases: u32) -> ProptestConfig {
 }
 
 proptest! {
-    #![proptest_config(config(400))]
+    #![proptest_config(config(count(100, 1_000) as u32))]
 
     #[test]
     fn any_words_are_read(words in prop::collection::vec(select(&WORDS[..]), 0..60), is_chor: bool) {

@@ -11,6 +11,7 @@ use paramcheck_text::random::Random;
 use paramcheck_text::source::SourceFile;
 
 use super::triples::random;
+use crate::suite::support::scale::assert_enough;
 use crate::suite::support::seeds;
 
 const CHECKS: &str = "check deadlock;
@@ -23,7 +24,7 @@ const CHECKS: &str = "check deadlock;
 fn runs_are_judged_as_the_engine_does() {
     let (budget, options) = (&Budget::unlimited(), Options { max_states: Some(300), ..Options::default() });
     let (mut replayed, mut walked) = (0, 0);
-    for seed in seeds(200, 2_000) {
+    for seed in seeds(100, 1_000) {
         let (name, action) = if seed % 4 == 3 { ("random.chor", "a") } else { ("random.ccs", "'b") };
         let text = random(seed).1 + &CHECKS.replace("ACTION", action);
         let settings = match Fairness::ALL.get((seed / 4 % 4) as usize) {
@@ -60,5 +61,5 @@ fn runs_are_judged_as_the_engine_does() {
             }
         }
     }
-    assert!(replayed > 100 && walked > 100, "{replayed} {walked}");
+    assert_enough!(replayed > 100 && walked > 100, "{replayed} {walked}");
 }

@@ -19,6 +19,7 @@ use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks,
 use paramcheck_verdict::{Proof, Status};
 
 use super::class_transitions;
+use crate::suite::support::scale::assert_enough;
 use crate::suite::support::seeds;
 
 use super::random::Generator;
@@ -390,7 +391,13 @@ fn terms_may_be_deep_and_there_are_limits() {
     }
     let nested = load(&(text + "system P1000;\n"), Language::Ccs).system.unwrap();
     assert_eq!(encode(&nested, &budget).unwrap().triples.len(), 1 + 3 * 1_000 + 1);
-    // The rest of a choice among n processes, in each of n places: n² ids.
+}
+
+/// The rest of a choice among n processes appears in each of n places, which takes n² ids.
+#[test]
+#[ignore = "it has to reach the limit"]
+fn slow_the_conditions_of_triples_are_limited() {
+    let budget = Budget::unlimited();
     let mut text = String::new();
     for level in 0..6_000 {
         text.push_str(&format!("P{level} = a.P{level} + P{};\n", level + 1));
@@ -411,14 +418,14 @@ pub(super) fn random(seed: u64) -> (System, String) {
 
 #[test]
 fn triples_of_random_systems_are_bisimilar() {
-    let seeds = seeds(1_500, 1_500);
+    let seeds = seeds(400, 4_000);
     let systems = seeds.end - seeds.start;
     let compared = seeds.filter(|seed| {
         let (system, text) = random(*seed);
         agree(&system, MAX_STATES, &text)
     });
     let compared = compared.count() as u64;
-    assert!(compared * 10 > systems * 9, "{compared}");
+    assert_enough!(compared * 10 > systems * 8, "{compared}");
 }
 
 #[test]

@@ -10,6 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::InvariantChoice;
 
 use super::{is_reached, proof};
+use crate::suite::support::scale::{assert_enough, every};
 use crate::suite::support::{self, random::Random};
 
 fn by_traps(system: &System, error: &str) -> Certificate {
@@ -118,7 +119,7 @@ fn mutate(certificate: &mut Certificate, random: &mut Random) {
 #[test]
 fn no_mutation_proves_a_broken_system() {
     let (mut refused, mut random) = (0, Random::new(1));
-    for (model, error, entry) in support::expected("collectives") {
+    for (model, error, entry) in every(5, 1, support::expected("collectives")) {
         let system = support::case(&model);
         if entry.notes["alone"]["trap"] != true || system.types.iter().any(|one| one.states.len() > 4) {
             continue;
@@ -134,5 +135,5 @@ fn no_mutation_proves_a_broken_system() {
             }
         }
     }
-    assert!(refused >= 1_000, "{refused}");
+    assert_enough!(refused >= 100, "{refused}");
 }

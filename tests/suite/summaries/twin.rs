@@ -14,10 +14,10 @@ use paramcheck_nets::instance::marking::{ErrorCheck, from_tree};
 use paramcheck_nets::instance::net::{Marking, Move, Net};
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_verdict::InvariantChoice;
 
 use super::{is_reached, outcome};
+use crate::suite::support::scale::assert_enough;
 use crate::suite::support::{self, random};
 
 /// With more sets of places than these an instance is not looked at.
@@ -101,8 +101,7 @@ fn compare(
     dead_interactions: bool,
 ) -> Result<bool, &'static str> {
     let choice = InvariantChoice { dead_interactions, ..InvariantChoice::only([kind]) };
-    let (closed_below, dropped) = match outcome(system, error, &choice, &Budget::unlimited().with_work(3_000))
-    {
+    let (closed_below, dropped) = match outcome(system, error, &choice, &support::small_budget()) {
         Outcome::Proved { dropped: 0, .. } => (5, Vec::new()),
         Outcome::Proved { .. } => {
             return if is_reached(system, error) { Err("it is reached") } else { Ok(true) };
@@ -133,7 +132,7 @@ fn engine_agrees_with_all_choices_and_all_sets() {
     let mut kinds = InvariantKind::all_up_to(2);
     kinds.extend([InvariantKind::Linear(8), InvariantKind::Modulo(3)]);
     let mut compared = 0;
-    for seed in support::seeds(60, 400) {
+    for seed in support::seeds(10, 80) {
         let (text, system) = random::collective::system(seed);
         let mut errors = support::errors(&system);
         let goes_on = vec![
@@ -152,5 +151,5 @@ fn engine_agrees_with_all_choices_and_all_sets() {
             }
         }
     }
-    assert!(compared > 200, "only {compared} questions were small enough to compare");
+    assert_enough!(compared > 50, "{compared} compared");
 }

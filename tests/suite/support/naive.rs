@@ -41,7 +41,10 @@ pub(crate) type Combination = (RuleId, InteractionId, Vec<(TypeId, TransitionId)
 pub(crate) type DeadSet = BTreeSet<Combination>;
 
 /// How much work the naive twin does before it gives up, in sets θ looked at.
-const MAX_WORK: usize = 60_000;
+const MAX_WORK: usize = 25_000;
+
+/// The cost of applying a rule once, in the same unit.
+const NODE_WORK: usize = 30;
 
 /// How many combinations of subtrees' configurations it looks at for one rule in one round.
 const MAX_COMBINATIONS: usize = 3_000;
@@ -268,6 +271,12 @@ struct Sets {
 }
 
 impl Sets {
+    /// Counts work, and returns `None` once it exceeds [`MAX_WORK`].
+    fn spend(&mut self, work: usize) -> Option<()> {
+        self.work += work;
+        (self.work <= MAX_WORK).then_some(())
+    }
+
     fn number(&mut self, thetas: Vec<Theta>) -> usize {
         if let Some(&number) = self.numbers.get(&thetas) {
             return number;
@@ -348,6 +357,7 @@ impl Twin<'_> {
         children: &[&Configuration],
         sets: &mut Sets,
     ) -> Option<Vec<Configuration>> {
+        sets.spend(NODE_WORK)?;
         // What the children say about the variables' types and states must agree.
         let mut places: Vec<Option<Place>> = vec![None; rule.variables.len()];
         for (call, child) in rule.predicate_atoms().zip(children) {
@@ -381,6 +391,7 @@ impl Twin<'_> {
         let below: Vec<usize> = children.iter().map(|child| child.sets).collect();
         let mut result = Vec::new();
         for places in product(options) {
+            sets.spend(NODE_WORK)?;
             let node = Node { rule_id, rule, places: &places, children };
             let error = self.error(&node);
             for initial in product(initials.clone()) {
@@ -506,7 +517,7 @@ impl Twin<'_> {
                 let mut joined = Vec::new();
                 for set in &sets {
                     for theta in thetas.iter().filter(|theta| theta.kind == kind) {
-                        all.work += 1;
+                        all.spend(1)?;
                         let parts = arguments.iter().enumerate().fold(0, |parts, (position, &argument)| {
                             parts | (theta.parts >> (BYTE * position) & 0xff) << (BYTE * argument)
                         });
@@ -529,18 +540,12 @@ impl Twin<'_> {
                     let states = self.system.types[node.places[variable].0].states.len();
                     let parts = (0..1 << states).map(|part: Parts| part << (BYTE * variable));
                     let parts: Vec<Parts> = parts.collect();
-                    all.work += sets.len() * parts.len();
-                    if all.work > MAX_WORK {
-                        return None;
-                    }
+                    all.spend(sets.len() * parts.len())?;
                     sets = sets
                         .iter()
                         .flat_map(|set| parts.iter().map(|part| Open { parts: set.parts | part, ..*set }))
                         .collect();
                 }
-            }
-            if all.work > MAX_WORK {
-                return None;
             }
             sets.retain(|set| {
                 let common = |places: Parts| i64::from((set.parts & places).count_ones());

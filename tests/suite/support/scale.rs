@@ -33,3 +33,16 @@ pub(crate) fn every<T>(short: u64, long: u64, items: impl IntoIterator<Item = T>
     let first = number("PARAMCHECK_SEED").map_or(0, |seed| Random::new(seed).below(step));
     items.into_iter().skip(first as usize).step_by(step as usize)
 }
+
+/// Like `assert!`, for the claim that a random test has seen enough cases of each kind to mean something.
+///
+/// Choose thresholds for the short mode, and enough cases in the long mode to meet them with any seed. Nothing is
+/// asserted if `PARAMCHECK_SYSTEMS` is set, since that may select a single case.
+macro_rules! assert_enough {
+    ($is_enough:expr, $($counts:tt)+) => {
+        if std::env::var_os("PARAMCHECK_SYSTEMS").is_none() {
+            assert!($is_enough, "too few cases to mean much: {}", format_args!($($counts)+));
+        }
+    };
+}
+pub(crate) use assert_enough;

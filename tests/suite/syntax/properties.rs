@@ -12,6 +12,7 @@ use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
 
 use super::{corpus, generate};
+use crate::suite::support::scale::{count, every};
 
 /// The comments of a text, with LF for every line ending: `fmt` unifies mixed ones.
 fn comments(text: &str) -> Vec<String> {
@@ -135,6 +136,7 @@ fn respelled(text: &str, gaps: &[u8]) -> String {
 proptest! {
     // More with the environment variable PROPTEST_CASES.
     #![proptest_config(ProptestConfig {
+        cases: count(32, 400) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
         ..ProptestConfig::default()
     })]
@@ -240,7 +242,7 @@ fn large_monotonous_texts_are_read() {
         "states a b ",
         "component A { states ",
     ];
-    for prefix in ["", "error e = ", "error e = wsks {", "A() <- ", "component A { "] {
+    for prefix in every(2, 1, ["error e = ", "", "error e = wsks {", "component A { ", "A() <- "]) {
         for pattern in [
             "(",
             "!",
@@ -263,7 +265,7 @@ fn large_monotonous_texts_are_read() {
             parse(&format!("{prefix}{}", pattern.repeat(10_000)));
         }
     }
-    for pattern in patterns {
+    for pattern in every(4, 1, patterns) {
         let text = pattern.repeat(50_000 / pattern.len());
         let parsed = parse(&text);
         assert!(parsed.diagnostics.len() <= MAX_DIAGNOSTICS + 1);

@@ -21,6 +21,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::outcome;
+use crate::suite::support::scale::assert_enough;
 use crate::suite::support::{self, random, random::Random};
 
 /// A marked instance. Each variable that is no parameter gets a *name*, a number.
@@ -183,7 +184,7 @@ const VANISHING: &str = "component A { states a; init a; guard p: a; guard q: a;
 
 /// Each formula of random systems, with some small trees and with what names the case.
 fn each_formula(mut test: impl FnMut(&System, &Arc<StructuralFormula>, &[RewritingTree], &str)) {
-    let random = support::seeds(60, 200).map(|seed| (seed, random::structure::system(seed)));
+    let random = support::seeds(40, 300).map(|seed| (seed, random::structure::system(seed)));
     let random = random.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system));
     for (name, system) in random.chain([(VANISHING.to_owned(), support::system(VANISHING))]) {
         let small = (1..=6)
@@ -212,7 +213,7 @@ fn terms_agree_with_brute_force() {
             counts[usize::from(terms.holds(term))] += 1;
         }
     });
-    assert!(counts.iter().all(|&count| count > 500), "{counts:?}");
+    assert_enough!(counts.iter().all(|&count| count > 500), "{counts:?}");
 }
 
 /// The same system with every marking initial: no set refutes anything.
@@ -282,5 +283,5 @@ fn engine_and_checker_agree_with_brute_force_on_what_can_hold() {
         }
         counts[usize::from(is_refuted)] += 1;
     });
-    assert!(counts.iter().all(|&count| count > 20), "{counts:?}");
+    assert_enough!(counts.iter().all(|&count| count > 20), "{counts:?}");
 }

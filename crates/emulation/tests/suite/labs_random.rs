@@ -15,6 +15,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 
 use crate::labs_systems as random;
+use crate::scale::{assert_enough, seeds};
 
 /// How many states are listed by the rules; larger systems are left out.
 const MOST_STATES: usize = 1_500;
@@ -26,15 +27,6 @@ const REDUCTIONS: [Reductions; 4] = [
     Reductions { messages: false, symmetry: true },
     Reductions { messages: true, symmetry: true },
 ];
-
-fn systems() -> u64 {
-    let wanted = std::env::var("PARAMCHECK_SYSTEMS").ok().and_then(|number| number.parse().ok());
-    wanted.unwrap_or(if std::env::var_os("PARAMCHECK_LONG").is_some() { 3_000 } else { 150 })
-}
-
-fn first_seed() -> u64 {
-    std::env::var("PARAMCHECK_SEED").ok().and_then(|number| number.parse().ok()).unwrap_or(0)
-}
 
 fn rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0x5555);
@@ -61,7 +53,8 @@ fn rules(seed: u64) -> Rules {
 fn engine_and_rules_agree_on_random_systems() {
     let (mut compared, mut violated, mut held, mut faults) = (0, 0, 0, 0);
     let (mut symmetric, mut nearby) = (0, 0);
-    for seed in first_seed()..first_seed() + systems() {
+    let seeds = seeds(60, 600);
+    for seed in seeds.clone() {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let loaded = load(&text, &Parameters::new());
@@ -137,10 +130,10 @@ fn engine_and_rules_agree_on_random_systems() {
         }
         assert_simulates(&what, &system, &engine, rules, seed);
     }
-    assert!(compared * 3 > systems(), "{compared} of {} compared", systems());
-    assert!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
-    assert!(symmetric * 10 > compared, "{symmetric} of {compared}");
-    assert!(nearby * 4 > compared, "{nearby} ways into closed sets");
+    assert_enough!(compared * 3 > seeds.end - seeds.start, "{compared} compared");
+    assert_enough!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
+    assert_enough!(symmetric * 10 > compared, "{symmetric} of {compared}");
+    assert_enough!(nearby * 4 > compared, "{nearby} ways into closed sets");
 }
 
 /// How far it is to a state from which the formula can't be reached: everywhere, or through states without it.

@@ -10,18 +10,12 @@ use paramcheck_labs::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
 use crate::labs_systems as random;
+use crate::scale::{assert_enough, seeds};
 
 /// How many states are listed by the rules.
 const MOST_STATES: usize = 300;
 /// How many looks at the budget a check may take.
 const WORK: u64 = 200;
-
-fn first_and_last_seed() -> (u64, u64) {
-    let number = |name: &str| std::env::var(name).ok().and_then(|number| number.parse().ok());
-    let long = if std::env::var_os("PARAMCHECK_LONG").is_some() { 3_000 } else { 150 };
-    let first = number("PARAMCHECK_SEED").unwrap_or(0);
-    (first, first + number("PARAMCHECK_SYSTEMS").unwrap_or(long))
-}
 
 fn rules(seed: u64) -> Rules {
     Rules {
@@ -66,8 +60,7 @@ fn assert_refused_without_values(
 #[test]
 fn values_are_inductive_and_wrong_ones_are_refused() {
     let (mut accepted, mut refused) = (0, 0);
-    let (first, last) = first_and_last_seed();
-    for seed in first..last {
+    for seed in seeds(100, 1_000) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
@@ -90,7 +83,5 @@ fn values_are_inductive_and_wrong_ones_are_refused() {
         assert_eq!(checked(&system, rules, sets.clone(), &Expr::Number(0)), Err(Refusal::Formula), "{what}");
         refused += assert_refused_without_values(&what, &system, rules, &sets, &space);
     }
-    if std::env::var_os("PARAMCHECK_SYSTEMS").is_none() {
-        assert!(accepted > 10 && refused > 20, "{accepted} accepted, {refused} refused");
-    }
+    assert_enough!(accepted > 10 && refused > 20, "{accepted} accepted, {refused} refused");
 }

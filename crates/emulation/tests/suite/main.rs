@@ -6,6 +6,9 @@
 mod labs_systems;
 #[path = "../../../rcheck/tests/support/random.rs"]
 mod rcheck_systems;
+#[allow(dead_code, reason = "it is shared with the main suite")]
+#[path = "../../../../tests/suite/support/scale.rs"]
+mod scale;
 
 mod labs_random;
 mod labs_values;

@@ -17,6 +17,7 @@ use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
 use crate::rcheck_systems as random;
+use crate::scale::{assert_enough, count, seeds};
 
 fn system(text: &str, as_rcheck: bool) -> System {
     let loaded = load(text, Options { as_rcheck });
@@ -133,7 +134,9 @@ fn models_with_known_answers_have_the_same_states_and_answers() {
                     continue;
                 };
                 let what = path.display().to_string();
-                let space = explore(&system, 100_000, &Budget::unlimited()).unwrap();
+                let Ok(space) = explore(&system, count(200, 100_000) as usize, &Budget::unlimited()) else {
+                    continue;
+                };
                 let mut engine = Engine::new(&system, None).unwrap();
                 assert_same_space(&what, &space, &mut engine);
                 assert_same_answers(&what, &system, &space, &mut engine, &mut counts);
@@ -141,13 +144,11 @@ fn models_with_known_answers_have_the_same_states_and_answers() {
             }
         }
     }
-    assert!(counts["systems"] == 29 && counts["holds"] > 500 && counts["violated"] > 200, "{counts:?}");
-}
-
-/// The first seed, and how many systems are tried.
-fn seeds() -> (u64, u64) {
-    let number = |name: &str, default| std::env::var(name).map_or(default, |text| text.parse().unwrap());
-    (number("PARAMCHECK_SEED", 1), number("PARAMCHECK_SYSTEMS", 60))
+    for (kind, least) in
+        [("systems", count(15, 29)), ("holds", count(200, 500)), ("violated", count(80, 200))]
+    {
+        assert_enough!(counts[kind] as u64 >= least, "{counts:?}");
+    }
 }
 
 #[test]
@@ -161,9 +162,8 @@ fn random_systems_agree_as_rcheck() {
 }
 
 fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
-    let (begin, count) = seeds();
     let mut counts = BTreeMap::new();
-    for seed in begin..begin + count {
+    for seed in seeds(60, 300) {
         let text = text(seed);
         let what = format!("seed {seed}:\n{text}");
         let system = system(&text, as_rcheck);
@@ -177,11 +177,8 @@ fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
             Err(other) => panic!("{what}: {other:?}"),
         }
     }
-    if count >= 60 {
-        for kind in ["holds", "violated", "fault"] {
-            assert!(counts.get(kind).is_some_and(|found| *found > 5), "{counts:?}");
-        }
-    }
+    let is_frequent = |kind| counts.get(kind).is_some_and(|found| *found > 5);
+    assert_enough!(["holds", "violated", "fault"].into_iter().all(is_frequent), "{counts:?}");
 }
 
 /// Properties that name all instances, each, pairs of them, and none.
@@ -207,8 +204,8 @@ fn searches_up_to_symmetry_agree_as_rcheck() {
 
 fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
     let mut reduced_systems = 0;
-    let ((begin, count), budget) = (seeds(), Budget::unlimited());
-    for seed in begin..begin + count {
+    let budget = Budget::unlimited();
+    for seed in seeds(60, 300) {
         let mut text = text(seed) + QUANTIFIED;
         text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, true | n = ");
         // Some keep what tells instances apart: these must not be exchanged.
@@ -247,5 +244,5 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
             assert!(agree, "seed {seed}: {}\n{text}", spec.text);
         }
     }
-    assert!(reduced_systems >= count / 10, "{reduced_systems}");
+    assert_enough!(reduced_systems >= 6, "{reduced_systems}");
 }

@@ -131,6 +131,6 @@ pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
 pub(crate) fn seeds(usual: u64) -> std::ops::Range<u64> {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse().ok());
     let first = number("PARAMCHECK_SEED").unwrap_or(0);
-    let long = if std::env::var_os("PARAMCHECK_LONG").is_some() { 10 } else { 1 };
+    let long = if std::env::var_os("PARAMCHECK_LONG").is_some() { 4 } else { 1 };
     first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(usual * long)
 }

@@ -11,13 +11,7 @@ use paramcheck_verdict::labs::{Findings, Goal, NoStart};
 use paramcheck_verdict::{Proof, Status};
 
 use crate::labs_systems as random;
-
-fn seeds() -> std::ops::Range<u64> {
-    let number = |name: &str| std::env::var(name).ok().and_then(|number| number.parse().ok());
-    let long = if std::env::var_os("PARAMCHECK_LONG").is_some() { 1_000 } else { 30 };
-    let first = number("PARAMCHECK_SEED").unwrap_or(0);
-    first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(long)
-}
+use crate::scale::{assert_enough, count, seeds};
 
 fn rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0xaaaa);
@@ -60,11 +54,11 @@ fn properties(system: &System) -> Vec<Property> {
 #[test]
 fn no_answer_is_at_odds_with_its_recheck() {
     let (mut proved, mut values, mut closed) = (0, 0, 0);
-    for seed in seeds() {
+    for seed in seeds(10, 80) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
-        let options = Options { max_states: Some(5_000), ..Options::default() };
+        let options = Options { max_states: Some(count(500, 2_000) as usize), ..Options::default() };
         let properties = properties(&system);
         let decision = match decide(&system, &properties, rules(seed), &options) {
             Ok(decision) => decision,
@@ -82,9 +76,7 @@ fn no_answer_is_at_odds_with_its_recheck() {
             }
         }
     }
-    if std::env::var_os("PARAMCHECK_SYSTEMS").is_none() {
-        assert!(proved > 10 && values > 1 && closed > 5, "{proved} {values} {closed}");
-    }
+    assert_enough!(proved > 10 && values > 0 && closed > 1, "{proved} {values} {closed}");
 }
 
 /// A temporal formula over these conditions.
@@ -122,8 +114,7 @@ fn with_pairs(seed: u64) -> String {
 #[test]
 fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
     let mut agreed = [0, 0];
-    let most = if std::env::var_os("PARAMCHECK_SYSTEMS").is_some() { usize::MAX } else { 100 };
-    for seed in seeds().take(most) {
+    for seed in seeds(15, 100) {
         let text = with_pairs(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
@@ -149,5 +140,5 @@ fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
             }
         }
     }
-    assert!(seeds().count() < 30 || agreed.iter().all(|count| *count > 10), "{agreed:?}");
+    assert_enough!(agreed.iter().all(|count| *count > 10), "{agreed:?}");
 }
