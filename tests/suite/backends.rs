@@ -11,29 +11,6 @@ use paramcheck_text::limits::Budget;
 
 use super::support::dialogue::ask;
 
-/// A module per folder, with a test per quick back end that calls the caller's `check_folder`.
-macro_rules! folders {
-    ($($name:ident: $folder:literal;)*) => {$(
-        mod $name {
-            use paramcheck_emulation::backend::{nusmv, spin};
-
-            use super::check_folder;
-
-            #[test]
-            #[ignore = "runs Spin"]
-            fn spin_agrees() {
-                check_folder(&spin::Spin, $folder);
-            }
-
-            #[test]
-            #[ignore = "runs NuSMV"]
-            fn nusmv_agrees() {
-                check_folder(&nusmv::NuSmv, $folder);
-            }
-        }
-    )*};
-}
-
 mod agents;
 mod data;
 pub(super) mod instances;

@@ -35,8 +35,9 @@ use rand::rngs::SmallRng;
 
 use super::components;
 use super::support::scale::{assert_enough, every, is_long};
-use super::support::standalone::{self, Limits};
+use super::support::standalone;
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
+use super::support::tools::Limits;
 use super::support::{self, NoScout, random};
 
 /// The limits for one question. Memory is what stops MONA, so the open questions do not depend on the machine.

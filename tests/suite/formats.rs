@@ -20,47 +20,16 @@ use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::Budget;
 
 use super::backends::instances as triples;
+use super::support::scale::{every, fixed_and_fresh_seeds, is_sampled};
 use super::support::{case, errors, random, seeds, system, with_collectives};
-
-/// Holds a program's `check` against the explorer on all models, a test per folder.
-macro_rules! agrees_on_all_models {
-    ($why_ignored:literal) => {
-        fn check_folder(number: usize) {
-            super::corpus(super::FOLDERS[number]).for_each(|explored| check(&explored));
-        }
-
-        #[test]
-        #[ignore = $why_ignored]
-        fn agrees_on_the_examples() {
-            check_folder(0);
-        }
-
-        #[test]
-        #[ignore = $why_ignored]
-        fn agrees_on_table1() {
-            check_folder(1);
-        }
-
-        #[test]
-        #[ignore = $why_ignored]
-        fn agrees_on_more() {
-            check_folder(2);
-        }
-
-        #[test]
-        #[ignore = $why_ignored]
-        fn agrees_on_classic() {
-            check_folder(3);
-        }
-    };
-}
 
 mod hostile;
 mod nusmv;
 mod petri;
+mod rcheck;
 mod spin;
 
-/// The folders of the corpus, for a test each.
+/// The folders of the corpus.
 const FOLDERS: [&str; 4] = ["examples", "tests/cases/table1", "tests/cases/more", "tests/cases/classic"];
 
 /// Instances with more reachable markings are left out.
@@ -124,15 +93,21 @@ fn models(folder: &Path, found: &mut BTreeSet<PathBuf>) {
     }
 }
 
-/// Per model of a folder: its two smallest instances and the largest that is not too large.
-fn corpus(folder: &str) -> impl Iterator<Item = Explored> {
+/// The [`instances`] of each model of the corpus whose file name satisfies `is_wanted`.
+fn corpus(is_wanted: impl Fn(&str) -> bool) -> Vec<Explored> {
     let mut paths = BTreeSet::new();
-    models(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut paths);
-    assert!(paths.len() > 5);
-    paths.into_iter().flat_map(|path| {
-        let name = path.file_name().unwrap().to_str().unwrap().to_owned();
-        instances(&name, &fs::read_to_string(path).unwrap())
-    })
+    for folder in FOLDERS {
+        models(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut paths);
+    }
+    let mut found = Vec::new();
+    for path in &paths {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        if is_wanted(name) {
+            found.extend(instances(name, &fs::read_to_string(path).unwrap()));
+        }
+    }
+    assert!(found.len() > 5);
+    found
 }
 
 /// A model's two smallest instances and the largest that is not too large.
@@ -168,9 +143,18 @@ fn check_all(explored: &Explored) {
 
 #[test]
 #[ignore = "runs Spin and NuSMV"]
+fn spin_and_nusmv_agree_on_the_corpus() {
+    for explored in every(1, 2, corpus(|name| is_sampled(name, 20))) {
+        spin::check(&explored);
+        nusmv::check(&explored);
+    }
+}
+
+#[test]
+#[ignore = "runs Spin and NuSMV"]
 fn all_agree_on_random_systems() {
     let mut count = 0;
-    for seed in seeds(30, 30) {
+    for seed in fixed_and_fresh_seeds(3, 8) {
         let Some((text, system)) = random::system(seed) else { continue };
         for explored in instances_of(&format!("seed {seed}\n{text}"), &system).iter().take(2) {
             check_all(explored);

@@ -10,6 +10,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable};
 use paramcheck_wsks::mona::{Answer, Decision, Means, Question, Undecided, Value, Witness, Worker, decide};
 
+use super::support::scale::fixed_and_fresh_seeds;
 use super::support::standalone;
 
 fn means() -> Means {
@@ -367,7 +368,7 @@ fn is_satisfiable(program: &str) -> bool {
 #[ignore = "runs the program mona"]
 fn random_formulas_are_decided_as_the_stand_alone_program_does() {
     let mut satisfiable = [0, 0];
-    for seed in 1..=160_u64 {
+    for seed in fixed_and_fresh_seeds(60, 200) {
         let mut random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let successors = 1 + (seed % 2) as u8;
         let mut store = Store::new();
@@ -387,7 +388,7 @@ fn random_formulas_are_decided_as_the_stand_alone_program_does() {
             assert!(is_satisfiable(&fixed), "seed {seed}: not a witness: {found:?}\n{fixed}");
         }
     }
-    assert!(satisfiable[0] > 20 && satisfiable[1] > 20, "{satisfiable:?}");
+    assert!(satisfiable[0] > 5 && satisfiable[1] > 5, "{satisfiable:?}");
 }
 
 // ---- failures ----

@@ -19,12 +19,14 @@ use paramcheck_wsks::question::{Goal, question};
 
 use super::support::ALONE;
 use super::support::flow::Flow;
+use super::support::scale::{count, every, is_long, is_sampled};
 use super::support::standalone::{is_satisfiable, run, witness};
+use super::support::tools::{Scratch, output, program};
 
 mod collectives;
 mod structure;
 
-/// Decides the file that `paramcheck emit` writes for an error, everything else as it is by default.
+/// Decides the file that `paramcheck emit` writes for an error, with default options. Uses no record.
 fn decide_emitted(model: &str, error: &str) -> bool {
     use std::process::Command;
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(model);
@@ -33,7 +35,9 @@ fn decide_emitted(model: &str, error: &str) -> bool {
         .output()
         .unwrap();
     assert!(emit.status.success() && emit.stderr.is_empty(), "{}", String::from_utf8_lossy(&emit.stderr));
-    is_satisfiable(&run(std::str::from_utf8(&emit.stdout).unwrap()))
+    let folder = Scratch::new();
+    fs::write(folder.path().join("emitted.mona"), emit.stdout).unwrap();
+    is_satisfiable(&output(program("mona").args(["-q", "emitted.mona"]).current_dir(folder.path())))
 }
 
 /// Decides a question, and checks the example where there is one.
@@ -74,11 +78,18 @@ fn kinds(text: &str) -> Vec<InvariantKind> {
 #[ignore = "runs the program mona"]
 fn the_published_questions_get_their_answers() {
     let all = InvariantKind::all_up_to(2);
-    for (file, system, error, expected) in expectations("table1") {
+    let mut decided = 0;
+    for (file, system, error, expected) in
+        every(1, 2, expectations("table1")).filter(|(file, ..)| is_sampled(file, 3))
+    {
         let is_proved = expected.outcome.verdict.name() == "proved";
         assert_eq!(decide(&file, &system, &error, &all), !is_proved, "{file}: {error}");
-        assert_eq!(decide_emitted(&file, &error), !is_proved, "{file}: {error} as the command writes it");
+        if decided == 0 || is_long() {
+            assert_eq!(decide_emitted(&file, &error), !is_proved, "{file}: {error} as the command writes it");
+        }
+        decided += 1;
     }
+    assert!(decided > 2, "{decided}");
 }
 
 #[test]
@@ -86,7 +97,7 @@ fn the_published_questions_get_their_answers() {
 fn sets_of_invariants_prove_what_they_should() {
     let mut decided = 0;
     for folder in ["table1", "more", "classic"] {
-        for (file, system, error, expected) in expectations(folder) {
+        for (file, system, error, expected) in expectations(folder).filter(|(file, ..)| is_sampled(file, 8)) {
             for (names, suffices) in expected.notes["alone"].as_object().into_iter().flatten() {
                 let is_proved = !decide(&file, &system, &error, &kinds(names));
                 assert_eq!(is_proved, suffices.as_bool().unwrap(), "{file}: {error} by {names}");
@@ -94,7 +105,7 @@ fn sets_of_invariants_prove_what_they_should() {
             }
         }
     }
-    assert_eq!(decided, ALONE);
+    assert!(if is_long() { decided == ALONE } else { decided > 5 }, "{decided}");
 }
 
 /// Whether two formulas mean the same on all rewriting trees.
@@ -126,7 +137,7 @@ const WORDS: &str = "all0 all1 all2 allpos assert const const_tree defaultwhere1
 fn any_name_can_be_written() {
     let long = "n".repeat(9_000);
     let others = [&long[..], "x'y", "_", "ν'ν", &"ν'".repeat(2_000)];
-    for word in WORDS.split_whitespace().chain(others) {
+    for word in WORDS.split_whitespace().filter(|word| is_sampled(word, 4)).chain(others) {
         let text = format!(
             "component T{word} {{ states a, s{word}; init a; a -p{word}-> s{word}; s{word} -q-> a; }}\n\
              S() <- new v{word}, w . <p{word}(v{word}) q(w) + q(v{word}) p{word}(w)> \
@@ -153,7 +164,7 @@ fn names_longer_than_mona_reads() {
 #[test]
 #[ignore = "runs the program mona"]
 fn the_papers_definitions_mean_the_same() {
-    for name in ["token-ring.rs", "star.rs", "tree-back-root.rs"] {
+    for name in ["token-ring.rs", "star.rs", "tree-back-root.rs"].into_iter().take(count(1, 3) as usize) {
         let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(name);
         let system = load(&fs::read_to_string(path).unwrap()).system.unwrap();
         let trap = are_equivalent(&system, |encoder| {

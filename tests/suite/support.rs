@@ -22,6 +22,7 @@ pub(super) mod forge;
 pub(super) mod naive;
 pub(super) mod plain;
 pub(super) mod random;
+mod records;
 pub(super) mod repair;
 pub(super) mod scale;
 pub(super) mod standalone;

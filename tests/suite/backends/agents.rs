@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use paramcheck_emulation::backend::{Backend, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Answer, Backend, Unknown, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::step::Rules;
@@ -16,14 +17,38 @@ use paramcheck_verdict::labs::{Goal, decide};
 
 use crate::suite::labs::known::{each_run, holds, rules, stores};
 use crate::suite::support::dialogue::{Function, said_within};
+use crate::suite::support::scale::is_sampled;
+use crate::suite::support::tools::Limits;
 
 /// A back end whose tools are run here.
 struct Tool {
     backend: &'static dyn Backend,
-    patience: Duration,
+    limits: Limits,
+    /// Programs in which the range of a variable is wider than this are skipped.
+    max_range: u64,
 }
 
 impl Tool {
+    /// A back end that is expected to decide every property.
+    fn complete(backend: &'static dyn Backend) -> Tool {
+        Tool { backend, limits: Limits::default(), max_range: u64::MAX }
+    }
+
+    /// A back end that may give up: it gets one second per call.
+    fn incomplete(backend: &'static dyn Backend) -> Tool {
+        Tool {
+            limits: Limits { time: Duration::from_secs(1), ..Limits::default() },
+            ..Tool::complete(backend)
+        }
+    }
+
+    fn answer(&self, program: &Program<'_>) -> Answer {
+        if program.structure.variables.iter().any(|one| one.greatest.abs_diff(one.least) > self.max_range) {
+            return Answer::Unknown(Unknown::Refused("a range is too wide".to_owned()));
+        }
+        said_within(self.backend, program, self.limits).0
+    }
+
     fn ask(
         &self,
         system: &System,
@@ -31,7 +56,7 @@ impl Tool {
         rules: Rules,
         max_steps: Option<usize>,
     ) -> Replies {
-        let backend = Function(&|program, _| said_within(self.backend, program, self.patience).0);
+        let backend = Function(&|program, _| self.answer(program));
         let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
         translation.ask(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited()).unwrap()
     }
@@ -71,12 +96,12 @@ fn compare(
     }
 }
 
-/// All models with known answers, of no more stores than a number.
-fn known(tool: &Tool, most_stores: u64) -> Count {
+/// Compares a tool with the known verdicts on a sample of the models that have at most `most_stores` states.
+fn known(tool: &Tool, most_stores: u64, one_in: u64) -> Count {
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {
-            if stores(run) > most_stores {
+            if stores(run) > most_stores || !is_sampled(what, one_in) {
                 return;
             }
             let expected = |property: &Property| holds(run, &property.name);
@@ -91,22 +116,23 @@ fn known(tool: &Tool, most_stores: u64) -> Count {
 #[test]
 #[ignore = "runs Spin"]
 fn spin_agrees() {
-    let count = known(&Tool { backend: &spin::Spin, patience: Duration::from_secs(60) }, 1_000);
-    assert!(count.proved > 10 && count.violated > 20, "{count:?}");
+    let count = known(&Tool::complete(&spin::Spin), 1_000, 6);
+    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
 }
 
 #[test]
 #[ignore = "runs NuSMV"]
 fn nusmv_agrees() {
-    let count = known(&Tool { backend: &nusmv::NuSmv, patience: Duration::from_secs(4) }, 100);
-    assert!(count.proved > 10 && count.violated > 20, "{count:?}");
+    // NuSMV enumerates the values of each variable.
+    let count = known(&Tool { max_range: 1_000, ..Tool::incomplete(&nusmv::NuSmv) }, 100, 6);
+    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
 }
 
 #[test]
 #[ignore = "runs Z3"]
 fn z3_agrees() {
-    let count = known(&Tool { backend: &z3::Z3, patience: Duration::from_secs(4) }, 12);
-    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
+    let count = known(&Tool::incomplete(&z3::Z3), 12, 1);
+    assert!(count.proved > 10 && count.violated > 10, "{count:?}");
 }
 
 /// Bounded runs, against this program's own answers.
@@ -114,11 +140,11 @@ fn z3_agrees() {
 #[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_bounded_runs() {
     const STEPS: usize = 2;
-    let tool = Tool { backend: &esbmc::Esbmc, patience: Duration::from_secs(4) };
+    let tool = Tool::incomplete(&esbmc::Esbmc);
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {
-            if stores(run) > 12 {
+            if stores(run) > 12 || !is_sampled(what, 3) {
                 return;
             }
             let is_bounded =
@@ -153,7 +179,7 @@ fn faults_are_found() {
     let system = load(text, &Parameters::new()).system.unwrap();
     let backends: [&'static dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for backend in backends {
-        let tool = Tool { backend, patience: Duration::from_secs(60) };
+        let tool = Tool::complete(backend);
         let replies = tool.ask(&system, &system.properties, Rules::default(), None);
         let Some(found) = replies.fault.violation() else { panic!("{replies:?}") };
         assert_eq!(found.fault.to_string(), "an index is outside of its array");

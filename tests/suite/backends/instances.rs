@@ -17,8 +17,12 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::holds;
+use crate::suite::support::scale::{every, is_sampled};
 use crate::suite::support::{errors, system};
 
+/// The folders of `examples` that are tested.
+const FOLDERS: [&str; 8] =
+    ["chains", "hierarchies", "modelling", "philosophers", "rings", "stars", "trees", "unknown"];
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 6;
 /// Instances with more reachable markings are left out.
@@ -49,20 +53,25 @@ pub(crate) fn check_all(name: &str, system: &System, net: &Net, errors: &[NamedE
     }
 }
 
-/// Every error of the last tree of each size, by the explorer and by a back end.
-fn check_folder(backend: &dyn Backend, folder: &str) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-    let mut paths: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+/// Compares a back end with the explorer on every error of the smallest and the largest instance of each model.
+fn check_examples(backend: &dyn Backend) {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
+    let entries = FOLDERS.iter().flat_map(|folder| fs::read_dir(examples.join(folder)).unwrap());
+    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "rs"));
     paths.sort();
     let mut count = 0;
-    for path in paths {
+    for path in every(1, 2, paths) {
         let name = path.file_name().unwrap().to_str().unwrap();
+        if !is_sampled(name, 8) {
+            continue;
+        }
         let system = system(&fs::read_to_string(&path).unwrap());
         let errors = errors(&system);
         let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
-        for size in 1..=MAX_COMPONENTS {
-            let Some(tree) = trees(&system, size).take(size).last() else { continue };
+        let mut instances =
+            (1..=MAX_COMPONENTS).filter_map(|size| Some((size, trees(&system, size).take(size).last()?)));
+        for (size, tree) in [instances.next(), instances.next_back()].into_iter().flatten() {
             let net = unfold_within(&system, &tree, 20_000).unwrap();
             let options = SearchOptions { max_states: MAX_STATES, ..SearchOptions::default() };
             let found =
@@ -86,13 +95,14 @@ fn z3_reads_clauses_about_a_single_state() {
     check(&z3::Z3, "one state", &system, &net, &errors(&system), &[false]);
 }
 
-folders! {
-    chains: "examples/chains";
-    hierarchies: "examples/hierarchies";
-    modelling: "examples/modelling";
-    philosophers: "examples/philosophers";
-    rings: "examples/rings";
-    stars: "examples/stars";
-    trees_: "examples/trees";
-    unknown: "examples/unknown";
+#[test]
+#[ignore = "runs Spin"]
+fn spin_agrees() {
+    check_examples(&spin::Spin);
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees() {
+    check_examples(&nusmv::NuSmv);
 }

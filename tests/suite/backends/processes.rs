@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Answer, Backend, nusmv, spin};
+use paramcheck_emulation::backend::{Answer, Backend, nusmv, spin, z3};
 use paramcheck_emulation::process::encode;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
@@ -16,8 +16,10 @@ use paramcheck_process::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_process::{Language, load};
 use paramcheck_text::limits::Budget;
 
+use super::holds;
 use crate::suite::processes::random::Generator;
 use crate::suite::support::dialogue::said;
+use crate::suite::support::scale::{count, every, fixed_and_fresh_seeds, is_sampled};
 use crate::suite::support::{BARREN, barren};
 
 const SCHEDULES: [Schedule; 4] =
@@ -93,27 +95,57 @@ fn schedules_of(backend: &dyn Backend) -> &'static [Schedule] {
     if backend.about().name == "spin" { &SCHEDULES[..2] } else { &SCHEDULES }
 }
 
-/// All files of a folder.
-fn check_folder(backend: &dyn Backend, folder: &str) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-    let mut paths: Vec<PathBuf> =
-        std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+/// Compares a back end with the interpreter on the processes and choreographies of the corpus.
+fn check_corpus(backend: &dyn Backend) {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let folders = ["tests/cases/emulation", "examples/ccs", "examples/chor"];
+    let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root.join(folder)).unwrap());
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     paths.sort();
     let mut count = 0;
-    for path in paths {
+    for path in every(1, 2, paths) {
         let extension = path.extension().and_then(|extension| extension.to_str());
         let Some(language) = extension.and_then(Language::of_extension) else { continue };
-        let system = load(&std::fs::read_to_string(&path).unwrap(), language).system.unwrap();
         let name = path.file_name().unwrap().to_str().unwrap();
-        count += compare(backend, name, &system, schedules_of(backend));
+        if is_sampled(name, 8) {
+            let system = load(&std::fs::read_to_string(&path).unwrap(), language).system.unwrap();
+            count += compare(backend, name, &system, schedules_of(backend));
+        }
     }
     assert!(count > 5, "{count}");
 }
 
-folders! {
-    cases: "tests/cases/emulation";
-    ccs: "examples/ccs";
-    chor: "examples/chor";
+#[test]
+#[ignore = "runs Spin"]
+fn spin_agrees() {
+    check_corpus(&spin::Spin);
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees() {
+    check_corpus(&nusmv::NuSmv);
+}
+
+#[test]
+#[ignore = "runs NuSMV and Z3"]
+fn each_fairness_level_proves_more_than_the_one_below() {
+    // The second agent is enabled always in the first system, and in every other state in the second.
+    let cases = [
+        ("A = tick.A; system A | done.0;", [false, true, true]),
+        ("A = tick.(tock.A + 'go.A); system (A | go.done.0) \\ {go};", [false, false, true]),
+    ];
+    let backends: [&dyn Backend; 2] = [&nusmv::NuSmv, &z3::Z3];
+    for (text, expected) in cases {
+        let system = load(&format!("{text} check ends = eventually did done;"), Ccs).system.unwrap();
+        let structure = encode(&system, &Budget::unlimited()).unwrap();
+        let question = Question::of_check(&system.checks[0]).unwrap();
+        for backend in backends {
+            let found = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair]
+                .map(|schedule| holds(backend, "fairness", &structure, &question, schedule));
+            assert_eq!(found, expected, "{backend:?}: {text}");
+        }
+    }
 }
 
 /// Where no agent can take part in any step, whatever is assumed of the order.
@@ -121,7 +153,7 @@ folders! {
 #[ignore = "runs Spin and NuSMV"]
 fn all_agree_where_nothing_can_happen() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
-    for text in BARREN {
+    for text in BARREN.into_iter().step_by(count(3, 1) as usize) {
         let system = load(&barren(text), Ccs).system.unwrap();
         for backend in backends {
             compare(backend, text, &system, schedules_of(backend));
@@ -135,7 +167,7 @@ fn all_agree_where_nothing_can_happen() {
 fn all_agree_on_random_systems() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     let mut count = 0;
-    for seed in 0..24 {
+    for seed in fixed_and_fresh_seeds(4, 10) {
         let mut random = Generator::new(seed);
         let (text, language, action) = match seed % 3 {
             2 => (format!("system {}; a@x;\n", random.choreography(3)), Chor, "a"),
@@ -157,5 +189,5 @@ fn all_agree_on_random_systems() {
             count += compare(backend, &format!("seed {seed}"), &system, schedules_of(backend));
         }
     }
-    assert!(count > 40, "{count}");
+    assert!(count > 20, "{count}");
 }

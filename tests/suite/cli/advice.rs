@@ -71,7 +71,7 @@ fn commands_define_the_property_if_the_model_does_not() {
 
 #[test]
 #[ignore = "takes 10 s in a debug build"]
-fn a_large_instance_is_explored_further() {
+fn slow_a_large_instance_is_explored_further() {
     let options = ["--error", "stuck = deadlock & #Cell.empty >= 15", "--max-states", "5000"];
     let advice = [("explore more", 0), ("explore that", 0), ("add history", 1), ("check whether", 0)];
     assert_eq!(follow("large-instance", FOLDED, &options), expected(&advice));

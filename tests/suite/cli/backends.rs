@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use super::json::document_of;
 use super::{Run, redact};
+use crate::suite::support::scale::{count, is_long};
 use crate::suite::support::tools::Scratch;
 
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
@@ -297,13 +298,14 @@ fn run_with_all(arguments: &[&str]) -> Run {
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn all_engines_agree() {
-    for (arguments, code) in [
+    let cases = [
         (&["check", TWO_PHASE][..], 1),
         (&["check", "examples/chor/stock.chor"], 1),
         (&["check", "examples/ccs/flags-only.ccs", "--fairness=strong", "-p", "somebody"], 1),
         (&["check", PHILOSOPHERS, "--size", "6"], 1),
         (&["check", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "exclusion"], 0),
-    ] {
+    ];
+    for (arguments, code) in cases.into_iter().step_by(count(2, 1) as usize) {
         let with = |backend: &str, code| {
             let run = run_with_all(&[arguments, &["--engine", backend, "--json"]].concat());
             document_of("check", &run, code)["results"].as_array().unwrap().clone()
@@ -324,10 +326,18 @@ fn all_engines_agree() {
             }
         }
     }
-    let all = run_with_all(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
+}
+
+/// Tests that go through the binary use no records, so this one calls every verifier in every run.
+#[test]
+#[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
+fn every_installed_verifier_is_called() {
+    let text = "A = a.A; system A; check runs = always !terminated;";
+    let path = super::file(&super::folder("all-engines"), "loop.ccs", text);
+    let all = run_with_all(&["check", &path, "-p", "runs", "--engine", "all", "--json"]);
     let all = document_of("check", &all, 0);
     let backends = all["results"][0]["engines"].as_array().unwrap();
-    for name in ["explicit", "spin", "nusmv"] {
+    for name in ["explicit", "spin", "nusmv", "esbmc", "z3"] {
         assert!(backends.iter().any(|one| one["engine"] == name && one["verdict"] == "proved"), "{name}");
     }
 }
@@ -350,7 +360,8 @@ fn spin_finds_shortest_counterexamples() {
 #[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
 fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
     let path = super::file(&super::folder("rcheck-engines"), "choice.rcp", super::rcheck::CHOICE);
-    for engine in ["spin", "nusmv", "esbmc", "z3"] {
+    // ESBMC takes six seconds.
+    for engine in ["spin", "nusmv", "z3"].into_iter().chain(is_long().then_some("esbmc")) {
         let document = document_of("check", &run_with_all(&[&path, "--engine", engine, "--json"]), 1);
         let [safe, live] = [0, 1].map(|at| &document["results"][at]);
         assert_eq!(

@@ -9,8 +9,8 @@ use paramcheck_process::format::format;
 use paramcheck_text::random::Random;
 
 use super::{Run, file, folder, run};
-use crate::suite::support::seeds;
-use crate::suite::support::tools::{output, program};
+use crate::suite::support::scale::fixed_and_fresh_seeds;
+use crate::suite::support::tools::{Session, output, program};
 
 const ATOMS: [&str; 3] = ["a", "b", "c"];
 
@@ -157,14 +157,15 @@ impl Lasso {
     }
 
     /// Whether each formula holds according to NuSMV.
-    fn nusmv(&self, folder: &Path, formulas: &[String]) -> Vec<bool> {
+    fn nusmv(&self, formulas: &[String]) -> Vec<bool> {
         let specs =
             formulas.iter().map(|formula| format!("LTLSPEC {}\n", self.spelled(formula, "smv"))).join("");
-        let model = file(folder, "lasso.smv", self.model("smv") + &specs);
+        let mut session = Session::new();
+        session.write("lasso.smv", &(self.model("smv") + &specs));
         // Without a script NuSMV reorders the properties.
         let checks = (0..formulas.len()).map(|at| format!("check_ltlspec -n {at}\n")).join("");
-        let script = file(folder, "script", format!("set on_failure_script_quits\ngo\n{checks}quit\n"));
-        let printed = output(program("NuSMV").args(["-dcx", "-source", &script, &model]));
+        session.write("script", &format!("set on_failure_script_quits\ngo\n{checks}quit\n"));
+        let printed = session.output("NuSMV", &["-dcx", "-source", "script", "lasso.smv"]);
         let lines = printed.lines().filter(|line| line.starts_with("-- specification"));
         let verdicts = lines.map(|line| line.ends_with("is true")).collect_vec();
         assert_eq!(verdicts.len(), formulas.len(), "{printed}");
@@ -234,12 +235,12 @@ fn random_case(seed: u64, binary: &[&str]) -> (Lasso, Vec<String>) {
 fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
     let folder = folder("precedence-nusmv");
     let (mut proved, mut violated, mut misread) = (0, 0, 0);
-    for seed in seeds(15, 15) {
+    for seed in fixed_and_fresh_seeds(2, 12) {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
-        let expected = lasso.nusmv(&folder, &formulas);
+        let expected = lasso.nusmv(&formulas);
         let finite = Lasso::sequence(&[seed as usize % 3, 0, 1, lasso.cycle % 3, 2]);
-        let if_finite = finite.nusmv(&folder, &formulas);
+        let if_finite = finite.nusmv(&formulas);
         for language in STANDARD {
             let (lasso, expected) =
                 if language == "chor" { (&finite, &if_finite) } else { (&lasso, &expected) };
@@ -260,7 +261,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
         proved += expected.iter().filter(|holds| **holds).count();
         violated += expected.iter().filter(|holds| !**holds).count();
     }
-    assert!(proved > 100 && violated > 100 && misread > 10, "{proved} {violated} {misread}");
+    assert!(proved > 10 && violated > 10 && misread > 0, "{proved} {violated} {misread}");
 }
 
 /// Spin prints each formula with all parentheses. That text must get the same verdict as the original.
@@ -270,7 +271,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_spin() {
     const SPELLINGS: [(&str, &str); 5] = [("G", "[]"), ("F", "<>"), ("R", "V"), ("&", "&&"), ("|", "||")];
     let folder = folder("precedence-spin");
     let mut count = 0;
-    for seed in seeds(10, 10) {
+    for seed in fixed_and_fresh_seeds(1, 10) {
         let (lasso, formulas) = random_case(seed, &["U", "R", "W", "&", "|", "->", "<->"]);
         let parsed = formulas.iter().map(|formula| {
             let text = SPELLINGS.iter().fold(formula.clone(), |text, (ours, spin)| text.replace(ours, spin));

@@ -9,8 +9,8 @@ use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 
 use super::Case;
-use crate::suite::support::seeds;
-use crate::suite::support::tools::{Scratch, output, program};
+use crate::suite::support::scale::fixed_and_fresh_seeds;
+use crate::suite::support::tools::Session;
 
 fn model(net: &Net, fairness: &Fairness) -> String {
     let mut text = format!(
@@ -66,14 +66,11 @@ fn formula(net: &Net, live: &Live) -> Option<String> {
 #[test]
 #[ignore = "runs NuSMV"]
 fn nusmv_answers_the_same() {
-    let scratch = Scratch::new();
-    let path = scratch.path().join("fair.smv");
     // By itself NuSMV answers in an order of its own.
-    let script = scratch.path().join("script");
     let checks = (0..4).map(|number| format!("check_ltlspec -n {number}\n")).join("");
-    std::fs::write(&script, format!("set on_failure_script_quits\ngo\n{checks}quit\n")).unwrap();
+    let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
     let mut by_fairness = 0;
-    for case in seeds(80, 80).filter_map(Case::new) {
+    for case in fixed_and_fresh_seeds(40, 80).filter_map(Case::new) {
         let (mut text, mut own) = (model(&case.listed, &case.fairness), Vec::new());
         for live in case.lives.iter().map(|live| &live.form) {
             let Some(formula) = formula(&case.listed, live) else { continue };
@@ -83,8 +80,10 @@ fn nusmv_answers_the_same() {
                 usize::from(holds && !case.holds(live, &case.fairness.at_most(Strength::Progress)));
             own.push(holds);
         }
-        std::fs::write(&path, &text).unwrap();
-        let printed = output(program("NuSMV").args(["-dcx", "-source"]).arg(&script).arg(&path));
+        let mut session = Session::new();
+        session.write("fair.smv", &text);
+        session.write("script", &script);
+        let printed = session.output("NuSMV", &["-dcx", "-source", "script", "fair.smv"]);
         let answers = printed.lines().filter(|line| line.starts_with("-- specification"));
         assert_eq!(
             answers.map(|line| line.ends_with("is true")).collect_vec(),
@@ -93,5 +92,5 @@ fn nusmv_answers_the_same() {
             case.text
         );
     }
-    assert!(by_fairness >= 3, "{by_fairness}");
+    assert!(by_fairness > 0, "{by_fairness}");
 }

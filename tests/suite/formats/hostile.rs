@@ -3,10 +3,11 @@
 use paramcheck_emulation::writers::{promela, smv};
 
 use super::{check_all, instances};
+use crate::suite::support::scale::{count, every, is_long};
 
-/// All formats agree on a model, at its two smallest and one larger size.
+/// All formats agree on a model: at its smallest size, and in a long run at two larger ones.
 fn check(name: &str, text: &str) {
-    instances(name, text).iter().for_each(check_all);
+    instances(name, text).iter().take(count(1, 3) as usize).for_each(check_all);
 }
 
 /// A chain of components of one type, which take a first step together with a neighbour.
@@ -50,7 +51,11 @@ fn keywords_are_names() {
     words.sort_unstable();
     words.dedup();
     for states in words.chunks(20) {
-        let errors: String = states.iter().map(|word| format!("error {word} = #{word} == 2;\n")).collect();
+        let errors: String = states
+            .iter()
+            .take(count(1, 5) as usize)
+            .map(|word| format!("error {word} = #{word} == 2;\n"))
+            .collect();
         check_all(&instances("keywords", &chain(states[0], states, &errors))[0]);
     }
 }
@@ -70,10 +75,11 @@ fn names_that_meet_those_of_the_text() {
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn names_longer_than_other_programs_read() {
-    for letters in [190, 250, 500, 1_000, 2_100, 9_000] {
+    let lengths: &[usize] = if is_long() { &[190, 250, 500, 1_000, 2_100, 9_000] } else { &[2_100] };
+    for letters in lengths {
         let states = ["a", "b", "c"].map(|end| format!("s{}{end}", "x'".repeat(letters / 2)));
-        let component = format!("N{}", "n".repeat(letters));
-        let [one, two] = ["d", "e"].map(|end| format!("{}{end}", "e".repeat(letters)));
+        let component = format!("N{}", "n".repeat(*letters));
+        let [one, two] = ["d", "e"].map(|end| format!("{}{end}", "e".repeat(*letters)));
         let errors =
             format!("error {one} = #{} == 2; error {two} = #{component}.{} >= 1;", states[2], states[1]);
         let states: Vec<&str> = states.iter().map(String::as_str).collect();
@@ -167,7 +173,7 @@ fn formulas(finals: &str) -> String {
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn every_kind_of_error() {
-    for finals in ["", "final c;", "final a, c;", "final *;"] {
+    for finals in every(4, 2, ["final c;", "", "final a, c;", "final *;"]) {
         check(finals, &formulas(finals));
     }
 }

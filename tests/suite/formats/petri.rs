@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use paramcheck_emulation::emit::pnml;
 use roxmltree::{Document, Node};
 
-use super::{Explored, FOLDERS, corpus};
-use crate::suite::support::scale::count;
+use super::{Explored, corpus};
+use crate::suite::support::scale::is_sampled;
 
 /// A place/transition net with arcs of weight 1.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -154,7 +154,5 @@ pub(super) fn check(explored: &Explored) {
 
 #[test]
 fn nets_are_read_as_they_are() {
-    for folder in FOLDERS {
-        corpus(folder).take(count(6, u64::MAX) as usize).for_each(|explored| check(&explored));
-    }
+    corpus(|name| is_sampled(name, 20)).iter().for_each(check);
 }

@@ -1,13 +1,13 @@
 //! Spin on emitted instances.
 
 use std::fs;
-use std::process::Command;
 
 use paramcheck_emulation::emit::promela;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_nets::instance::term::parse_term;
 
-use crate::suite::support::tools::{Scratch, output, program};
+use crate::suite::support::scale::is_long;
+use crate::suite::support::tools::{Scratch, Session, output, program};
 
 use super::{Explored, instances, system};
 
@@ -16,30 +16,29 @@ const COMPILER: &str = "tcc";
 
 /// A verifier in a folder of its own.
 struct Verifier {
-    folder: Scratch,
+    session: Session<'static>,
 }
 
 impl Verifier {
     fn new(text: &str) -> Verifier {
-        let folder = Scratch::new();
-        fs::write(folder.path().join("instance.pml"), text).unwrap();
-        let output = output(program("spin").args(["-a", "instance.pml"]).current_dir(folder.path()));
+        let mut session = Session::new();
+        session.write("instance.pml", text);
+        let output = session.output("spin", &["-a", "instance.pml"]);
         assert!(!output.to_lowercase().contains("error"), "{output}\n{text}");
-        Verifier { folder }
+        Verifier { session }
     }
 
-    fn compile(&self, name: &str, options: &[&str]) {
-        let mut command = program(COMPILER);
-        command.args(["-w", "-DNOREDUCE", "-DSAFETY", "-DVECTORSZ=32768"]).args(options);
-        let said = output(command.args(["-o", name, "pan.c"]).current_dir(self.folder.path()));
-        assert!(self.folder.path().join(name).exists(), "{said}");
+    fn compile(&mut self, name: &str, options: &[&str]) {
+        let options =
+            [&["-w", "-DNOREDUCE", "-DSAFETY", "-DVECTORSZ=32768"], options, &["-o", name, "pan.c"]].concat();
+        let compiled = self.session.run(COMPILER, &options).unwrap();
+        assert_eq!(compiled.code, Some(0), "{}", compiled.stderr);
     }
 
     /// States stored and errors found.
-    fn run(&self, name: &str, options: &[&str]) -> (usize, usize) {
-        let program = self.folder.path().join(name);
+    fn run(&mut self, name: &str, options: &[&str]) -> (usize, usize) {
         let options = [&["-m50000", "-w18", "-n"], options].concat();
-        let report = output(Command::new(program).args(options).current_dir(self.folder.path()));
+        let report = self.session.output(&format!("./{name}"), &options);
         assert!(!report.contains("max search depth too small"), "{report}");
         let number = |after: &str, before: &str| {
             let line = report.lines().find(|line| line.contains(before) && line.contains(after));
@@ -61,7 +60,7 @@ impl Verifier {
 pub(super) fn check(explored: &Explored) {
     let name = &explored.name;
     let text = promela(&explored.instance()).unwrap();
-    let verifier = Verifier::new(&text);
+    let mut verifier = Verifier::new(&text);
     verifier.compile("plain", &["-DNOCLAIM"]);
     let found = verifier.run("plain", &["-c0"]);
     assert_eq!(found, (explored.states, explored.reached[0]), "{name}: states, deadlocks\n{text}");
@@ -81,8 +80,6 @@ pub(super) fn check(explored: &Explored) {
         }
     }
 }
-
-agrees_on_all_models!("runs Spin");
 
 /// Runs a heading's commands as they stand there; the output of Spin for each.
 fn follow(text: &str) -> Vec<String> {
@@ -108,7 +105,13 @@ fn the_heading_says_how_to_run_it() {
     // Of the last run that found something, which was the first.
     assert!(said[2].contains(": first(Phil#1) take(Fork#"), "{}", said[2]);
 
-    // More bytes than Spin has room for by default.
+    if is_long() {
+        follow_the_heading_of_a_large_instance();
+    }
+}
+
+/// The state vector is larger than Spin's default limit.
+fn follow_the_heading_of_a_large_instance() {
     let still =
         "component C { states a, b, c; init a; } A() <- new x . B(x); B(x) <- C(x) | new y . (C(x), B(y));";
     let system = system(still);

@@ -1,8 +1,6 @@
 //! The formulas of collectives, decided by the stand-alone `mona`: the cases with known answers, and random
 //! systems against their expanded nets, for every set of places and every marking of small instances.
 
-use std::time::Duration;
-
 use itertools::Itertools;
 use paramcheck_invariants::firing::{Choice, InteractionFiring};
 use paramcheck_invariants::kind::InvariantKind;
@@ -20,9 +18,11 @@ use paramcheck_wsks::tracks::Places;
 
 use super::{decide, expectations, kinds};
 use crate::suite::formulas::paths;
+use crate::suite::support;
 use crate::suite::support::random::{self, Random};
-use crate::suite::support::standalone::{Limits, is_satisfiable, run_within};
-use crate::suite::support::{self, seeds};
+use crate::suite::support::scale::{count, fixed_and_fresh_seeds, is_sampled};
+use crate::suite::support::standalone::{is_satisfiable, run_within};
+use crate::suite::support::tools::Limits;
 
 /// All subsets of so many places are tried.
 const MAX_PLACES: usize = 12;
@@ -32,7 +32,7 @@ const MAX_PLACES: usize = 12;
 fn traps_and_mutexes_prove_what_they_should() {
     let mut decided = 0;
     for (file, system, error, expected) in expectations("collectives") {
-        if !support::is_small(&system) {
+        if !support::is_small(&system) || !is_sampled(&file, 6) {
             continue;
         }
         // Each has its turn.
@@ -43,7 +43,7 @@ fn traps_and_mutexes_prove_what_they_should() {
         assert_eq!(!decide(&file, &system, &error, &kinds(names)), suffices, "{file}: {error} by {names}");
         decided += 1;
     }
-    assert!(decided > 60, "{decided}");
+    assert!(decided > count(3, 60) as usize, "{decided}");
 }
 
 /// A net transition: the places that it takes and gives, a bit for each, and under which names it is dropped.
@@ -148,7 +148,7 @@ impl<'a> Instance<'a> {
         let same = store.iff(found, expected);
         let different = store.not(same);
         let program = print::mona(store, different, &encoder.definitions, encoder.kappa, |_| String::new());
-        let limits = Limits { time: Duration::from_secs(600), memory: 100 << 20 };
+        let limits = Limits { memory: 100 << 20, ..Limits::default() };
         run_within(&program.unwrap(), limits).ok().map(|output| !is_satisfiable(&output))
     }
 
@@ -196,13 +196,12 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 #[test]
 #[ignore = "runs the program mona"]
 fn formulas_agree_with_expanded_nets() {
-    let (mut compared, mut asked) = (0, 0);
-    for seed in seeds(6, 6) {
+    let mut compared = 0;
+    for seed in fixed_and_fresh_seeds(3, 6) {
         let (text, system) = random::collective::system(seed);
         compared += compare(&text, &system, seed);
-        asked += 3;
     }
-    assert!(compared > asked / 2, "{compared} of {asked}");
+    assert!(compared > 4, "{compared}");
 }
 
 #[test]

@@ -12,8 +12,9 @@ use paramcheck_wsks::normalize::normalize;
 
 use super::collectives::Instance;
 use super::{decide, expectations, kinds};
+use crate::suite::support;
 use crate::suite::support::random::{self, Random};
-use crate::suite::support::{self, seeds};
+use crate::suite::support::scale::{count, fixed_and_fresh_seeds, is_sampled};
 
 #[test]
 #[ignore = "runs the program mona"]
@@ -23,7 +24,7 @@ fn traps_and_mutexes_prove_what_they_should() {
         // Each has its turn.
         let names = ["trap", "mutex", "trap+mutex"][decided % 3];
         let suffices = expected.notes["alone"][names] == true;
-        if error != "deadlock" {
+        if error != "deadlock" && is_sampled(&error, 6) {
             assert_eq!(
                 !decide(&file, &system, &error, &kinds(names)),
                 suffices,
@@ -32,7 +33,7 @@ fn traps_and_mutexes_prove_what_they_should() {
             decided += 1;
         }
     }
-    assert!(decided > 60, "{decided}");
+    assert!(decided > count(3, 60) as usize, "{decided}");
 }
 
 /// The marking that has these places, a bit for each, if they are one.
@@ -66,13 +67,12 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 #[test]
 #[ignore = "runs the program mona"]
 fn formulas_agree_with_the_definition() {
-    let (mut compared, mut asked) = (0, 0);
-    for seed in seeds(10, 10) {
+    let mut compared = 0;
+    for seed in fixed_and_fresh_seeds(3, 10) {
         let (text, system) = random::structure::system(seed);
         compared += compare(&text, &system, seed);
-        asked += system.errors.len();
     }
-    assert!(compared > asked / 2, "{compared} of {asked}");
+    assert!(compared > 4, "{compared}");
 }
 
 #[test]

@@ -7,6 +7,7 @@ use roxmltree::Document;
 
 use super::labels::area;
 use super::{Family, chart, examples, number, texts, walk};
+use crate::suite::support::scale::{count, is_long};
 use crate::suite::support::tools::{Scratch, program};
 
 /// The scale at which pictures are rendered.
@@ -61,13 +62,15 @@ fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
 /// Some pictures of each kind.
 fn pictures() -> Vec<(String, String)> {
     let mut found = Vec::new();
-    for (name, _, instance) in examples().step_by(6) {
+    for (name, _, instance) in examples().step_by(6).take(count(1, 20) as usize) {
         found.push((format!("{name}, architecture"), instance.draw("architecture")));
         found.push((format!("{name}, trace"), chart(&walk(&*instance.model, 4))));
     }
     let star = Family::case("table1/star.rs").of_size(41);
     found.push(("a star".to_owned(), star.draw("architecture")));
-    found.push(("all of a star".to_owned(), star.draw_in_full("architecture")));
+    if is_long() {
+        found.push(("all of a star".to_owned(), star.draw_in_full("architecture")));
+    }
     found
 }
 
@@ -76,7 +79,7 @@ fn pictures() -> Vec<(String, String)> {
 fn texts_can_be_read_in_two_readers() {
     let scratch = Scratch::new();
     let folder = scratch.path();
-    let mut count = 0;
+    let mut checked = 0;
     for (name, text) in pictures() {
         // A renderer may have no font for other characters.
         let usual = |word: &str| word.chars().filter(char::is_ascii_alphanumeric).count();
@@ -88,8 +91,8 @@ fn texts_can_be_read_in_two_readers() {
             let shown = format!("{name}: `{word}` has {first} and {second} dark pixels");
             assert!(first >= least && second >= least, "{shown}");
             assert!(first <= second * 2 + 20 && second <= first * 2 + 20, "{shown}");
-            count += 1;
+            checked += 1;
         }
     }
-    assert!(count > 300, "{count}");
+    assert!(checked > count(10, 300), "{checked}");
 }

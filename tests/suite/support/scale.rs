@@ -46,3 +46,15 @@ macro_rules! assert_enough {
     };
 }
 pub(crate) use assert_enough;
+
+/// The seeds 1 to `fixed`, and in a long run `fresh` more from [`seeds`]. The fixed seeds alone must satisfy a
+/// test's lower bounds on counts, which then hold for every `PARAMCHECK_SEED`.
+pub(crate) fn fixed_and_fresh_seeds(fixed: u64, fresh: u64) -> impl Iterator<Item = u64> {
+    (1..=fixed).chain(seeds(0, fresh).filter(move |seed| !(1..=fixed).contains(seed)))
+}
+
+/// Whether to test the case with this name: a short run takes about one case in `one_in`, a long run all. Adding
+/// a case does not change which of the others are taken.
+pub(crate) fn is_sampled(name: &str, one_in: u64) -> bool {
+    is_long() || xxhash_rust::xxh3::xxh3_64(name.as_bytes()).is_multiple_of(one_in)
+}

@@ -1,28 +1,16 @@
 //! The stand-alone program `mona`: run it on a program, read its answer and its example.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::time::{Duration, Instant};
 
 use paramcheck_wsks::formula::{SetVariable, Variable};
 use paramcheck_wsks::question::Question;
 use paramcheck_wsks::tracks::{NodePath, Witness};
 
-use super::tools::{Scratch, program as tool};
-
-/// How far a run may go.
-#[derive(Clone, Copy)]
-pub(crate) struct Limits {
-    /// From its start.
-    pub time: Duration,
-    /// Of its address space, in bytes.
-    pub memory: u64,
-}
+use super::tools::{Limits, Session};
 
 /// What `mona` prints for a program that it must accept and get done with.
 pub(crate) fn run(program: &str) -> String {
-    let limits = Limits { time: Duration::from_secs(600), memory: 8 << 30 };
-    match run_within(program, limits) {
+    match run_within(program, Limits::default()) {
         Ok(output) => output,
         Err(how) => panic!("{how}\n{program}"),
     }
@@ -33,36 +21,11 @@ pub(crate) fn run(program: &str) -> String {
 /// # Errors
 /// How it ended without an answer.
 pub(crate) fn run_within(program: &str, limits: Limits) -> Result<String, String> {
-    let scratch = Scratch::new();
-    let [file, output] = ["question.mona", "output"].map(|name| scratch.path().join(name));
-    fs::write(&file, program).unwrap();
-    let kibibytes = (limits.memory >> 10).to_string();
-    let output_file = fs::File::create(&output).unwrap();
-    let mut mona = tool("sh")
-        .args(["-c", "ulimit -v \"$0\" && exec \"$1\" -q \"$2\"", &kibibytes])
-        .arg(tool("mona").get_program())
-        .arg(&file)
-        .current_dir(scratch.path())
-        .stderr(output_file.try_clone().unwrap())
-        .stdout(output_file)
-        .spawn()
-        .unwrap();
-    let start = Instant::now();
-    let mut pause = Duration::from_millis(1);
-    let status = loop {
-        if let Some(status) = mona.try_wait().unwrap() {
-            break status;
-        }
-        if start.elapsed() > limits.time {
-            mona.kill().unwrap();
-            mona.wait().unwrap();
-            return Err("the time limit was reached".to_owned());
-        }
-        std::thread::sleep(pause);
-        pause = (pause * 3 / 2).min(Duration::from_millis(50));
-    };
-    let text = String::from_utf8_lossy(&fs::read(&output).unwrap()).into_owned();
-    if status.success() { Ok(text) } else { Err(format!("{status}: {text}")) }
+    let mut session = Session::within(limits);
+    session.write("question.mona", program);
+    let output = session.run("mona", &["-q", "question.mona"]).ok_or("the time limit was reached")?;
+    let text = format!("{}{}", output.stdout, output.stderr);
+    if output.code == Some(0) { Ok(text) } else { Err(format!("{}: {text}", output.end())) }
 }
 
 /// Whether the output states that the formula has a model.

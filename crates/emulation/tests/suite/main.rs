@@ -13,4 +13,3 @@ mod scale;
 mod labs_random;
 mod labs_values;
 mod rcheck;
-mod rcheck_smv;

@@ -1,7 +1,5 @@
 //! The same questions to NuSMV, about the graph of all runs: one variable, whose values are its nodes. Under
 //! weak fairness each unit is a `JUSTICE`.
-//!
-//! Runs where `PARAMCHECK_LONG` is set; NuSMV must then be there (`tests/tools/install`).
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 
@@ -96,10 +94,8 @@ fn model(graph: &Graph, units: usize, formulas: &[Formula<Atom>]) -> String {
 }
 
 #[test]
+#[ignore = "runs NuSMV"]
 fn engine_and_nusmv_agree() {
-    if std::env::var_os("PARAMCHECK_LONG").is_none() {
-        return;
-    }
     let folder = std::env::temp_dir().join(format!("paramcheck-temporal-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
     let (mut violated, mut count) = (0, 0);

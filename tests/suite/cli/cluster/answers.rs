@@ -93,7 +93,7 @@ fn examples_of_processes_and_choreographies() {
 
 #[test]
 #[ignore = "takes 11 s in a debug build"]
-fn processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
+fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
     // 257 times 257 ways to meet, of which a table has room for 65,536.
     let sum = |action, name| (0..257).map(|way| format!("{action}.w{way}.{name}")).join(" + ");
     let wide =

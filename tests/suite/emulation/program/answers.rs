@@ -8,7 +8,7 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::sizes::{Explored, explored};
-use super::{Plain, Subject, data, each, process};
+use super::{Plain, Subject, data, process};
 use crate::suite::support::dialogue::ask;
 
 /// Holds an answer against what is so; whether there was one.
@@ -33,17 +33,15 @@ fn hold(
     true
 }
 
-/// Every model, sizes up to 6, one instance of each size.
 #[test]
 #[ignore = "runs Z3"]
 fn z3_agrees_with_exploration() {
-    each(&explored(1), |instance| {
-        let Explored { subject, distances, .. } = instance;
+    for Explored { subject, distances, .. } in &explored() {
         for (question, distance) in subject.questions.iter().zip(distances) {
             let answered = hold(&Z3, subject, question, Schedule::Any, distance.is_some());
             assert!(answered, "Spacer gives up on {} of {}", question.name, subject.name);
         }
-    });
+    }
 }
 
 /// Models, checks and schedules that are answered in some seconds, and whether the check is violated.
@@ -70,12 +68,12 @@ fn processes_are_answered_as_is_known() {
     let backends: [(&dyn Backend, Vec<_>); 2] =
         [(&Esbmc, KNOWN.to_vec()), (&Z3, [KNOWN, FOR_SPACER].concat())];
     for (backend, known) in backends {
-        each(&known, |(file, check, schedule, is_violated)| {
+        for (file, check, schedule, is_violated) in &known {
             let subject = process(file);
             let question = subject.questions.iter().find(|question| question.name == *check).unwrap();
             let answered = hold(backend, &subject, question, *schedule, *is_violated);
             assert!(answered, "{} gives up on {check} of {file}", backend.about().name);
-        });
+        }
     }
 }
 
@@ -84,8 +82,8 @@ fn processes_are_answered_as_is_known() {
 fn data_is_answered_as_is_known() {
     let subject = &data::subjects()[0];
     let plain = Plain::new(&subject.structure, Schedule::Any);
-    each(&subject.questions, |question| {
+    for question in &subject.questions {
         let answered = hold(&Esbmc, subject, question, Schedule::Any, plain.is_violated(question));
         assert!(answered, "ESBMC gives up on {}", question.name);
-    });
+    }
 }

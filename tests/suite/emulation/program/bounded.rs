@@ -1,15 +1,13 @@
 //! Bounded model checking by ESBMC: it finds errors at the distance that the plain search finds, and none
 //! nearer.
 
-use std::fs;
-
 use paramcheck_emulation::question::{Demand, Question};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, instances};
-use crate::suite::support::tools::{Scratch, output, program};
+use crate::suite::support::tools::Session;
 
 /// The quickest solver, and no library of C, whose reading would take most of the time.
 const SETTINGS: [&str; 2] = ["--boolector", "--no-library"];
@@ -19,9 +17,9 @@ pub(super) fn is_reached(subject: &Subject, question: &Question, schedule: Sched
     let target = Target::Verifier(Verifier::Esbmc);
     let options = Options { target, shape: Shape::Base(steps), liveness: Liveness::Safety };
     let text = c(&subject.program(question, schedule), options, &Budget::unlimited()).unwrap();
-    let folder = Scratch::new();
-    fs::write(folder.path().join("program.c"), &text).unwrap();
-    let said = output(program("esbmc").current_dir(folder.path()).args(["program.c"]).args(SETTINGS));
+    let mut session = Session::new();
+    session.write("program.c", &text);
+    let said = session.output("esbmc", &[&["program.c"][..], &SETTINGS].concat());
     match (said.contains("VERIFICATION FAILED"), said.contains("VERIFICATION SUCCESSFUL")) {
         (true, false) => true,
         (false, true) => false,

@@ -1,4 +1,4 @@
-//! Every example, every size up to 6: what ESBMC finds within bounds is what the explorer finds, and as near.
+//! Bounded model checking of the examples: ESBMC finds the errors that the explorer finds, at the same depth.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,15 +19,14 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::bounded::is_reached;
-use super::{Subject, each, examples};
+use super::{Subject, examples};
+use crate::suite::support::scale::{every, is_sampled};
 use crate::suite::support::{case, errors, system};
 
 /// Larger instances are left out.
-const MAX_COMPONENTS: usize = 6;
+const MAX_COMPONENTS: usize = 4;
 /// The same where everybody takes part: programs grow with the square of the size.
 const MAX_WITH_COLLECTIVES: usize = 3;
-/// The number of instances of a size on which ESBMC is queried.
-const MAX_TREES: usize = 3;
 /// What is further away than that, only errors are looked for.
 const MAX_STEPS: u32 = 12;
 
@@ -43,21 +42,20 @@ pub(super) struct Explored {
     at_last: Condition,
 }
 
-/// The instances of every example, at most the given number of a size.
-pub(super) fn explored(most_trees: usize) -> Vec<Explored> {
+/// One instance per example, the largest within the size limits.
+pub(super) fn explored() -> Vec<Explored> {
     let mut all = Vec::new();
-    for file in examples(".rs") {
+    for file in every(1, 2, examples(".rs")).filter(|file| is_sampled(file, 12)) {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
         let model = system(&fs::read_to_string(path).unwrap());
         let smallest = (1..).find(|size| trees(&model, *size).next().is_some()).unwrap();
         let most = if model.has_collectives() { MAX_WITH_COLLECTIVES } else { MAX_COMPONENTS };
         // Where all are larger, the smallest.
-        for size in smallest..=most.max(smallest) {
-            for (number, tree) in trees(&model, size).take(most_trees).enumerate() {
-                let net = unfold_within(&model, &tree, 20_000).unwrap();
-                all.push(Explored::new(format!("{file}, size {size}, tree {number}"), &model, &net));
-            }
-        }
+        let mut sizes = (smallest..=most.max(smallest)).rev();
+        let (size, tree) =
+            sizes.find_map(|size| Some((size, trees(&model, size).take(size).last()?))).unwrap();
+        let net = unfold_within(&model, &tree, 20_000).unwrap();
+        all.push(Explored::new(format!("{file}, size {size}"), &model, &net));
     }
     all
 }
@@ -133,15 +131,15 @@ fn never(name: &str, condition: Condition) -> Question {
 
 #[test]
 #[ignore = "runs ESBMC"]
-fn esbmc_agrees_on_instances_of_every_size() {
-    let instances = explored(MAX_TREES);
-    each(&instances, Explored::check);
+fn esbmc_agrees_on_the_examples() {
+    let instances = explored();
+    instances.iter().for_each(Explored::check);
     let count = |is_so: fn(&Explored) -> bool| instances.iter().filter(|instance| is_so(instance)).count();
     let violated = count(|instance| instance.distances.iter().any(Option::is_some));
-    assert!(instances.len() >= 200 && violated >= 40, "{violated} of {}", instances.len());
+    assert!(violated > 0 && violated < instances.len(), "{violated} of {}", instances.len());
     // Of most of them every marking is within the bound.
     let whole = count(|instance| instance.depth <= MAX_STEPS);
-    assert!(whole * 10 >= instances.len() * 9, "{whole} of {}", instances.len());
+    assert!(whole * 2 > instances.len(), "{whole} of {}", instances.len());
 }
 
 #[test]

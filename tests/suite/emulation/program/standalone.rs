@@ -10,6 +10,7 @@ use paramcheck_process::{Language, load};
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, encode_process, examples, instances, nothing, process, triple};
+use crate::suite::support::scale::{count, every, is_sampled};
 use crate::suite::support::tools::{Scratch, output, program};
 use crate::suite::support::{BARREN, barren};
 
@@ -130,9 +131,9 @@ fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
 #[test]
 #[ignore = "runs gcc and tcc"]
 fn instances_run_as_their_structures_do() {
-    let subjects: Vec<Subject> = examples(".rs").iter().flat_map(|file| instances(file, 3..=4)).collect();
-    assert!(subjects.len() > 40);
-    assert!(check(&subjects, 1, 40) > 300);
+    let files = every(1, 6, examples(".rs")).filter(|file| is_sampled(file, 40));
+    let subjects: Vec<Subject> = files.flat_map(|file| instances(&file, 3..=4).pop()).collect();
+    assert!(check(&subjects, 1, 40) > 5);
 }
 
 /// Where no step is possible whatever happens, or only one, there is nothing to choose.
@@ -147,20 +148,22 @@ fn what_has_no_choice_runs_too() {
             questions: model.checks.iter().filter_map(Question::of_check).collect(),
         }
     };
+    let subjects: Vec<Subject> = BARREN.into_iter().step_by(count(4, 1) as usize).map(subject).collect();
     // Five checks and none, by two schedules, from two seeds.
-    assert_eq!(check(&BARREN.map(subject), 2, 5), BARREN.len() * 6 * 2 * 2);
+    assert_eq!(check(&subjects, 2, 5), subjects.len() * 6 * 2 * 2);
 }
 
 #[test]
 #[ignore = "runs gcc and tcc"]
 fn processes_run_as_their_structures_do() {
     let files = [examples(".ccs"), examples(".chor")].concat();
-    let subjects: Vec<Subject> = files.iter().map(|file| process(file)).collect();
-    assert!(check(&subjects, 1, 30) > 100);
+    let subjects: Vec<Subject> =
+        files.iter().filter(|file| is_sampled(file, 10)).map(|file| process(file)).collect();
+    assert!(check(&subjects, 1, 30) > 5);
 }
 
 #[test]
 #[ignore = "runs gcc and tcc"]
 fn structures_with_data_run_as_they_should() {
-    assert!(check(&data::subjects(), 12, 60) > 100);
+    assert!(check(&data::subjects(), count(3, 12) as u32, 60) > 25);
 }

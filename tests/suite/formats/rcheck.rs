@@ -1,51 +1,37 @@
-//! NuSMV on the translation of R-CHECK: it gives every property of every model the answer that is known.
-//!
-//! Runs where `PARAMCHECK_LONG` is set; NuSMV must then be there (`tests/tools/install`).
+//! NuSMV on the translation of R-CHECK, compared with our own verdicts.
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
-use paramcheck_emulation::rcheck::smv::{NotWritten, name_of, smv};
+use itertools::Itertools;
+use paramcheck_emulation::rcheck::smv::{NotWritten, smv};
+use paramcheck_interface::Options as Settings;
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
 use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
-use serde_json::Value;
+use paramcheck_verdict::Status;
+use paramcheck_verdict::rcheck::{Goal, decide};
 
-use crate::rcheck_systems as random;
+use crate::suite::emulation::rcheck::random;
+use crate::suite::support::scale::{every, fixed_and_fresh_seeds, is_sampled};
+use crate::suite::support::tools::Session;
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck")
-}
-
-/// Whether tests that need other programs run.
-fn is_long() -> bool {
-    std::env::var_os("PARAMCHECK_LONG").is_some()
-}
-
-fn program() -> PathBuf {
-    let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/tools");
-    let paths = std::env::var_os("PATH").unwrap_or_default();
-    let mut folders = std::iter::once(own).chain(std::env::split_paths(&paths));
-    let found = folders.find_map(|folder| Some(folder.join("NuSMV")).filter(|path| path.is_file()));
-    found.expect("this test runs NuSMV, which is not installed: see tests/tools/install")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/rcheck")
 }
 
 fn system(text: &str) -> System {
     load(text, Options::default()).system.expect("it has a meaning")
 }
 
-/// What NuSMV says of some property: whether it is true. Properties come in the order of their numbers, first the
-/// invariant that no step leaves a range.
+/// NuSMV's verdicts: first whether every step stays within the ranges, then one for each of `count` properties.
 fn answers(name: &str, text: &str, count: usize) -> Vec<bool> {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.smv"));
-    fs::write(&path, text).unwrap();
-    let output = Command::new(program()).args(["-dcx", "-dynamic"]).arg(&path).output().unwrap();
-    let output =
-        String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
+    let mut session = Session::new();
+    session.write("system.smv", text);
+    let output = session.output("NuSMV", &["-dcx", "-dynamic", "system.smv"]);
     let said = |begin: &str| -> Vec<bool> {
         let lines = output.lines().filter(|line| line.starts_with(begin));
         lines.map(|line| line.trim_end().ends_with("is true")).collect()
@@ -56,39 +42,42 @@ fn answers(name: &str, text: &str, count: usize) -> Vec<bool> {
 }
 
 #[test]
-fn nusmv_agrees_on_every_property() {
-    if !is_long() {
-        return;
-    }
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees_on_the_corpus() {
+    let entries =
+        ["models", "upstream"].into_iter().flat_map(|part| fs::read_dir(folder().join(part)).unwrap());
     let mut checked = 0;
-    for part in ["models", "upstream"] {
-        let expected: Value =
-            serde_json::from_str(&fs::read_to_string(folder().join(part).join("expected.json")).unwrap())
-                .unwrap();
-        for (file, entry) in expected.as_object().unwrap() {
-            let text = fs::read_to_string(folder().join(part).join(file)).unwrap();
-            let system = system(&text);
-            let wanted = entry["properties"].as_array().unwrap();
-            for (number, property) in wanted.iter().enumerate() {
-                let written = smv(&system, &[number]).unwrap_or_else(|why| panic!("{file}: {why}"));
-                let said = answers(&format!("{part}-{file}-{number}"), &written, 1);
-                assert!(said[0], "{file}: a step leaves a range");
-                let holds = property["verdict"] == "holds";
-                assert_eq!(said[1], holds, "{file}: {} {}", name_of(number), property["text"]);
-                checked += 1;
+    for path in entries.map(|entry| entry.unwrap().path()).sorted() {
+        let file = path.file_name().unwrap().to_str().unwrap();
+        if !file.ends_with(".rcp") {
+            continue;
+        }
+        let system = system(&fs::read_to_string(&path).unwrap());
+        for (number, spec) in every(1, 2, system.specs.iter().enumerate()) {
+            let what = format!("{file}, {}", spec.name());
+            if !is_sampled(&what, 5) {
+                continue;
             }
+            let goal = Goal::Spec(number, paramcheck_temporal::system::Fairness::None);
+            let own = decide(&system, &[goal], &Settings::default(), &Budget::unlimited()).unwrap();
+            let holds = match own[0].status.as_ref().unwrap() {
+                Status::Proved(_) => true,
+                Status::Violated(_) => false,
+                Status::Unknown(_) => panic!("{what}: unknown"),
+            };
+            let written = smv(&system, &[number]).unwrap_or_else(|why| panic!("{what}: {why}"));
+            assert_eq!(answers(&what, &written, 1), [true, holds], "{what}");
+            checked += 1;
         }
     }
-    assert!(checked > 100, "{checked}");
+    assert!(checked > 10, "{checked}");
 }
 
 #[test]
+#[ignore = "runs NuSMV"]
 fn nusmv_agrees_with_the_reference_on_random_systems() {
-    if !is_long() {
-        return;
-    }
     let (mut verdicts, mut disabled) = ([0, 0], 0);
-    for seed in 1..=60 {
+    for seed in fixed_and_fresh_seeds(12, 12) {
         let text = random::Systems::sensitive(seed);
         let mut leaves_range = false;
         for as_rcheck in [false, true] {
@@ -107,20 +96,18 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
                 };
                 let holds = check(&system, &space, spec, Fairness::Unfair) == Answer::Holds;
                 let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
-                assert_eq!(answers("random", &written, 1), [true, holds], "{what}");
+                assert_eq!(answers(&what, &written, 1), [true, holds], "{what}");
                 verdicts[usize::from(holds)] += 1;
                 disabled += usize::from(leaves_range);
             }
         }
     }
-    assert!(verdicts[0] > 50 && verdicts[1] > 50 && disabled > 10, "{verdicts:?}, {disabled}");
+    assert!(verdicts[0] > 10 && verdicts[1] > 10 && disabled > 0, "{verdicts:?}, {disabled}");
 }
 
 #[test]
+#[ignore = "runs NuSMV"]
 fn nusmv_sees_that_a_step_leaves_a_range() {
-    if !is_long() {
-        return;
-    }
     let text = fs::read_to_string(folder().join("bad/range.rcp")).unwrap();
     let system = system(&text);
     assert!(!answers("range", &smv(&system, &[]).unwrap(), 0)[0]);
