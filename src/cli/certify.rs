@@ -77,7 +77,7 @@ impl Run for Arguments {
         }
         let remarks: String = answer.remarks.iter().map(|remark| format!("; {remark}")).collect();
         let claim = format!("{} ({} = {}){remarks}", text::claim(&answer), property.name, property.formula);
-        session.add(|document| &mut document.results, Checked { answer, explanation: None });
+        session.add_result(Checked { answer, explanation: None })?;
         session.judge(judgment(Acceptance::Accepted, claim))
     }
 }

@@ -1,7 +1,10 @@
 //! The document that `--json` prints. It has one shape for all commands and languages.
+//!
+//! Results are printed as they are found, so they take no memory and no time once a limit is reached. The other
+//! lists follow at the end of the call.
 
 use std::collections::BTreeMap;
-use std::io::{self, BufWriter, StdoutLock, Write};
+use std::io::{self, BufWriter, Write};
 
 use paramcheck_interface::{Answer, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
 use paramcheck_text::printable;
@@ -25,12 +28,12 @@ pub struct Document {
     pub tool: Tool,
     /// The command that was called.
     pub command: &'static str,
+    /// The results, in the order of the files and their properties.
+    // Always empty: it marks the place of what `print_result` prints.
+    results: Vec<InFile<Checked>>,
     /// The models, in the order of the call. A range of parameter values gives one entry per value.
     #[serde(serialize_with = "while_printable")]
     pub files: Vec<FileReport>,
-    /// The results, in the order of the files and their properties.
-    #[serde(serialize_with = "while_printable")]
-    pub results: Vec<InFile<Checked>>,
     /// The state counts of `explore`.
     #[serde(default, serialize_with = "while_printable", skip_serializing_if = "Vec::is_empty")]
     pub state_spaces: Vec<InFile<StateSpace>>,
@@ -53,6 +56,9 @@ pub struct Document {
     /// may be cut short.
     #[serde(serialize_with = "or_overrun")]
     pub stopped: Option<Unknown>,
+    /// Whether some results have been printed, and the rest of the document has not.
+    #[serde(skip)]
+    pub(super) is_open: bool,
 }
 
 impl Document {
@@ -62,34 +68,73 @@ impl Document {
         Document { schema_version: SCHEMA_VERSION, tool, command, ..Document::default() }
     }
 
-    /// Prints the document to standard output.
-    pub(super) fn print(&self) -> io::Result<()> {
-        let mut output = Escaping(BufWriter::with_capacity(1 << 16, io::stdout().lock()));
+    /// The text before the first result.
+    fn head(&self) -> io::Result<String> {
+        let empty = serde_json::to_string_pretty(&Document::new(self.command))?;
+        Ok(empty.split_inclusive('[').take(1).collect())
+    }
+
+    /// Prints the next result, which was serialized by [`InFile::to_json`].
+    pub(super) fn print_result(&mut self, output: &mut impl Write, json: &str) -> io::Result<()> {
+        let before = if self.is_open { ",".to_owned() } else { self.head()? };
+        self.is_open = true;
+        output.write_all(before.as_bytes())?;
+        json.lines().try_for_each(|line| write!(output, "\n    {line}"))
+    }
+
+    /// Prints the rest of the document to standard output.
+    pub(super) fn print(&mut self) -> io::Result<()> {
+        let mut output = Escaping { output: BufWriter::with_capacity(1 << 16, io::stdout().lock()), skip: 0 };
+        if std::mem::take(&mut self.is_open) {
+            write!(output, "\n  ")?;
+            output.skip = self.head()?.len();
+        }
         serde_json::to_writer_pretty(&mut output, self)?;
         writeln!(output)?;
         output.flush()
     }
 }
 
-/// Standard output for the serializer, which writes a token or a part of a string at a time. It escapes the control
-/// characters that JSON allows in strings. After an overrun it also shortens long strings, to finish in time.
-struct Escaping(BufWriter<StdoutLock<'static>>);
+impl InFile<Checked> {
+    /// The entry of `results`. After an overrun it is a single line, which is faster to print.
+    pub(super) fn to_json(&self) -> io::Result<String> {
+        let mut text = Escaping { output: Vec::new(), skip: 0 };
+        match supervisor::overrun() {
+            None => serde_json::to_writer_pretty(&mut text, self)?,
+            Some(_) => serde_json::to_writer(&mut text, self)?,
+        }
+        String::from_utf8(text.output).map_err(io::Error::other)
+    }
+}
 
-impl Write for Escaping {
+/// The output of the serializer, which writes a token or a part of a string at a time. It escapes the control
+/// characters that JSON allows in strings. After an overrun it also shortens long strings, to finish in time.
+struct Escaping<W> {
+    output: W,
+    /// The number of bytes to leave out, because they have already been printed.
+    skip: usize,
+}
+
+impl<W: Write> Write for Escaping<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         const MAX_LATE_BYTES: usize = 300;
+        if self.skip > 0 {
+            let skipped = self.skip.min(bytes.len());
+            self.skip -= skipped;
+            return Ok(skipped);
+        }
         if bytes.len() > MAX_LATE_BYTES && supervisor::overrun().is_some() {
             // A character that is cut in two becomes U+FFFD.
             self.write_all(&bytes[..MAX_LATE_BYTES])?;
-            self.0.write_all("…".as_bytes())?;
+            self.output.write_all("…".as_bytes())?;
         } else {
-            self.0.write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
+            self.output.write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
         }
         Ok(bytes.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.0.flush()
+        self.output.flush()
     }
 }
 

@@ -1,9 +1,9 @@
 //! A call in progress. Everything that a command reports goes through its [`Session`], which prints it at once
-//! or, with `--json`, as one document at the end.
+//! or, with `--json`, as one document.
 
 mod record;
 
-use std::io::{self, IsTerminal};
+use std::io::{self, BufWriter, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_driver::text::{self, Style, plural};
@@ -130,6 +130,7 @@ impl Session {
         PROGRESS.clear_outcomes();
         let (file, parameters) = (files::name(&input.path), input.settings.parameters.clone());
         record.document.files.push(FileReport { file, parameters, ..FileReport::default() });
+        record.note_backlog();
     }
 
     /// Begins the report about a file that is not a model.
@@ -220,7 +221,9 @@ impl Session {
 
     /// Withdraws the announcement of a property.
     pub(super) fn withdraw(&self, property: &str) {
-        self.record().pending.remove(property);
+        let mut record = self.record();
+        record.pending.remove(property);
+        record.note_backlog();
     }
 
     /// Reports a result, as `text` or in the document. It does not affect the exit code.
@@ -230,15 +233,27 @@ impl Session {
         answer: Arc<Answer>,
         explanation: Option<paramcheck_interface::Explanation>,
     ) -> Result<(), Error> {
+        if self.is_json() {
+            return self.add_result(Checked { answer: Arc::unwrap_or_clone(answer), explanation });
+        }
         let _atomically = io::stdout().lock();
         self.withdraw(&answer.property.name);
-        if self.is_json() {
-            self.add(
-                |document| &mut document.results,
-                Checked { answer: Arc::unwrap_or_clone(answer), explanation },
-            );
-        }
         self.print_result(text)
+    }
+
+    /// Prints a result as part of the document, if one is printed.
+    pub(super) fn add_result(&self, entry: Checked) -> Result<(), Error> {
+        if self.is_json() {
+            let file = self.record().file();
+            let result = InFile { file, entry };
+            // A long trace takes its time, during which the supervisor must be able to print.
+            let json = result.to_json()?;
+            let mut output = BufWriter::new(io::stdout().lock());
+            self.withdraw(&result.entry.answer.property.name);
+            self.record().document.print_result(&mut output, &json)?;
+            output.flush()?;
+        }
+        Ok(())
     }
 
     /// Reports the judgment on a certificate or a trace.
@@ -371,12 +386,25 @@ impl Session {
             self.raise(Exit::Interrupted);
         }
         let _atomically = io::stdout().lock();
-        let record = self.record();
+        let mut record = self.record();
         if self.is_json() {
             record.document.print()?;
         }
         let exit = record.exit.max(supervisor::overrun().map_or(Exit::Success, Exit::from));
         supervisor::finished(exit);
         Ok(exit)
+    }
+}
+
+impl Drop for Session {
+    /// Completes the document if an error has ended the call after its first result.
+    fn drop(&mut self) {
+        let _atomically = io::stdout().lock();
+        let mut record = self.record();
+        if record.document.is_open {
+            // The error that ended the call is the one to report.
+            let _ = record.document.print();
+            supervisor::finished(Exit::InputError);
+        }
     }
 }

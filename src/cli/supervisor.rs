@@ -17,7 +17,7 @@ pub(super) mod progress;
 mod tests;
 
 use std::io::{self, Write};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -41,6 +41,8 @@ const GRACE: Duration = Duration::from_millis(650);
 pub(super) const EVIDENCE: Duration = Duration::from_millis(500);
 /// The time that printing may take after the grace period. Together they stay below one second.
 const PRINTING: Duration = Duration::from_millis(250);
+/// The time that is moved from the grace period to printing, for each result that is not printed yet.
+const PRINTING_PER_RESULT: Duration = Duration::from_micros(15);
 /// The time that the operating system takes to free one GiB when the process exits.
 const EXIT_PER_GIB: Duration = Duration::from_millis(60);
 /// Searches stop a twentieth of the time limit early, but at most this early, so that the counterexamples of a
@@ -85,6 +87,7 @@ static RUN: LazyLock<Mutex<Run>> = LazyLock::new(|| {
 });
 static SIGNALS: LazyLock<Signals> = LazyLock::new(Signals::default);
 static EPILOGUE: Mutex<Option<Epilogue>> = Mutex::new(None);
+static BACKLOG: AtomicUsize = AtomicUsize::new(0);
 static OVERRUN: OnceLock<Overrun> = OnceLock::new();
 
 /// The progress of the command, shared by all its budgets.
@@ -257,6 +260,11 @@ pub(super) fn on_overrun(epilogue: impl Fn(Stop) -> io::Result<Exit> + Send + 's
     *lock(&EPILOGUE) = Some(Box::new(epilogue));
 }
 
+/// Sets the number of results that the function given to [`on_overrun`] would have to print.
+pub(super) fn set_backlog(results: usize) {
+    BACKLOG.store(results, Ordering::Relaxed);
+}
+
 /// Records that all output is printed. If freeing memory then overruns a limit, the process exits with `exit`.
 pub(super) fn finished(exit: Exit) {
     on_overrun(move |_| Ok(exit));
@@ -279,6 +287,8 @@ struct Usage {
     memory_limit: Option<u64>,
     /// Virtual memory, if the system limits it.
     virtual_memory: Option<Virtual>,
+    /// The number of results that are not printed yet.
+    backlog: usize,
 }
 
 /// The supervisor's reaction to a poll.
@@ -300,8 +310,18 @@ fn memory_ceiling(limit: u64) -> u64 {
 }
 
 impl Usage {
+    /// The grace period that is left after the time to exit.
+    fn spare_time(&self) -> Duration {
+        GRACE.saturating_sub(EXIT_PER_GIB.mul_f64(self.resident as f64 / f64::from(1 << 30)))
+    }
+
+    /// The part of [`Usage::spare_time`] that printing needs.
+    fn backlog_time(&self) -> Duration {
+        PRINTING_PER_RESULT.mul_f64(self.backlog as f64).min(self.spare_time())
+    }
+
     fn action(&self) -> Action {
-        let grace = GRACE.saturating_sub(EXIT_PER_GIB.mul_f64(self.resident as f64 / f64::from(1 << 30)));
+        let grace = self.spare_time() - self.backlog_time();
         let overdue = |by: Duration| {
             let signal = self.since_signal.filter(|since| *since >= by || self.is_urgent);
             let time = self.since_limit.filter(|since| *since >= by);
@@ -360,6 +380,7 @@ fn supervise() {
             mapped,
             memory_limit,
             virtual_memory,
+            backlog: BACKLOG.load(Ordering::Relaxed),
         };
         let budget = run.budget.clone();
         drop(run);
@@ -370,21 +391,21 @@ fn supervise() {
                 budget.switch.stop(stop);
                 budget.last_switch.stop(stop);
             }
-            Action::End(stop) => end(stop),
+            Action::End(stop) => end(stop, PRINTING + usage.backlog_time()),
         }
         thread::sleep(usage.poll_interval());
     }
 }
 
-/// Ends the process while its other threads are still running.
-fn end(stop: Stop) -> ! {
-    let _ = OVERRUN.set(Overrun { stop, print_until: Instant::now() + PRINTING / 2 });
+/// Ends the process while its other threads are still running, after at most the time `printing`.
+fn end(stop: Stop, printing: Duration) -> ! {
+    let _ = OVERRUN.set(Overrun { stop, print_until: Instant::now() + printing - PRINTING / 2 });
     let exit = |exit: Exit| -> ! { signal_hook::low_level::exit(exit.code().into()) };
     let _nothing_new = (leftovers::remove_all(), paramcheck_files::abandon_writes());
     // A reader that has stopped reading must not keep the process alive.
     let without_results = Exit::from(stop);
     let _ = thread::Builder::new().spawn(move || {
-        thread::sleep(PRINTING);
+        thread::sleep(printing);
         exit(without_results)
     });
     let mut output = io::stdout().lock();

@@ -173,7 +173,7 @@ impl Tester<'_> {
         }
         self.compare(session, &name, case, &answers)?;
         for answer in answers {
-            session.add(|document| &mut document.results, Checked { answer, explanation: None });
+            session.add_result(Checked { answer, explanation: None })?;
         }
         Ok(())
     }

@@ -59,14 +59,22 @@ impl Record {
     /// The entry of a pending property, which is added if it is new.
     pub(super) fn announce(&mut self, property: &Property) -> &mut Pending {
         self.announced += 1;
+        self.note_backlog();
         let new = || Pending { property: property.clone(), position: self.announced, answer: None };
         self.pending.entry(property.name.clone()).or_insert_with(new)
+    }
+
+    /// Lets the supervisor reserve the time to print what is outstanding.
+    pub(super) fn note_backlog(&self) {
+        supervisor::set_backlog(self.pending.len() + self.later_files.len() + self.document.files.len());
     }
 
     /// Prints a verdict line for each pending property, and returns the exit code.
     pub(super) fn print_lines(&self, stop: Stop, color: bool) -> io::Result<Exit> {
         let mut output = BufWriter::new(io::stdout().lock());
+        let mut count = 0;
         for pending in self.printable() {
+            count += 1;
             let Some(answer) = self.result(pending, stop) else { continue };
             let line = match (&pending.answer, &answer.status) {
                 (Some(complete), _) => text::verdict_line(complete, color),
@@ -85,7 +93,7 @@ impl Record {
             writeln!(output, "{}{line}", self.prefix)?;
         }
         output.flush()?;
-        if self.pending.is_empty() {
+        if count == 0 || count < self.pending.len() {
             supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }
         while_printable(self.later_files.iter().dedup())
@@ -95,19 +103,16 @@ impl Record {
 
     /// Prints the document with a result for each pending property, and returns the exit code.
     pub(super) fn print_document(&mut self, stop: Stop) -> io::Result<Exit> {
-        let answers = self.printable().filter_map(|pending| self.result(pending, stop));
-        let entry = |answer| InFile { file: self.file(), entry: Checked { answer, explanation: None } };
-        let results = answers.map(entry).collect_vec();
-        for InFile { entry: Checked { answer, .. }, .. } in &mut self.document.results {
-            if answer.trace().is_some_and(is_too_long) {
-                let short = without_trace(answer, stop);
-                // There is no time to free it.
-                std::mem::forget(std::mem::replace(answer, short));
-            }
+        let file = self.file();
+        let mut document = std::mem::take(&mut self.document);
+        let mut output = BufWriter::with_capacity(1 << 16, io::stdout().lock());
+        for answer in self.printable().filter_map(|pending| self.result(pending, stop)) {
+            let result = InFile { file: file.clone(), entry: Checked { answer, explanation: None } };
+            document.print_result(&mut output, &result.to_json()?)?;
         }
-        self.document.results.extend(results);
+        output.flush()?;
         let stopped = DiagnosticReport::new(&supervisor::diagnostic(stop), Severity::Error, None);
-        if let Some(report) = self.document.files.last_mut().filter(|_| self.pending.is_empty()) {
+        if let Some(report) = document.files.last_mut().filter(|_| self.pending.is_empty()) {
             report.diagnostics.push(stopped.clone());
         }
         let unread = |file: &String| FileReport {
@@ -115,8 +120,10 @@ impl Record {
             diagnostics: vec![stopped.clone()],
             ..FileReport::default()
         };
-        self.document.files.extend(while_printable(&self.later_files).map(unread));
-        self.document.print()?;
+        document.files.extend(while_printable(&self.later_files).map(unread));
+        document.print()?;
+        // There is no time to free it.
+        self.document = document;
         Ok(self.exit_after(stop))
     }
 

@@ -18,6 +18,13 @@ fn the_time_limit_escalates_within_a_second() {
 }
 
 #[test]
+fn a_backlog_of_results_shortens_the_grace_period_but_not_the_second() {
+    let usage = |backlog| Usage { since_limit: after(100), backlog, ..Usage::default() };
+    assert_eq!([usage(100).action(), usage(50_000).action()], [Action::Continue, Action::End(Stop::Time)]);
+    assert_eq!(usage(usize::MAX).backlog_time(), GRACE);
+}
+
+#[test]
 fn a_large_process_is_ended_earlier() {
     let action = |resident| Usage { since_limit: after(100), resident, ..Usage::default() }.action();
     assert_eq!([action(MIB), action(16 << 30)], [Action::Continue, Action::End(Stop::Time)]);

@@ -100,6 +100,9 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
     let (streams, folder) = (folder(&format!("{scratch}-streams")), folder(scratch));
     let (name, text) = (model.file_name().unwrap().to_str().unwrap(), fs::read_to_string(model).unwrap());
     file(&folder, name, &text);
+    if call.starts_with("test") {
+        file(&folder, "expected.toml", format!("[\"{name}\"]\ndeadlock = \"proved\"\n"));
+    }
     let request = serde_json::json!({ "model": { "name": name, "text": text } });
     let input = if call.starts_with("api") { format!("{request}\n") } else { "random 1000\n".to_owned() };
     let arguments: Vec<&str> =
@@ -125,7 +128,8 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
     }
     for entry in fs::read_dir(&folder).unwrap() {
         let left = entry.unwrap().file_name().into_string().unwrap();
-        assert!(left == name || arguments.contains(&left.as_str()), "{context}: {left} remains");
+        let is_input = left == name || left == "expected.toml";
+        assert!(is_input || arguments.contains(&left.as_str()), "{context}: {left} remains");
     }
 }
 
@@ -213,6 +217,20 @@ fn a_document_with_very_many_open_properties_is_well_formed() {
     // `run` parses the document.
     let run = run(&[&model, "--json", "--time-limit", "1"]);
     assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}", run.errors);
+}
+
+/// Results that are kept until the end of the call take memory, and are lost if there is no time to print them.
+#[test]
+fn json_results_are_printed_as_they_are_found() {
+    use std::io::{BufRead, BufReader};
+    // The second model never arrives.
+    let mut command = super::program::command(&[MUX, "-", "--json", "--time-limit", "100"]);
+    let piped = std::process::Stdio::piped;
+    let mut child = command.stdin(piped()).stdout(piped()).spawn().unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    let is_proved = lines.any(|line| line.unwrap().contains(r#""verdict": "proved""#));
+    child.kill().unwrap();
+    assert!(is_proved && child.wait().unwrap().code().is_none(), "the call ended before it printed");
 }
 
 #[test]
