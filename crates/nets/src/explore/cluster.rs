@@ -14,9 +14,11 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::system::State;
 
+#[cfg(any(test, feature = "cluster"))]
 mod simulated;
 
 pub use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+#[cfg(any(test, feature = "cluster"))]
 pub use simulated::simulate;
 
 /// How many words a process deals out in one round, about.
@@ -29,17 +31,35 @@ pub fn owner(shape: Shape, state: &impl State) -> usize {
     (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * shape.peers() as u64) >> 32) as usize
 }
 
+/// Evidence that this build supports clusters.
+#[cfg(any(test, feature = "cluster"))]
+type Supported = ();
+#[cfg(any(test, feature = "cluster"))]
+const SUPPORTED: Option<Supported> = Some(());
+
+/// Without the feature `cluster` no [`Job`] can exist. The compiler then drops the distributed searches, which it
+/// would otherwise generate for every language and state width.
+#[cfg(not(any(test, feature = "cluster")))]
+type Supported = std::convert::Infallible;
+#[cfg(not(any(test, feature = "cluster")))]
+const SUPPORTED: Option<Supported> = None;
+
 /// A piece of work that all processes do together. Each calls the same methods in the same order.
 #[derive(Clone, Copy, Debug)]
 pub struct Job<'a> {
     pub(super) cluster: &'a dyn Cluster,
     pub(super) name: u64,
+    _supported: Supported,
 }
 
 impl<'a> Job<'a> {
     /// The whole run.
+    ///
+    /// # Panics
+    /// This crate was built without the feature `cluster`.
     pub fn of(cluster: &'a dyn Cluster) -> Self {
-        Job { cluster, name: 0 }
+        let job = SUPPORTED.map(|_supported| Job { cluster, name: 0, _supported });
+        job.unwrap_or_else(|| panic!("this build does not support clusters"))
     }
 
     /// A part of this job. `name` must be the same in every process and every run, and tell the part from all
