@@ -26,7 +26,7 @@ impl<T: Copy + Eq + Hash> Interner<T> {
 
     /// The number of `row`.
     pub(crate) fn intern(&mut self, row: &[T]) -> u32 {
-        debug_assert_eq!(row.len(), self.width);
+        assert_eq!(row.len(), self.width);
         let mut hasher = FxHasher::default();
         T::hash_slice(row, &mut hasher);
         let hash = hasher.finish();

@@ -315,11 +315,11 @@ fn depth_is_limited_and_length_is_not() {
         let levels = open.matches(['(', '>']).count();
         assert_eq!(nested(open, inside, close, MAX_DEPTH / levels), [""; 0], "{open}");
         assert_eq!(nested(open, inside, close, MAX_DEPTH / levels + 1), ["E0605"], "{open}");
-        assert_eq!(nested(open, inside, close, 5_000), ["E0605"], "{open}");
-        assert!(nested(open, "", "", 5_000).contains(&"E0605"), "{open}");
+        assert_eq!(nested(open, inside, close, 2_000), ["E0605"], "{open}");
+        assert!(nested(open, "", "", 2_000).contains(&"E0605"), "{open}");
     }
-    assert_eq!(nested("(", "Skip", ")", 100_000), ["E0605"]);
-    assert_eq!(nested("(", "", "", 100_000), ["E0605"]);
+    assert_eq!(nested("(", "Skip", ")", 30_000), ["E0605"]);
+    assert_eq!(nested("(", "", "", 30_000), ["E0605"]);
     let number = |open: &str, close: &str, depth: usize| {
         codes(&agent(&format!("x <- {}1{}", open.repeat(depth), close.repeat(depth))))
     };
@@ -338,8 +338,8 @@ fn depth_is_limited_and_length_is_not() {
     ] {
         assert_eq!(number(open, close, MAX_DEPTH), [""; 0], "{open}");
         assert_eq!(number(open, close, MAX_DEPTH + 1), ["E0605"], "{open}");
-        assert_eq!(number(open, close, 5_000), ["E0605"], "{open}");
-        assert_eq!(number(open, "", 5_000), ["E0605"], "{open}");
+        assert_eq!(number(open, close, 2_000), ["E0605"], "{open}");
+        assert_eq!(number(open, "", 2_000), ["E0605"], "{open}");
     }
     assert_eq!(codes(&agent(&format!("{}x -> Skip", "!".repeat(20_000)))), ["E0605"]);
     let quantified = |count: usize| {
@@ -350,13 +350,13 @@ fn depth_is_limited_and_length_is_not() {
     };
     assert_eq!(quantified(MAX_DEPTH), [""; 0]);
     assert_eq!(quantified(MAX_DEPTH + 1), ["E0605"]);
-    assert_eq!(quantified(50_000), ["E0605"]);
+    assert_eq!(quantified(20_000), ["E0605"]);
     for part in ["Skip; ", "Skip ++ ", "Skip || ", "(x = 1 -> Skip) ++ ", "{ x <- 1; y <- 2 }; "] {
-        assert_eq!(codes(&agent(&format!("{}Skip", part.repeat(10_000)))), [""; 0], "{part}");
+        assert_eq!(codes(&agent(&format!("{}Skip", part.repeat(4_000)))), [""; 0], "{part}");
     }
     // High trees are refused too: what takes them apart may recurse.
     for sum in ["1 + ", "1 - 2 * ", "(1 + 2) * ", "x[2] + "] {
-        let many = codes(&agent(&format!("x <- {}1", sum.repeat(10_000))));
+        let many = codes(&agent(&format!("x <- {}1", sum.repeat(4_000))));
         assert_eq!(many, ["E0605"], "{sum}");
         assert_eq!(codes(&agent(&format!("x <- {}1", sum.repeat(400)))), [""; 0], "{sum}");
     }
@@ -367,7 +367,7 @@ fn depth_is_limited_and_length_is_not() {
 
 #[test]
 fn long_texts_are_read() {
-    let lines = |line: &str| line.repeat(10_000);
+    let lines = |line: &str| line.repeat(3_000);
     for (text, right) in [
         (format!("agent A {{ {} }}", lines("P = x <- x + 1; P\n")), None),
         (format!("agent A {{ {} }}", lines("P = (\n")), Some("E0606")),

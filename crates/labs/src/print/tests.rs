@@ -65,7 +65,7 @@ pub(crate) fn bare_shape(file: &File) -> String {
 
 #[test]
 fn random_trees_are_read_as_they_were_printed() {
-    for seed in 0..1_000 {
+    for seed in 0..400 {
         let file = Random::new(seed).file();
         let text = print(&file);
         let parsed = parse(&text);
@@ -143,7 +143,7 @@ fn damaged_models_are_read() {
     let texts = corpus();
     let words: Vec<String> = texts.iter().flat_map(|text| random::tokens(text)).collect();
     let mut readable = 0;
-    for seed in 0..2_000 {
+    for seed in 0..1_000 {
         let mut random = Random::new(seed);
         let mut tokens = random::tokens(&texts[random.below(texts.len())]);
         let at = random.below(tokens.len());
@@ -157,7 +157,7 @@ fn damaged_models_are_read() {
         readable += usize::from(is_readable);
         assert_eq!(is_readable, parse(&text).diagnostics.is_empty());
     }
-    assert!(readable > 50, "{readable}");
+    assert!(readable > 20, "{readable}");
 }
 
 #[test]

@@ -60,7 +60,7 @@ impl<const N: usize> State for [u64; N] {
     type Delta = [u64; N];
 
     fn zero(words: usize) -> Self {
-        debug_assert!(words <= N);
+        assert!(words <= N);
         [0; N]
     }
 

@@ -152,7 +152,7 @@ impl Scope for ModelScope<'_, '_> {
     }
 
     fn other(&self, _: &mut Context<'_>, expr: &Expr) {
-        debug_assert!(misplaced::what(&expr.kind).is_some(), "it has been reported");
+        assert!(misplaced::what(&expr.kind).is_some(), "it has been reported");
     }
 }
 

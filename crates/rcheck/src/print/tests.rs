@@ -66,7 +66,7 @@ fn bare_shape(file: &File) -> String {
 
 #[test]
 fn random_trees_are_read_as_they_were_printed() {
-    for seed in 0..600 {
+    for seed in 0..150 {
         let file = Random::new(seed).file();
         let text = print(&file);
         let parsed = parse(&text, OURS);

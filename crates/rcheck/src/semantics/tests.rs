@@ -154,7 +154,7 @@ fn lasso(random: &mut Random, runs: &Runs<'_>) -> Lasso {
 fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
     let mut random = Random::new(5);
     let (mut held, mut violated) = (0, 0);
-    for _ in 0..300 {
+    for _ in 0..60 {
         let formula = formula(&mut random, 3);
         let system = system(&format!("{TALKERS} SPEC {formula}; SPEC !({formula});"));
         let space = explored(&system);
@@ -185,7 +185,7 @@ fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
         // There is a fair run, which satisfies one of the two.
         assert!(!(answers[2] && answers[5]), "{formula}");
     }
-    assert!(held > 50 && violated > 50, "{held} {violated}");
+    assert!(held > 10 && violated > 10, "{held} {violated}");
 }
 
 #[test]

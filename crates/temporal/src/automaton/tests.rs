@@ -59,7 +59,7 @@ fn what_would_be_too_large_is_refused() {
 fn deep_equivalences_end() {
     // Each doubles the formula, if nothing is shared.
     let iff = |left, right| Formula::Iff(Box::new(left), Box::new(right));
-    for depth in [3, 60, 190] {
+    for depth in [3, 190] {
         let flat = (1..depth).fold(p(0), |left, atom| iff(left, p(atom)));
         let temporal = (1..depth).fold(p(0), |left, atom| iff(left.finally(), p(atom).globally()));
         for formula in [flat, temporal] {

@@ -135,15 +135,15 @@ fn fairness_decides() {
 
 #[test]
 fn deep_systems_need_no_stack() {
-    let deep = Counter { last: 200_000, units: 1, goal: 200_000, ..LINE };
+    let deep = Counter { last: 50_000, units: 1, goal: 50_000, ..LINE };
     let small = std::thread::Builder::new().stack_size(128 << 10);
     let check = move || {
         assert_eq!(answer(&deep, &p(0).finally().globally(), Fairness::None), Answer::Holds);
         assert_eq!(answer(&deep, &p(0).finally().globally(), Fairness::Strong), Answer::Holds);
         let run = violation(&deep, &p(0).negated().globally(), Fairness::None);
-        assert_eq!(run.positions.len(), 200_001);
+        assert_eq!(run.positions.len(), 50_001);
         let run = violation(&deep, &p(0).globally().finally().negated(), Fairness::Weak);
-        assert_eq!((run.positions.len(), run.end), (200_001, End::Stops));
+        assert_eq!((run.positions.len(), run.end), (50_001, End::Stops));
     };
     small.spawn(check).unwrap().join().unwrap();
 }

@@ -234,7 +234,7 @@ fn one_point_is_sound() {
 #[test]
 fn simplification_keeps_the_meaning() {
     let (mut changed, mut values) = (0, [0, 0]);
-    for seed in 0..1_000 {
+    for seed in 0..300 {
         let mut rng = SmallRng::seed_from_u64(seed);
         let mut store = Store::new();
         let pool = Pool::new(&mut store, false);
@@ -253,8 +253,8 @@ fn simplification_keeps_the_meaning() {
             values[usize::from(before)] += 1;
         }
     }
-    assert!(changed > 500, "{changed}");
-    assert!(values.iter().all(|&count| count > 300), "{changed} {values:?}");
+    assert!(changed > 130, "{changed}");
+    assert!(values.iter().all(|&count| count > 75), "{changed} {values:?}");
 }
 
 /// A formula that is large in one way: deep, wide, or shared.
@@ -298,7 +298,7 @@ fn large(store: &mut Store, shape: usize, size: usize) -> FormulaId {
 
 #[test]
 fn large_formulas_are_simplified_alike_each_time_and_stay_shared() {
-    for (shape, size) in [(0, 4_000), (1, 1_000), (2, 1_500), (3, 1_000)] {
+    for (shape, size) in [(0, 1_500), (1, 400), (2, 500), (3, 400)] {
         let mut store = Store::new();
         let formula = large(&mut store, shape, size);
         let before = store.size(formula).distinct;

@@ -55,7 +55,7 @@ impl Evidence {
         let whole = space.whole();
         let unfolded = unfold(&whole, reduction, &space.starts, run, ending);
         whole.check()?;
-        debug_assert!(unfolded.is_some() || matches!(ending, Ending::Round(_)), "it is a run of the system");
+        assert!(unfolded.is_some() || matches!(ending, Ending::Round(_)), "it is a run of the system");
         let (run, cycle) = unfolded.ok_or(Unfit::NoRoom)?;
         Ok(Evidence { cycle, ..Evidence::along(space, &run) })
     }

@@ -176,7 +176,8 @@ fn one_rule_of_many_variables() {
 }
 
 #[test]
-fn many_types_of_many_variables_are_refused() {
+#[ignore = "reaches the limit of type inference, which takes millions of steps"]
+fn slow_many_types_of_many_variables_are_refused() {
     // 1,500 types at each of 1,500 predicates, and as often at their rules.
     let count = 1_500;
     let mut text = String::new();

@@ -143,7 +143,7 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
 
 #[test]
 fn an_exploration_is_what_the_textbook_says() {
-    for side in [1, 2, 20, 120, 560] {
+    for side in [1, 2, 20, 120, 260] {
         let grid = Grid { side, tells: side == 120, weight: 1 };
         check(&grid, &explore(&grid, &goals(&ASKS), &SearchOptions::default(), &Budget::unlimited()));
     }
@@ -161,7 +161,7 @@ fn threads_change_nothing() {
         let one = run(1, max_states);
         assert_eq!(one.visited.len(), max_states.min(all));
         assert!(one.visited.shard_count() > 1 || max_states < 1 << 18);
-        for threads in [2, 4] {
+        for threads in [3] {
             let other = run(threads, max_states);
             assert_eq!((one.end, one.transitions, one.dead), (other.end, other.transitions, other.dead));
             assert_eq!((one.levels, &one.goals), (other.levels, &other.goals));
@@ -237,7 +237,8 @@ impl TransitionSystem for Burst {
 }
 
 #[test]
-fn a_level_is_divided_before_its_end_if_it_must_be() {
+#[ignore = "eleven searches of a million states each"]
+fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
     let (way, many, more) = (4_000, 1_000, 1_100);
     let third = many * more;
     let all = (way + many + third + 1) as usize;

@@ -90,7 +90,7 @@ impl<S: State> Product<'_, '_, S> {
         }
         let mut pair = state.clone();
         let has_room = machine.layout.set(&mut pair, machine.scope, place.into());
-        debug_assert!(has_room, "the field has all places");
+        assert!(has_room, "the field has all places");
         pair
     }
 
