@@ -222,7 +222,7 @@ fn nothing_is_decided_once_a_process_has_ended() {
                 (_, Stop::Lost) => return,
                 _ => setup.budget.switch.stop(stop),
             }
-            for Checked { status, .. } in decide(Some(cluster), &text, &setup).checks {
+            for Finding { status, .. } in decide(Some(cluster), &text, &setup).checks {
                 assert!(matches!(&status, Ok(Status::Unknown(why)) if *why == stop.into()), "{status:?}");
             }
         });
