@@ -12,10 +12,12 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 use paramcheck_text::limits::{Budget, Stop};
 
+use self::support::{SUPPORTED, Supported};
 use super::system::State;
 
 #[cfg(any(test, feature = "cluster"))]
 mod simulated;
+mod support;
 
 pub use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 #[cfg(any(test, feature = "cluster"))]
@@ -30,19 +32,6 @@ pub fn owner(shape: Shape, state: &impl State) -> usize {
     // Mixed once more: a partition's tables use the same hash, and need all its bits to vary.
     (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * shape.peers() as u64) >> 32) as usize
 }
-
-/// Evidence that this build supports clusters.
-#[cfg(any(test, feature = "cluster"))]
-type Supported = ();
-#[cfg(any(test, feature = "cluster"))]
-const SUPPORTED: Option<Supported> = Some(());
-
-/// Without the feature `cluster` no [`Job`] can exist. The compiler then drops the distributed searches, which it
-/// would otherwise generate for every language and state width.
-#[cfg(not(any(test, feature = "cluster")))]
-type Supported = std::convert::Infallible;
-#[cfg(not(any(test, feature = "cluster")))]
-const SUPPORTED: Option<Supported> = None;
 
 /// A piece of work that all processes do together. Each calls the same methods in the same order.
 #[derive(Clone, Copy, Debug)]
