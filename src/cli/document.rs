@@ -19,6 +19,9 @@ use crate::diagnostic::DiagnosticReport;
 /// without that.
 pub const SCHEMA_VERSION: u32 = 3;
 
+/// The length to which strings are shortened after an overrun, in bytes.
+const MAX_LATE_BYTES: usize = 300;
+
 /// The output of a command. Lists other than `files` and `results` are absent if they are empty.
 #[derive(Debug, Default, Serialize, JsonSchema)]
 pub struct Document {
@@ -98,9 +101,16 @@ impl Document {
 impl InFile<Checked> {
     /// The entry of `results`. After an overrun it is a single line, which is faster to print.
     pub(super) fn to_json(&self) -> io::Result<String> {
+        let answer = &self.entry.answer;
+        let is_short = answer.trace().is_none()
+            && answer.property.name.len() + answer.property.formula.len() <= MAX_LATE_BYTES;
         let mut text = Escaping { output: Vec::new(), skip: 0 };
         match supervisor::overrun() {
             None => serde_json::to_writer_pretty(&mut text, self)?,
+            // There may be very many of these, and escaping the whole text is much faster than token by token.
+            Some(_) if is_short => {
+                text.output = printable::filter(&serde_json::to_string(self)?, false).as_bytes().into()
+            }
             Some(_) => serde_json::to_writer(&mut text, self)?,
         }
         String::from_utf8(text.output).map_err(io::Error::other)
@@ -117,7 +127,6 @@ struct Escaping<W> {
 
 impl<W: Write> Write for Escaping<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        const MAX_LATE_BYTES: usize = 300;
         if self.skip > 0 {
             let skipped = self.skip.min(bytes.len());
             self.skip -= skipped;
@@ -127,6 +136,8 @@ impl<W: Write> Write for Escaping<W> {
             // A character that is cut in two becomes U+FFFD.
             self.write_all(&bytes[..MAX_LATE_BYTES])?;
             self.output.write_all("…".as_bytes())?;
+        } else if bytes.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\n')) {
+            self.output.write_all(bytes)?;
         } else {
             self.output.write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
         }
