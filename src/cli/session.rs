@@ -125,7 +125,7 @@ impl Session {
     /// Begins the report about a model.
     pub(super) fn begin(&mut self, input: &Input) {
         let mut record = self.record();
-        record.pending.clear();
+        record.withdraw_all();
         record.later_files.pop_front();
         PROGRESS.clear_outcomes();
         let (file, parameters) = (files::name(&input.path), input.settings.parameters.clone());
@@ -206,11 +206,13 @@ impl Session {
     ) -> Result<(), Error> {
         supervisor::handle_signals();
         let scope = subject.model.summary().scope;
-        let mut record = self.record();
-        record.subject = Some((subject.info.name, scope));
+        self.record().subject = Some((subject.info.name, scope));
         for &id in properties {
-            record.announce(paramcheck_driver::property(&*subject.model, id)?);
+            let property = paramcheck_driver::property(&*subject.model, id)?;
+            // The lock is released each time, because the supervisor cannot wait for a long list.
+            self.record().announce(property);
         }
+        self.record().note_backlog();
         Ok(())
     }
 
@@ -221,9 +223,7 @@ impl Session {
 
     /// Withdraws the announcement of a property.
     pub(super) fn withdraw(&self, property: &str) {
-        let mut record = self.record();
-        record.pending.remove(property);
-        record.note_backlog();
+        self.record().withdraw(property);
     }
 
     /// Reports a result, as `text` or in the document. It does not affect the exit code.

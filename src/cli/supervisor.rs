@@ -42,7 +42,7 @@ pub(super) const EVIDENCE: Duration = Duration::from_millis(500);
 /// The time that printing may take after the grace period. Together they stay below one second.
 const PRINTING: Duration = Duration::from_millis(250);
 /// The time that is moved from the grace period to printing, for each result that is not printed yet.
-const PRINTING_PER_RESULT: Duration = Duration::from_micros(15);
+const PRINTING_PER_RESULT: Duration = Duration::from_micros(30);
 /// The time that the operating system takes to free one GiB when the process exits.
 const EXIT_PER_GIB: Duration = Duration::from_millis(60);
 /// Searches stop a twentieth of the time limit early, but at most this early, so that the counterexamples of a

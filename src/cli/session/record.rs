@@ -22,8 +22,6 @@ const MAX_TRACE_VALUES: usize = 50_000;
 /// A property whose result has not been reported yet.
 pub(super) struct Pending {
     property: Property,
-    /// The position among the announced properties.
-    position: usize,
     /// The result, if it only waits for its turn or its advice.
     pub answer: Option<Arc<Answer>>,
 }
@@ -35,8 +33,10 @@ pub(super) struct Record {
     pub document: Document,
     /// The language and the scope of the pending properties.
     pub subject: Option<(&'static str, Scope)>,
-    /// The pending properties of the current model, by name.
-    pub pending: BTreeMap<String, Pending>,
+    /// The pending properties of the current model, in the order of their announcement.
+    pending: BTreeMap<usize, Pending>,
+    /// The keys of `pending`, by the property's name.
+    positions: BTreeMap<String, usize>,
     /// The files of the inputs that have not been begun.
     pub later_files: VecDeque<String>,
     /// The text before a verdict line.
@@ -59,9 +59,22 @@ impl Record {
     /// The entry of a pending property, which is added if it is new.
     pub(super) fn announce(&mut self, property: &Property) -> &mut Pending {
         self.announced += 1;
+        let position = *self.positions.entry(property.name.clone()).or_insert(self.announced);
+        self.pending.entry(position).or_insert_with(|| Pending { property: property.clone(), answer: None })
+    }
+
+    /// Removes a pending property.
+    pub(super) fn withdraw(&mut self, property: &str) {
+        if let Some(position) = self.positions.remove(property) {
+            self.pending.remove(&position);
+        }
         self.note_backlog();
-        let new = || Pending { property: property.clone(), position: self.announced, answer: None };
-        self.pending.entry(property.name.clone()).or_insert_with(new)
+    }
+
+    /// Removes all pending properties.
+    pub(super) fn withdraw_all(&mut self) {
+        self.pending.clear();
+        self.positions.clear();
     }
 
     /// Lets the supervisor reserve the time to print what is outstanding.
@@ -128,7 +141,7 @@ impl Record {
     }
 
     fn printable(&self) -> impl Iterator<Item = &Pending> {
-        while_printable(self.pending.values().sorted_by_key(|pending| pending.position))
+        while_printable(self.pending.values())
     }
 
     /// The best result that is known for a pending property.
@@ -153,7 +166,7 @@ impl Record {
     }
 
     fn exit_after(&self, stop: Stop) -> Exit {
-        let is_violated = self.pending.keys().any(|name| PROGRESS.outcome(name) == Some(Outcome::Violated));
+        let is_violated = self.positions.keys().any(|name| PROGRESS.outcome(name) == Some(Outcome::Violated));
         self.exit.max(stop.into()).max(if is_violated { Exit::Violated } else { Exit::Unknown })
     }
 }

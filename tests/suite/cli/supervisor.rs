@@ -216,7 +216,7 @@ fn a_document_with_very_many_open_properties_is_well_formed() {
     let model = file(&folder("supervisor-many"), "many.rs", format!("{}{errors}", super::RING));
     // `run` parses the document.
     let run = run(&[&model, "--json", "--time-limit", "1"]);
-    assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}", run.errors);
+    assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}: {}", run.code, run.errors);
 }
 
 /// Results that are kept until the end of the call take memory, and are lost if there is no time to print them.
