@@ -1,7 +1,7 @@
 //! A language server for all modeling languages.
 //!
 //! [`serve`] speaks the language server protocol with one editor. Each version of a document is analyzed once, by
-//! its [`Language`](paramcheck_interface::Language). Diagnostics come from loading the model. Outline, hover,
+//! its [`Language`]. Diagnostics come from loading the model. Outline, hover,
 //! navigation and renaming come from its [`Index`](paramcheck_interface::editor::Index).
 //!
 //! Each property is checked by a child process (see [`Job`]), and the result is shown above its declaration. The
