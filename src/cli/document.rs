@@ -59,6 +59,10 @@ pub struct Document {
     /// may be cut short.
     #[serde(serialize_with = "or_overrun")]
     pub stopped: Option<Unknown>,
+    /// The number of properties of the last model that there was no time to list in `results`. They are unknown,
+    /// because of the limit in `stopped`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unlisted_results: Option<usize>,
     /// Whether some results have been printed, and the rest of the document has not.
     #[serde(skip)]
     pub(super) is_open: bool,

@@ -4,22 +4,32 @@
 //! property under the supervisor and prints the result.
 
 use std::io::{self, BufReader};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use clap::Args;
-use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Job, Reply, serve};
+use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Job, JobKind, Reply, serve};
 
 use super::command::{Command, Run};
 use super::error::Error;
 use super::explain::glossary;
 use super::options::Limits;
 use super::session::Session;
+use super::supervisor::memory::{self, Resident};
 use super::{api, supervisor};
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
 pub(super) const JOB: Command =
     Command::new::<Child>("lsp-job", "Run one job of the language server").hidden();
+
+/// The memory limit of the server's own process, in bytes.
+static MEMORY_LIMIT: OnceLock<Option<u64>> = OnceLock::new();
+
+/// The number of bytes that the server may still use for documents and results.
+fn memory_left() -> Option<u64> {
+    let Resident { total, mapped } = Resident::now()?;
+    Some((*MEMORY_LIMIT.get()?)?.saturating_sub(total.saturating_sub(mapped)))
+}
 
 #[derive(Args)]
 #[command(
@@ -37,15 +47,20 @@ impl Run for Server {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         let limits = self.limits;
         let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
-        let job_command = move |time_limit: Duration| {
+        // The server outlives any time limit, and avoids its memory limit by declining work.
+        MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::affordable));
+        let job_command = move |kind: JobKind, time_limit: Duration| {
+            let left = memory_left().filter(|_| kind == JobKind::Trial).map(|bytes| (bytes >> 20).max(1));
+            let limits = Limits { time_limit: Some(time_limit), memory_limit: left.or(limits.memory_limit) };
             let mut command = std::process::Command::new(&program);
-            command.arg(JOB.name).args(Limits { time_limit: Some(time_limit), ..limits }.arguments());
+            command.arg(JOB.name).args(limits.arguments());
             command
         };
         let configuration = Configuration {
             languages: session.languages,
             job_command: Arc::new(job_command),
             time_limit: limits.time_limit.unwrap_or(DEFAULT_TIME_LIMIT),
+            memory_left: || memory_left().unwrap_or(u64::MAX),
             glossary: glossary::define,
         };
         serve(BufReader::new(io::stdin()), io::stdout(), configuration).map_err(|reason| {

@@ -207,10 +207,13 @@ impl Session {
         supervisor::handle_signals();
         let scope = subject.model.summary().scope;
         self.record().subject = Some((subject.info.name, scope));
+        self.record().unannounced = properties.len();
         for &id in properties {
             let property = paramcheck_driver::property(&*subject.model, id)?;
             // The lock is released each time, because the supervisor cannot wait for a long list.
-            self.record().announce(property);
+            let mut record = self.record();
+            record.announce(property);
+            record.unannounced -= 1;
         }
         self.record().note_backlog();
         Ok(())

@@ -525,6 +525,8 @@ export type Document = {
     /** Its version. */
     version: string;
   };
+  /** The number of properties of the last model that there was no time to list in `results`. They are unknown, because of the limit in `stopped`. */
+  unlisted_results?: number | null;
 };
 
 /** The material that shows why a verdict is right. */

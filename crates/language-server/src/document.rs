@@ -6,6 +6,7 @@ use std::sync::Arc;
 use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
 use paramcheck_driver::claims;
 use paramcheck_interface::{Language, Settings};
+use paramcheck_text::limits::Stop;
 use paramcheck_text::source::{SourceFile, Span};
 
 use crate::Configuration;
@@ -19,6 +20,8 @@ pub(crate) struct Document {
     pub(crate) language: &'static dyn Language,
     pub(crate) version: i32,
     pub(crate) source: Arc<SourceFile>,
+    /// The reason why the text was dropped. Edits are then ignored, until one replaces the whole text.
+    dropped: Option<String>,
     lines: Lines,
     encoding: Encoding,
     configuration: Configuration,
@@ -33,27 +36,44 @@ impl Document {
         configuration: &Configuration,
     ) -> Option<Self> {
         let name = item.uri.path().as_str().rsplit('/').next().unwrap_or_default();
-        Some(Document {
+        let mut document = Document {
             language: language_of(configuration.languages, &item.language_id, name)?,
             version: item.version,
-            lines: Lines::new(&item.text, encoding),
-            source: Arc::new(SourceFile::new(name, item.text)),
+            dropped: None,
+            lines: Lines::new("", encoding),
+            source: Arc::new(SourceFile::new(name, "")),
             uri: item.uri,
             encoding,
             configuration: configuration.clone(),
             analysis: OnceCell::new(),
-        })
+        };
+        let whole = TextDocumentContentChangeEvent { range: None, range_length: None, text: item.text };
+        document.change(item.version, vec![whole]);
+        Some(document)
     }
 
     /// Applies changes in order.
     pub(crate) fn change(&mut self, version: i32, changes: Vec<TextDocumentContentChangeEvent>) {
-        let text = &mut Arc::make_mut(&mut self.source).text;
         for change in changes {
+            if self.dropped.is_some() && change.range.is_some() {
+                continue;
+            }
+            let text = &mut Arc::make_mut(&mut self.source).text;
             let span = change.range.map_or(Span::new(0, text.len()), |range| self.lines.span(text, range));
             text.replace_range(span.start..span.end, &change.text);
-            self.lines = Lines::new(text, self.encoding);
+            match refusal(text, &self.configuration) {
+                Some(reason) => self.drop_text(reason),
+                None => (self.lines, self.dropped) = (Lines::new(text, self.encoding), None),
+            }
         }
         self.version = version;
+        self.analysis.take();
+    }
+
+    /// Forgets the text, and shows `reason` instead of its diagnostics.
+    pub(crate) fn drop_text(&mut self, reason: String) {
+        self.source = Arc::new(SourceFile::new(&self.source.name, ""));
+        (self.lines, self.dropped) = (Lines::new("", self.encoding), Some(reason));
         self.analysis.take();
     }
 
@@ -64,11 +84,8 @@ impl Document {
 
     /// Analyzes a text in the document's language, unless a trial in a child process exceeds a limit.
     pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
-        if source.text.len() > MAX_DOCUMENT_BYTES {
-            return Analysis::skipped(format!(
-                "the document is larger than {} MiB",
-                MAX_DOCUMENT_BYTES >> 20
-            ));
+        if let Some(reason) = self.dropped.clone().or_else(|| refusal(&source.text, &self.configuration)) {
+            return Analysis::skipped(format!("{reason}; it is ignored until it is opened again"));
         }
         match Job::new(self.language, source, None).trial(&self.configuration) {
             Ok(()) => Analysis::new(self.language, source),
@@ -105,6 +122,14 @@ impl Document {
     pub(crate) fn location(&self, span: Span) -> Location {
         Location { uri: self.uri.clone(), range: self.range(span) }
     }
+}
+
+/// The reason why the server does not keep a text, if it does not.
+fn refusal(text: &str, configuration: &Configuration) -> Option<String> {
+    if text.len() > MAX_DOCUMENT_BYTES {
+        return Some(format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20));
+    }
+    ((configuration.memory_left)() == 0).then(|| format!("{} before the document was analyzed", Stop::Memory))
 }
 
 /// Finds a language by the editor's identifier, or else by the file's extension.

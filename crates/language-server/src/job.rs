@@ -45,6 +45,15 @@ pub struct Job {
     pub(crate) property: Option<String>,
 }
 
+/// The purpose of a child process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum JobKind {
+    /// It tries what the server will then do itself, so it may only use the memory that the server has left.
+    Trial,
+    /// It checks a property.
+    Check,
+}
+
 /// The result of a [`Job`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -81,6 +90,12 @@ impl Report {
     pub(crate) fn unknown(property: &str, reason: &str) -> Self {
         let title = format!("unknown {property}: {reason}");
         Report { verdict: Verdict::Unknown, text: format!("{title}\n"), title, steps: Vec::new() }
+    }
+
+    /// Only the verdict line.
+    pub(crate) fn without_details(self) -> Self {
+        let text = format!("{}\n{} before the details could be kept\n", self.title, Stop::Memory);
+        Report { text, steps: Vec::new(), ..self }
     }
 }
 
@@ -146,7 +161,9 @@ impl Job {
     /// The reason why it did not finish.
     pub(crate) fn trial(&self, configuration: &Configuration) -> Result<(), String> {
         // If no child can be started, the limit on the document's size is the only protection.
-        let Ok((_process, pipes)) = Process::start((configuration.job_command)(TRIAL_TIME_LIMIT)) else {
+        let Ok((_process, pipes)) =
+            Process::start((configuration.job_command)(JobKind::Trial, TRIAL_TIME_LIMIT))
+        else {
             return Ok(());
         };
         match pipes.run(self, TRIAL_TIME_LIMIT) {

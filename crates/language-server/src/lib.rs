@@ -15,8 +15,9 @@
 //!
 //! let configuration = Configuration {
 //!     languages: &[],
-//!     job_command: std::sync::Arc::new(|_time_limit| std::process::Command::new("my-checker")),
+//!     job_command: std::sync::Arc::new(|_kind, _time_limit| std::process::Command::new("my-checker")),
 //!     time_limit: DEFAULT_TIME_LIMIT,
+//!     memory_left: || u64::MAX,
 //!     glossary: |_term| None,
 //! };
 //! let message = |text: &str| format!("Content-Length: {}\r\n\r\n{text}", text.len());
@@ -44,7 +45,7 @@ use std::time::Duration;
 
 use paramcheck_interface::Language;
 
-pub use job::{Job, Reply};
+pub use job::{Job, JobKind, Reply};
 pub use server::serve;
 
 /// The usual value of [`Configuration::time_limit`].
@@ -56,9 +57,11 @@ pub struct Configuration {
     /// The languages to serve.
     pub languages: &'static [&'static dyn Language],
     /// Builds the command of a child process that runs one [`Job`] within the given time limit.
-    pub job_command: Arc<dyn Fn(Duration) -> Command + Send + Sync>,
+    pub job_command: Arc<dyn Fn(JobKind, Duration) -> Command + Send + Sync>,
     /// The time limit for one property. A child process that overruns it by a second is killed.
     pub time_limit: Duration,
+    /// The number of bytes that the server's own process may still use. At 0, it keeps no further documents.
+    pub memory_left: fn() -> u64,
     /// Looks up the definition of a term, which is shown when the user hovers over the term in a comment.
     pub glossary: fn(&str) -> Option<String>,
 }

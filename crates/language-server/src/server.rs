@@ -8,14 +8,16 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::sync::mpsc::{self, TryRecvError};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
+use std::time::Duration;
 
 use lsp_server::{ErrorCode, Message, Notification, Request};
 use lsp_types::{
     DidChangeTextDocumentParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams, InitializeParams,
     PublishDiagnosticsParams, Uri,
 };
+use paramcheck_text::limits::Stop;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -28,6 +30,9 @@ use crate::worker::Worker;
 
 mod capabilities;
 mod requests;
+
+/// The time without messages after which changed documents are analyzed.
+const QUIET: Duration = Duration::from_millis(5);
 
 /// The phase of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,12 +58,14 @@ pub fn serve(
 ) -> Result<(), String> {
     let outgoing = Arc::new(Outgoing::new(output));
     let worker = Worker::start(configuration.clone(), Arc::clone(&outgoing));
-    let (sender, receiver) = mpsc::channel();
+    // Messages that cannot be handled yet wait in the pipe, not in memory.
+    let (sender, receiver) = mpsc::sync_channel(0);
+    let memory_left = configuration.memory_left;
     // The reader is never joined: it may be blocked until the program exits.
     let spawned = thread::Builder::new().spawn(move || {
         let mut input = input;
         loop {
-            let incoming = read(&mut input);
+            let incoming = read(&mut input, memory_left);
             let is_end = matches!(incoming, Incoming::End | Incoming::Broken(_));
             if sender.send(incoming).is_err() || is_end {
                 return;
@@ -78,10 +85,10 @@ pub fn serve(
         configuration,
     };
     loop {
-        let incoming = match receiver.try_recv() {
+        let incoming = match receiver.recv_timeout(QUIET) {
             Ok(incoming) => Some(incoming),
-            Err(TryRecvError::Disconnected) => None,
-            Err(TryRecvError::Empty) => {
+            Err(RecvTimeoutError::Disconnected) => None,
+            Err(RecvTimeoutError::Timeout) => {
                 server.settle();
                 receiver.recv().ok()
             }
@@ -90,6 +97,7 @@ pub fn serve(
             None | Some(Incoming::End) => return server.end("the input ended before `shutdown`"),
             Some(Incoming::Broken(reason)) => return Err(reason),
             Some(Incoming::Malformed(what)) => server.outgoing.malformed(&what),
+            Some(Incoming::TooLarge) => server.skipped_message(),
             Some(Incoming::Message(Message::Request(request))) => server.request(request),
             Some(Incoming::Message(Message::Response(_))) => {}
             Some(Incoming::Message(Message::Notification(notification))) => {
@@ -174,7 +182,13 @@ impl Server {
         let Some(document) = Document::open(params.text_document, self.encoding, &self.configuration) else {
             return;
         };
-        self.worker.cancel(document.uri.as_str());
+        if (self.configuration.memory_left)() == 0 {
+            // Even an empty document takes memory.
+            let (uri, version) = (document.uri.clone(), Some(document.version));
+            self.forget(&uri);
+            return self.publish(PublishDiagnosticsParams::new(uri, diagnostics(&document), version));
+        }
+        self.forget(&document.uri);
         self.waiting.push(document.uri.clone());
         self.documents.insert(document.uri.as_str().to_owned(), document);
     }
@@ -191,11 +205,26 @@ impl Server {
 
     fn close(&mut self, params: &DidCloseTextDocumentParams) {
         let uri = &params.text_document.uri;
-        self.worker.cancel(uri.as_str());
-        if self.documents.remove(uri.as_str()).is_some() {
-            self.waiting.retain(|waiting| waiting != uri);
-            self.publish(PublishDiagnosticsParams::new(uri.clone(), Vec::new(), None));
+        self.forget(uri);
+        self.publish(PublishDiagnosticsParams::new(uri.clone(), Vec::new(), None));
+    }
+
+    /// The message may have been an edit, so no document can be trusted to be up to date.
+    fn skipped_message(&mut self) {
+        let reason = format!("{} while a message was read", Stop::Memory);
+        self.outgoing.malformed(&reason);
+        self.waiting.clear();
+        for document in self.documents.values_mut() {
+            self.worker.cancel(document.uri.as_str());
+            document.drop_text(reason.clone());
+            self.waiting.push(document.uri.clone());
         }
+    }
+
+    fn forget(&mut self, uri: &Uri) {
+        self.worker.cancel(uri.as_str());
+        self.documents.remove(uri.as_str());
+        self.waiting.retain(|waiting| waiting != uri);
     }
 
     /// Publishes the diagnostics of changed documents, and starts checking their properties.

@@ -1,17 +1,111 @@
 //! Messages on a pair of streams: a header with a length, then JSON.
 //!
 //! Reading continues after a malformed body. It stops at a header without a valid length, because the start of
-//! the next message is then unknown.
+//! the next message is then unknown. A body is shortened while it is read ([`Body`]), so a message of any size
+//! takes a bounded amount of memory.
 
 use std::io::{self, BufRead, Read, Write};
 use std::sync::{Mutex, PoisonError};
 
 use lsp_server::{Message, RequestId, Response};
 
+use crate::analysis::MAX_DOCUMENT_BYTES;
+
 /// The maximum size of a message.
 const MAX_MESSAGE_BYTES: u64 = 1 << 28;
 /// The maximum size of a header line.
 const MAX_HEADER_BYTES: u64 = 1 << 12;
+
+/// The memory that a message may take even when the server has none left, in bytes.
+const RESERVE: u64 = 6 << 20;
+/// Upper estimates of the memory that parsing takes, in bytes: for each byte, and for each object, array or entry.
+const COST_PER_BYTE: u64 = 4;
+const COST_PER_ENTRY: u64 = 700;
+
+/// The position within JSON text.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Position {
+    #[default]
+    Outside,
+    InString,
+    /// After a backslash.
+    InEscape,
+    /// Within `\uXXXX`, with the number of digits that remain.
+    InCodeUnit(u8),
+}
+
+/// The body of a message, without the ends of very long strings. A shortened string is still longer than
+/// [`MAX_DOCUMENT_BYTES`], so it is never mistaken for a whole document.
+#[derive(Default)]
+struct Body {
+    kept: Vec<u8>,
+    position: Position,
+    /// A lower bound on the length of the current string, in bytes of UTF-8.
+    length: usize,
+    /// Whether the rest of the current string is dropped.
+    is_cut: bool,
+    /// The position in `kept` of the last `\uXXXX`.
+    code_unit: usize,
+    entries: u64,
+    /// The memory that is available for parsing, in bytes.
+    room: u64,
+}
+
+impl Body {
+    fn is_too_large(&self) -> bool {
+        self.kept.len() as u64 * COST_PER_BYTE + self.entries * COST_PER_ENTRY > self.room
+    }
+
+    /// Whether `byte` starts a character of a string, and does not continue a UTF-8 sequence or a surrogate pair.
+    fn starts_character(&self, byte: u8) -> bool {
+        let is_in_pair = matches!(
+            self.kept[self.code_unit..],
+            [b'\\', b'u', b'd' | b'D', b'8' | b'9' | b'a' | b'b' | b'A' | b'B', _, _]
+        );
+        !is_in_pair && !(0x80..0xC0).contains(&byte)
+    }
+
+    fn push(&mut self, byte: u8) {
+        self.position = match (self.position, byte) {
+            (Position::Outside, b'"') => Position::InString,
+            (Position::Outside, _) => {
+                self.entries += u64::from(matches!(byte, b'{' | b'[' | b','));
+                Position::Outside
+            }
+            (Position::InString, b'"') => {
+                (self.length, self.is_cut) = (0, false);
+                Position::Outside
+            }
+            (Position::InString, _) => {
+                self.is_cut |= self.length > MAX_DOCUMENT_BYTES && self.starts_character(byte);
+                self.length += 1;
+                if byte == b'\\' { Position::InEscape } else { Position::InString }
+            }
+            (Position::InEscape, b'u') => {
+                self.code_unit = self.kept.len().saturating_sub(1);
+                Position::InCodeUnit(4)
+            }
+            (Position::InCodeUnit(left @ 2..), _) => Position::InCodeUnit(left - 1),
+            (Position::InEscape | Position::InCodeUnit(_), _) => Position::InString,
+        };
+        if !self.is_cut && !self.is_too_large() {
+            self.kept.push(byte);
+        }
+    }
+}
+
+impl Write for Body {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        for &byte in bytes {
+            self.push(byte);
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
 
 /// The result of reading a message.
 pub(crate) enum Incoming {
@@ -19,22 +113,24 @@ pub(crate) enum Incoming {
     Message(Message),
     /// A body that is not a message of the protocol, with the reason.
     Malformed(String),
+    /// A message that was skipped, because it does not fit into memory.
+    TooLarge,
     /// The input has ended, between two messages.
     End,
     /// The stream cannot be read any further, for this reason.
     Broken(String),
 }
 
-/// Reads the next message.
-pub(crate) fn read(input: &mut impl BufRead) -> Incoming {
+/// Reads the next message, if it fits into the bytes that `memory_left` returns.
+pub(crate) fn read(input: &mut impl BufRead, memory_left: fn() -> u64) -> Incoming {
     let length = match header(input) {
         Ok(Some(length)) => length,
         Ok(None) => return Incoming::End,
         Err(reason) => return Incoming::Broken(reason),
     };
-    let mut body = Vec::new();
-    match input.by_ref().take(length).read_to_end(&mut body) {
-        Ok(read) if read as u64 == length => {}
+    let mut body = Body { room: memory_left().saturating_add(RESERVE), ..Body::default() };
+    match io::copy(&mut input.by_ref().take(length), &mut body) {
+        Ok(read) if read == length => {}
         Ok(read) => {
             return Incoming::Broken(format!(
                 "the input ended within a message, after {read} of its {length} bytes"
@@ -42,7 +138,10 @@ pub(crate) fn read(input: &mut impl BufRead) -> Incoming {
         }
         Err(error) => return Incoming::Broken(error.to_string()),
     }
-    match serde_json::from_slice(&body) {
+    if body.is_too_large() {
+        return Incoming::TooLarge;
+    }
+    match serde_json::from_slice(&body.kept) {
         Ok(message) => Incoming::Message(message),
         Err(error) => Incoming::Malformed(error.to_string()),
     }
@@ -137,6 +236,27 @@ impl Outgoing {
                 self.send_text(&format!(r#"{{"jsonrpc":"2.0","id":{id},"result":{result}}}"#));
             }
             Err((code, message)) => self.send(Response::new_err(id, code as i32, message)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_string_is_cut_between_two_characters() {
+        for character in ["a", "ä", "😀", r"\n", r#"\""#, r"\\", r"\u0001", r"\ud83d\ude00"] {
+            for padding in 0..4 {
+                let start = " ".repeat(MAX_DOCUMENT_BYTES - padding);
+                let json = format!(r#"["{start}{}","end"]"#, character.repeat(100));
+                let mut body = Body { room: u64::MAX, ..Body::default() };
+                body.write_all(json.as_bytes()).unwrap();
+                let [whole, cut] = [json.as_bytes(), &body.kept]
+                    .map(|it| serde_json::from_slice::<[String; 2]>(it).unwrap());
+                assert!(whole[0].starts_with(&cut[0]) && cut[1] == "end", "{character}");
+                assert!((1..20).contains(&(cut[0].len() - MAX_DOCUMENT_BYTES)), "{character}");
+            }
         }
     }
 }

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use crate::Configuration;
 use crate::document::Document;
-use crate::job::{Job, Process, Reply, Report};
+use crate::job::{Job, JobKind, Process, Reply, Report};
 use crate::transport::Outgoing;
 
 /// The remaining work on a document.
@@ -112,7 +112,7 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
     let Some(property) = task.properties.pop_front() else { return };
     task.job.property = Some(property.clone());
     // The lock is held until the process is registered, so that no cancellation can miss it.
-    let reply = match Process::start((configuration.job_command)(configuration.time_limit)) {
+    let reply = match Process::start((configuration.job_command)(JobKind::Check, configuration.time_limit)) {
         Ok((process, pipes)) => {
             state.current = Some((task.uri.clone(), process));
             drop(state);
@@ -127,7 +127,8 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
     };
     let Some(reports) = state.reports.get_mut(&task.uri) else { return };
     reports.push(Arc::new(match reply {
-        Reply::Checked(report) => report,
+        Reply::Checked(report) if (configuration.memory_left)() > 0 => report,
+        Reply::Checked(report) => report.without_details(),
         Reply::Failed(reason) => Report::unknown(&property, &reason),
         Reply::Analyzed => Report::unknown(&property, "the child process did not check it"),
     }));

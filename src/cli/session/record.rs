@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Answer, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown};
+use paramcheck_interface::{Answer, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown, Verdict};
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::limits::{Outcome, Stop};
 use paramcheck_text::printable;
@@ -18,6 +18,9 @@ use crate::diagnostic::DiagnosticReport;
 
 /// The number of values in the longest trace that there is time to print after an overrun.
 const MAX_TRACE_VALUES: usize = 50_000;
+
+/// The number of pending properties above which those with a known result are printed first.
+const MANY_PENDING: usize = 1_000;
 
 /// A property whose result has not been reported yet.
 pub(super) struct Pending {
@@ -37,6 +40,8 @@ pub(super) struct Record {
     pending: BTreeMap<usize, Pending>,
     /// The keys of `pending`, by the property's name.
     positions: BTreeMap<String, usize>,
+    /// The number of properties of the current model that are about to be announced.
+    pub unannounced: usize,
     /// The files of the inputs that have not been begun.
     pub later_files: VecDeque<String>,
     /// The text before a verdict line.
@@ -73,6 +78,7 @@ impl Record {
 
     /// Removes all pending properties.
     pub(super) fn withdraw_all(&mut self) {
+        self.unannounced = 0;
         self.pending.clear();
         self.positions.clear();
     }
@@ -105,8 +111,11 @@ impl Record {
             };
             writeln!(output, "{}{line}", self.prefix)?;
         }
+        if let Some(rest) = self.unlisted(count, stop) {
+            writeln!(output, "{}{}  {rest}", self.prefix, text::verdict(Verdict::Unknown, color))?;
+        }
         output.flush()?;
-        if count == 0 || count < self.pending.len() {
+        if count == 0 {
             supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }
         while_printable(self.later_files.iter().dedup())
@@ -119,7 +128,9 @@ impl Record {
         let file = self.file();
         let mut document = std::mem::take(&mut self.document);
         let mut output = BufWriter::with_capacity(1 << 16, io::stdout().lock());
+        let mut count = 0;
         for answer in self.printable().filter_map(|pending| self.result(pending, stop)) {
+            count += 1;
             let result = InFile { file: file.clone(), entry: Checked { answer, explanation: None } };
             document.print_result(&mut output, &result.to_json()?)?;
         }
@@ -128,6 +139,8 @@ impl Record {
         if let Some(report) = document.files.last_mut().filter(|_| self.pending.is_empty()) {
             report.diagnostics.push(stopped.clone());
         }
+        document.unlisted_results =
+            Some(self.pending.len() + self.unannounced - count).filter(|rest| *rest > 0);
         let unread = |file: &String| FileReport {
             file: file.clone(),
             diagnostics: vec![stopped.clone()],
@@ -141,7 +154,19 @@ impl Record {
     }
 
     fn printable(&self) -> impl Iterator<Item = &Pending> {
-        while_printable(self.pending.values())
+        let comes_first = |pending: &&Pending| {
+            self.pending.len() <= MANY_PENDING
+                || pending.answer.is_some()
+                || PROGRESS.outcome(&pending.property.name).is_some()
+        };
+        let (first, rest): (Vec<_>, Vec<_>) = self.pending.values().partition(comes_first);
+        while_printable(first.into_iter().chain(rest))
+    }
+
+    /// The statement about the pending properties that there was no time to list, if there are any.
+    fn unlisted(&self, listed: usize, stop: Stop) -> Option<String> {
+        let rest = self.pending.len() + self.unannounced - listed;
+        (rest > 0).then(|| format!("the remaining properties ({rest}): {stop}"))
     }
 
     /// The best result that is known for a pending property.

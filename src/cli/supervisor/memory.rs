@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 /// The resident memory of this process, in bytes.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Resident {
+pub(in crate::cli) struct Resident {
     /// All of it.
     pub total: u64,
     /// The part that is mapped from files.
@@ -14,7 +14,7 @@ pub(super) struct Resident {
 
 impl Resident {
     /// Measures it.
-    pub(super) fn now() -> Option<Self> {
+    pub(in crate::cli) fn now() -> Option<Self> {
         let status = std::fs::read_to_string("/proc/self/status").ok()?;
         let bytes = |key| number_in(&status, key).map(|kib| kib * 1024);
         // Some kernels report only the total.
@@ -64,7 +64,7 @@ impl Virtual {
 
 /// The default memory limit, in bytes: two thirds of what this process has or could still get. It falls when other
 /// processes take memory, so several runs on one machine do not exhaust it together.
-pub(super) fn affordable() -> Option<u64> {
+pub(in crate::cli) fn affordable() -> Option<u64> {
     /// Much of an address space is reserved and never used, so only half of a limited one counts.
     static QUOTA: LazyLock<Option<u64>> = LazyLock::new(|| {
         let limits = MAX_ADDRESSES.iter().chain(&*MAX_DATA).map(|bytes| bytes / 2);

@@ -216,7 +216,12 @@ fn a_document_with_very_many_open_properties_is_well_formed() {
     let model = file(&folder("supervisor-many"), "many.rs", format!("{}{errors}", super::RING));
     // `run` parses the document.
     let run = run(&[&model, "--json", "--time-limit", "1"]);
-    assert!(matches!(run.code, 1 | 3) && !run.output.is_empty(), "{}: {}", run.code, run.errors);
+    assert!(matches!(run.code, 1 | 3), "{}: {}", run.code, run.errors);
+    let document: serde_json::Value = serde_json::from_str(&run.output).unwrap();
+    let listed = document["results"].as_array().unwrap().len() as u64;
+    let reported = listed + document["unlisted_results"].as_u64().unwrap_or(0);
+    // On a slow machine, the limit is reached before the properties are known.
+    assert!(reported >= 60_000 || reported == 0, "{reported}");
 }
 
 /// Results that are kept until the end of the call take memory, and are lost if there is no time to print them.

@@ -74,6 +74,39 @@ fn a_long_outline_takes_little_memory() {
     editor.end();
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn the_server_itself_keeps_the_memory_limit() {
+    let mut editor = Editor::start(&["--memory-limit", "20"]);
+    let has = |diagnostics: Vec<Value>, part: &str| {
+        diagnostics.iter().any(|one| one["message"].to_string().contains(part))
+    };
+    assert!(has(editor.open("huge.rws", &"\n".repeat(8 << 20)), "larger than 1 MiB"));
+    // The rest of a dropped text is not mistaken for the document, and a new text replaces it.
+    let start = json!({ "line": 0, "character": 0 });
+    editor.change(
+        "huge.rws",
+        json!([{ "range": { "start": start, "end": start }, "text": text(super::RING) }]),
+    );
+    assert!(has(editor.diagnostics("huge.rws"), "larger than 1 MiB"));
+    editor.change("huge.rws", json!([{ "text": text(super::RING) }]));
+    assert_eq!(editor.diagnostics("huge.rws"), Vec::<Value>::new());
+    // An edit that does not fit into memory must not leave the old text in use.
+    editor.change("huge.rws", json!(vec![json!({ "text": "" }); 100_000]));
+    while !editor.next().to_string().contains("ignored until") {}
+    let lines = "\n".repeat(500_000);
+    let declined =
+        (0..20).filter(|number| has(editor.open(&format!("{number}.rws"), &lines), "memory limit"));
+    assert!(declined.count() > 0);
+    let status = std::fs::read_to_string(format!("/proc/{}/status", editor.id())).unwrap();
+    let kib = |key| -> usize {
+        status.split(key).nth(1).unwrap().split_whitespace().next().unwrap().parse().unwrap()
+    };
+    // The code of a debug build is much larger than that of a release build.
+    assert!(kib("VmHWM:") - kib("RssFile:") < (25 + 15) << 10, "{status}");
+    editor.end();
+}
+
 #[test]
 fn properties_and_diagnostics_are_limited() {
     let mut editor = Editor::start(&[]);

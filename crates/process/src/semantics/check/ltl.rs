@@ -9,7 +9,7 @@ use paramcheck_temporal::check::{Answer, Options, Reason, check};
 use paramcheck_temporal::evaluate::{Prefix, Word};
 use paramcheck_temporal::formula::{Atom as Bit, Formula};
 use paramcheck_temporal::letter::{Letter, set};
-use paramcheck_temporal::system::{End, Kind, System};
+use paramcheck_temporal::system::{End, Fairness, Kind, System};
 
 use super::formula::Valuation;
 use super::runs::Runs;
@@ -116,8 +116,18 @@ impl<'f> Atoms<'f> {
     }
 }
 
+/// What is done with a step to a state that has not been expanded.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Frontier {
+    /// It is left out, because the atoms of that state are not known. Its agents then seem to be disabled.
+    Hidden,
+    /// It leads to a state without steps, which lies on no cycle. Fairness then sees who is enabled.
+    Shown,
+}
+
 /// The graph of runs. A step is the position of an edge.
 struct Graph<'a> {
+    frontier: Frontier,
     runs: &'a Runs<'a>,
     lts: &'a Lts,
     atoms: &'a Atoms<'a>,
@@ -146,11 +156,13 @@ impl System for Graph<'_> {
     }
 
     fn steps(&mut self, node: &u32, each: &mut dyn FnMut(usize, u32)) -> Result<(), Fault> {
+        if !self.runs.is_known(*node) {
+            return Err(Fault::NotKnown);
+        }
         let mut outcome = Ok(());
         for position in self.runs.edge_positions(*node) {
-            // What can be done in a state decides atoms.
             let target = self.runs.edge(position).target;
-            if self.runs.is_known(target) {
+            if self.runs.is_known(target) || self.frontier == Frontier::Shown {
                 each(position, target);
             } else {
                 outcome = Err(Fault::NotKnown);
@@ -208,6 +220,7 @@ fn actors(runs: &Runs<'_>, lts: &Lts, edge: usize, units: &mut [u64]) {
 /// The graph of runs, with one atom that may speak of a state and of the step before it. A state is a node and
 /// whether the atom holds.
 struct Moments<'a> {
+    frontier: Frontier,
     runs: &'a Runs<'a>,
     lts: &'a Lts,
     valuation: &'a Valuation<'a>,
@@ -233,10 +246,16 @@ impl System for Moments<'_> {
         (node, _): &(u32, bool),
         each: &mut dyn FnMut(usize, (u32, bool)),
     ) -> Result<(), Fault> {
+        if !self.runs.is_known(*node) {
+            return Err(Fault::NotKnown);
+        }
         let mut outcome = Ok(());
         for position in self.runs.edge_positions(*node) {
             let target = self.runs.edge(position).target;
             if !self.runs.is_known(target) {
+                if self.frontier == Frontier::Shown {
+                    each(position, (target, false));
+                }
                 outcome = Err(Fault::NotKnown);
                 continue;
             }
@@ -278,7 +297,15 @@ pub(crate) fn find(
         return Ok(Found::NotKnown);
     }
     let atoms = Atoms::new(formula);
-    decide(&mut Graph { runs, lts, atoms: &atoms }, &atoms.formula, schedule, runs.len(), budget)
+    fairly(lts, schedule, |frontier| {
+        decide(
+            &mut Graph { frontier, runs, lts, atoms: &atoms },
+            &atoms.formula,
+            schedule,
+            runs.len(),
+            budget,
+        )
+    })
 }
 
 /// Looks for a run without a moment at which a formula holds.
@@ -293,8 +320,24 @@ pub(crate) fn find_avoiding(
         return Ok(Found::NotKnown);
     }
     let at_first = valuation.holds(0, None)?;
-    let system = &mut Moments { runs, lts, valuation, at_first };
-    decide(system, &Formula::Atom(Bit(0)).finally(), schedule, runs.len(), budget)
+    fairly(lts, schedule, |frontier| {
+        let system = &mut Moments { frontier, runs, lts, valuation, at_first };
+        decide(system, &Formula::Atom(Bit(0)).finally(), schedule, runs.len(), budget)
+    })
+}
+
+/// Searches again if a cycle may only seem to be fair, because steps to unexpanded states were hidden.
+fn fairly(
+    lts: &Lts,
+    schedule: Schedule,
+    search: impl Fn(Frontier) -> Result<Found, Stop>,
+) -> Result<Found, Stop> {
+    let is_cycle = |found: &Found| matches!(found, Found::Violated(way) if way.loop_start.is_some());
+    let found = search(Frontier::Hidden)?;
+    if lts.incomplete.is_none() || schedule.fairness() == Fairness::None || !is_cycle(&found) {
+        return Ok(found);
+    }
+    Ok(Some(search(Frontier::Shown)?).filter(is_cycle).unwrap_or(Found::NotKnown))
 }
 
 fn decide<S: System<Step = usize, Fault = Fault>>(

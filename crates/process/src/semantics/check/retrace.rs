@@ -5,7 +5,9 @@
 //! may go through them several times before it is where it was. What is found is [`replay`]ed: nothing rests
 //! on this.
 
-use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
+
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::replay::{Evidence, Mismatch, replay, whose_turn};
 use super::{Run, RunStep, Schedule};
@@ -22,6 +24,15 @@ const MAX_ROUNDS: usize = 64;
 /// A state and whose turn it is.
 type Node = (Vec<BehaviourId>, u32);
 
+/// Which paths with the same steps are treated as one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Merge {
+    /// Those that end in the same node. This is fast, but may keep an unfair path and drop a fair one.
+    SameEnd,
+    /// Those that also have the same steps enabled at each moment, so that [`replay`] cannot tell them apart.
+    SameHistory,
+}
+
 /// A run that takes these steps (the last ones again and again, from `loop_start` on) and violates a check,
 /// and what the rules make of it.
 ///
@@ -34,10 +45,24 @@ pub fn retrace(
     steps: &[RunStep],
     loop_start: Option<usize>,
 ) -> Result<(Run, Evidence), Mismatch> {
+    match search(interpreter, goal, schedule, steps, loop_start, Merge::SameEnd) {
+        Err(Mismatch::Wrong(_)) => search(interpreter, goal, schedule, steps, loop_start, Merge::SameHistory),
+        found => found,
+    }
+}
+
+fn search(
+    interpreter: &mut Interpreter<'_>,
+    goal: &Goal,
+    schedule: Schedule,
+    steps: &[RunStep],
+    loop_start: Option<usize>,
+    merge: Merge,
+) -> Result<(Run, Evidence), Mismatch> {
     let first = (interpreter.initial(), 0);
     let (before, round) = steps.split_at(loop_start.unwrap_or(steps.len()).min(steps.len()));
     let mut reason = Mismatch::Wrong("the system has no run with these steps");
-    for way in ways(interpreter, schedule, first, before)? {
+    for way in ways(interpreter, schedule, first, before, merge)? {
         if round.is_empty() {
             let run = as_run(&way, before, None);
             match replay(interpreter, goal, schedule, &run) {
@@ -66,7 +91,7 @@ pub fn retrace(
             if begins.len() > MAX_ROUNDS {
                 continue;
             }
-            for next in ways(interpreter, schedule, last.clone(), round)? {
+            for next in ways(interpreter, schedule, last.clone(), round, merge)? {
                 let longer: Vec<Node> = way.iter().chain(next.iter().skip(1)).cloned().collect();
                 let begins = begins.iter().copied().chain([longer.len() - 1]).collect();
                 open.push((longer, begins));
@@ -76,18 +101,21 @@ pub fn retrace(
     Err(reason)
 }
 
-/// The ways from a node by these steps, one to each node that they end in.
+/// The paths from a node by these steps, one for each class of `merge`.
 fn ways(
     interpreter: &mut Interpreter<'_>,
     schedule: Schedule,
     from: Node,
     steps: &[RunStep],
+    merge: Merge,
 ) -> Result<Vec<Vec<Node>>, Mismatch> {
     // Per moment the nodes, each with the position of one that leads to it.
     let mut moments: Vec<Vec<(Node, usize)>> = vec![vec![(from, 0)]];
+    // For each node of the last moment, a number for the steps that were enabled on the path to it.
+    let mut histories = vec![0];
     for wanted in steps {
-        let mut known: FxHashMap<Node, ()> = FxHashMap::default();
-        let mut next = Vec::new();
+        let (mut known, mut numbers) = (FxHashSet::default(), FxHashMap::default());
+        let (mut next, mut next_histories) = (Vec::new(), Vec::new());
         for (position, ((state, turn), _)) in moments.last().into_iter().flatten().enumerate() {
             let possible = interpreter.steps(state)?;
             let actor = match schedule {
@@ -98,14 +126,22 @@ fn ways(
                 continue;
             }
             let turn = actor.map_or(*turn, |actor| (actor + 1) % interpreter.agents().max(1) as u32);
+            let enabled: BTreeSet<(_, Vec<u32>)> = (possible.iter())
+                .filter(|_| merge == Merge::SameHistory)
+                .map(|step| (step.label, step.changes.iter().map(|(agent, _)| *agent).collect()))
+                .collect();
+            let count = numbers.len();
+            let history = *numbers.entry((histories[position], enabled)).or_insert(count);
             for step in possible.iter().filter(|step| wanted.is(step)) {
                 let node = (after(state, step), turn);
-                if next.len() < MAX_WAYS && known.insert(node.clone(), ()).is_none() {
+                if next.len() < MAX_WAYS && known.insert((node.clone(), history)) {
                     next.push((node, position));
+                    next_histories.push(history);
                 }
             }
         }
         moments.push(next);
+        histories = next_histories;
     }
     let ends = 0..moments.last().map_or(0, Vec::len);
     let way = |end: usize| {

@@ -1,6 +1,6 @@
 //! Tests of checks that need more than an answer: what a run looks like, and that no other run passes.
 
-use super::{Outcome, Run, Schedule, decide, replay};
+use super::{Outcome, Run, Schedule, decide, replay, retrace};
 use crate::Language::Ccs;
 use crate::load;
 use crate::model::System;
@@ -121,4 +121,45 @@ fn a_forged_run_is_refused() {
         });
         assert!(check(Schedule::Any, &alone) && !check(Schedule::WeaklyFair, &alone));
     });
+}
+
+/// After `a`, two states have the same step `b` back to the start, and only one of them completes the violation.
+#[test]
+fn a_run_is_retraced_through_the_states_that_make_it_a_violation() {
+    let checks = [
+        (Schedule::WeaklyFair, "eventually did done"),
+        (Schedule::Any, "ltl G (did a -> can tau)"),
+        (Schedule::Any, "ltl G (did a -> !can tau)"),
+    ];
+    for choice in ["a.X + a.Y", "a.Y + a.X"] {
+        for (schedule, check) in checks {
+            let text = format!(
+                "A = {choice} + m.0; X = b.A + m.0; Y = b.A; B = 'm.done.0; system (A | B) \\ {{m}}; check c = {check};"
+            );
+            with_outcome(&text, schedule, 1000, |system, interpreter, space, _| {
+                let step = |name: &str| {
+                    let (label, _) =
+                        space.lts.labels.enumerate().find(|(_, it)| it.as_str() == name).unwrap();
+                    super::RunStep { label, agents: vec![0] }
+                };
+                let found =
+                    retrace(interpreter, &system.checks[0].goal, schedule, &[step("a"), step("b")], Some(0));
+                assert!(found.is_ok(), "{text}: {found:?}");
+            });
+        }
+    }
+}
+
+#[test]
+fn a_state_limit_makes_no_unfair_cycle_look_fair() {
+    for check in ["eventually did c", "ltl F did c"] {
+        let text = format!("A = a.A; system A | b.b.b.b.c.0; check c = {check};");
+        for schedule in [Schedule::WeaklyFair, Schedule::StronglyFair] {
+            for max_states in 1..8 {
+                with_outcome(&text, schedule, max_states, |_, _, _, outcome| {
+                    assert!(!matches!(outcome, Outcome::Violated(_)), "{text} with {max_states} states");
+                });
+            }
+        }
+    }
 }
