@@ -242,9 +242,10 @@ pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     })
 }
 
-/// Prints [`diagnostic`] to standard error, about `file` if there is one. A signal needs no explanation.
+/// Prints [`diagnostic`] to standard error, about `file` if there is one. A signal needs no explanation,
+/// unless it leaves a file unchecked.
 pub(super) fn explain(stop: Stop, file: Option<&str>) {
-    if stop != Stop::Interrupted {
+    if stop != Stop::Interrupted || file.is_some() {
         let Diagnostic { code, message, help, .. } = diagnostic(stop);
         let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
         let file = file.map(|file| format!("{file}: ")).unwrap_or_default();

@@ -20,7 +20,11 @@ pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
     if all.len() > MAX_PUBLISHED {
         all.sort_by_key(|diagnostic| !diagnostic.is_error());
     }
-    all.into_iter().take(MAX_PUBLISHED).map(|diagnostic| convert(diagnostic, document)).collect()
+    let mut allowance = document.allowance();
+    let fits = |one: &&Diagnostic| {
+        allowance.admits(one.labels.len().saturating_sub(1), one.message.len() + one.code.explanation.len())
+    };
+    all.into_iter().take(MAX_PUBLISHED).filter(fits).map(|diagnostic| convert(diagnostic, document)).collect()
 }
 
 /// The commands that explain the codes of the diagnostics in a range.

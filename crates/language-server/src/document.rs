@@ -28,6 +28,24 @@ pub(crate) struct Document {
     analysis: OnceCell<Analysis>,
 }
 
+/// The memory that one response may still take. Lists are cut short when it is used up.
+pub(crate) struct Allowance {
+    bytes: u64,
+    uri_bytes: usize,
+}
+
+impl Allowance {
+    /// Whether one more item fits, which has this many locations and bytes of text.
+    pub(crate) fn admits(&mut self, locations: usize, text_bytes: usize) -> bool {
+        /// An upper estimate for an item as a JSON value, without its strings.
+        const ITEM_BYTES: usize = 4_000;
+        let cost = locations.max(1) * ITEM_BYTES + 6 * (locations * self.uri_bytes + text_bytes);
+        let left = self.bytes.checked_sub(cost as u64);
+        self.bytes = left.unwrap_or(self.bytes);
+        left.is_some()
+    }
+}
+
 impl Document {
     /// Opens a document; `None` if it is in none of the languages.
     pub(crate) fn open(
@@ -106,6 +124,12 @@ impl Document {
             .map(|new_text| TextEdit { range, new_text })
             .into_iter()
             .collect()
+    }
+
+    /// The allowance of a new response: half of the server's free memory, and at least a few MiB.
+    pub(crate) fn allowance(&self) -> Allowance {
+        let bytes = ((self.configuration.memory_left)() / 2).max(6 << 20);
+        Allowance { bytes, uri_bytes: self.uri.as_str().len() }
     }
 
     /// The byte offset of a position.

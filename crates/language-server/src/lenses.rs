@@ -9,7 +9,7 @@ use paramcheck_text::source::Span;
 use serde::Serialize;
 
 use crate::analysis::{Anchor, SAMPLE_VALUES};
-use crate::document::Document;
+use crate::document::{Allowance, Document};
 use crate::job::Report;
 
 /// The command that shows a result. An editor that does not implement it gets the text from the server.
@@ -46,6 +46,7 @@ pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLe
         command: Some(command),
         data: None,
     };
+    let mut allowance = document.allowance();
     if !analysis.parameters.is_empty() {
         let values = analysis.parameters.iter().map(|name| format!("{name}={}", SAMPLE_VALUES[0])).join(" ");
         let title = format!(
@@ -56,21 +57,27 @@ pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLe
             .properties
             .iter()
             .take(MAX_UNCHECKED)
+            .take_while(|_| allowance.admits(0, title.len()))
             .map(|anchor| lens(anchor, label(title.clone())))
             .collect();
     }
     let lenses =
         analysis.properties.iter().enumerate().map(|(position, anchor)| match reports.get(position) {
-            Some(report) => lens(anchor, show_trace(document, anchor, report)),
+            Some(report) if allowance.admits(1, report.text.len()) => {
+                lens(anchor, show_trace(document, anchor, report, &mut allowance))
+            }
+            Some(report) => lens(anchor, label(report.title.clone())),
             None => lens(anchor, label(format!("checking {} …", anchor.name))),
         });
     lenses.collect()
 }
 
-fn show_trace(document: &Document, anchor: &Anchor, report: &Report) -> Command {
-    let steps = report.steps.iter().map(|step| LocatedStep {
-        text: &step.label,
-        location: step.span.as_ref().map(|span| document.location(Span::new(span.start, span.end))),
+fn show_trace(document: &Document, anchor: &Anchor, report: &Report, allowance: &mut Allowance) -> Command {
+    let steps = report.steps.iter().take_while(|step| allowance.admits(1, step.label.len())).map(|step| {
+        LocatedStep {
+            text: &step.label,
+            location: step.span.as_ref().map(|span| document.location(Span::new(span.start, span.end))),
+        }
     });
     let argument = Argument {
         uri: document.uri.as_str(),

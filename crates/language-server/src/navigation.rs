@@ -21,20 +21,29 @@ fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occu
     all.dedup_by(|left, right| left.span == right.span)
 }
 
+/// The locations of as many occurrences as fit into a response.
+fn locations<'a>(document: &Document, found: impl Iterator<Item = &'a Occurrence>) -> Vec<Location> {
+    let mut allowance = document.allowance();
+    found
+        .take_while(|_| allowance.admits(1, 0))
+        .map(|occurrence| document.location(occurrence.span))
+        .collect()
+}
+
 /// The definitions of the name at `offset`, or its first use if it has none.
 pub(crate) fn definitions(document: &Document, offset: usize) -> Vec<Location> {
     let mut found = occurrences(document, offset).filter(|occurrence| occurrence.is_definition).collect_vec();
     if found.is_empty() {
         found.extend(occurrences(document, offset).next());
     }
-    found.iter().map(|occurrence| document.location(occurrence.span)).collect()
+    locations(document, found.into_iter())
 }
 
 /// The uses of the name at `offset`.
 pub(crate) fn references(document: &Document, offset: usize, with_definitions: bool) -> Vec<Location> {
     let found =
         occurrences(document, offset).filter(|occurrence| with_definitions || !occurrence.is_definition);
-    found.map(|occurrence| document.location(occurrence.span)).collect()
+    locations(document, found)
 }
 
 /// The occurrences of the name at `offset`.
@@ -47,13 +56,17 @@ pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHigh
             DocumentHighlightKind::READ
         }),
     };
-    occurrences(document, offset).map(highlight).collect()
+    let mut allowance = document.allowance();
+    occurrences(document, offset).take_while(|_| allowance.admits(0, 0)).map(highlight).collect()
 }
 
 /// The declarations of a document, in two levels.
 pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
     let (mut outline, mut outer) = (Vec::<DocumentSymbol>::new(), Span::default());
-    for declaration in &document.analysis().index.declarations {
+    let (declarations, mut allowance) = (&document.analysis().index.declarations, document.allowance());
+    for declaration in
+        declarations.iter().take_while(|declaration| allowance.admits(0, declaration.name.len()))
+    {
         #[allow(deprecated)] // the protocol still has the field
         let symbol = DocumentSymbol {
             name: declaration.name.clone(),

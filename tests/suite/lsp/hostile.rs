@@ -94,6 +94,12 @@ fn the_server_itself_keeps_the_memory_limit() {
     // An edit that does not fit into memory must not leave the old text in use.
     editor.change("huge.rws", json!(vec![json!({ "text": "" }); 100_000]));
     while !editor.next().to_string().contains("ignored until") {}
+    // Each reference repeats the document's address.
+    let name = format!("{}.ccs", "a".repeat(4_000));
+    let definitions: String = (0..100).map(|k| format!("P{k} = {}P0;\n", "a.".repeat(50))).collect();
+    editor.open(&name, &(definitions + "system P0;"));
+    let references = editor.at("textDocument/references", &name, (0, 5)).unwrap();
+    assert!((1..5_000).contains(&references.as_array().unwrap().len()));
     let lines = "\n".repeat(500_000);
     let declined =
         (0..20).filter(|number| has(editor.open(&format!("{number}.rws"), &lines), "memory limit"));
