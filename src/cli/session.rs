@@ -10,7 +10,7 @@ use paramcheck_driver::text::{self, Style, plural};
 use paramcheck_interface::{Answer, Failure};
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 use self::record::Record;
@@ -360,9 +360,10 @@ impl Session {
                 self.raise(stop.into());
                 if self.is_json() {
                     self.show(&supervisor::diagnostic(stop), None);
-                } else {
+                } else if stop != Stop::Interrupted || self.record().document.files.len() > 1 {
+                    // After a signal, only the inputs that it leaves unchecked need to be named.
                     let file = self.record().file();
-                    supervisor::explain(stop, Some(&*file).filter(|file| !file.is_empty()));
+                    supervisor::print_diagnostic(stop, Some(&*file).filter(|file| !file.is_empty()));
                 }
             }
             Err(Error::Failure(Failure::Bug(found))) => {

@@ -242,15 +242,19 @@ pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     })
 }
 
-/// Prints [`diagnostic`] to standard error, about `file` if there is one. A signal needs no explanation,
-/// unless it leaves a file unchecked.
+/// Like [`print_diagnostic`], but a signal needs no explanation.
 pub(super) fn explain(stop: Stop, file: Option<&str>) {
-    if stop != Stop::Interrupted || file.is_some() {
-        let Diagnostic { code, message, help, .. } = diagnostic(stop);
-        let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
-        let file = file.map(|file| format!("{file}: ")).unwrap_or_default();
-        let _ = write!(progress::erase(), "error[{}]: {file}{message}\n{help}", code.id);
+    if stop != Stop::Interrupted {
+        print_diagnostic(stop, file);
     }
+}
+
+/// Prints [`diagnostic`] to standard error, about `file` if there is one.
+pub(super) fn print_diagnostic(stop: Stop, file: Option<&str>) {
+    let Diagnostic { code, message, help, .. } = diagnostic(stop);
+    let help = help.map(|help| format!("  = help: {help}\n")).unwrap_or_default();
+    let file = file.map(|file| format!("{file}: ")).unwrap_or_default();
+    let _ = write!(progress::erase(), "error[{}]: {file}{message}\n{help}", code.id);
 }
 
 /// Sets the function that prints the results so far if the supervisor has to end the process.

@@ -119,7 +119,7 @@ impl Record {
             supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }
         while_printable(self.later_files.iter().dedup())
-            .for_each(|file| supervisor::explain(stop, Some(file)));
+            .for_each(|file| supervisor::print_diagnostic(stop, Some(file)));
         Ok(self.exit_after(stop))
     }
 

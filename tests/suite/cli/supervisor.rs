@@ -280,3 +280,17 @@ fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
     let mut child = command(&call).spawn().unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(3));
 }
+
+#[test]
+fn a_signal_names_the_files_that_it_leaves_unchecked() {
+    use std::io::{BufRead, BufReader};
+    // The second model never arrives.
+    let mut command = super::program::command(&[MUX, "-", "examples/ring.rs"]);
+    let piped = std::process::Stdio::piped;
+    let mut child = command.stdin(piped()).stdout(piped()).stderr(piped()).spawn().unwrap();
+    let (_input, mut output) = (child.stdin.take(), BufReader::new(child.stdout.take().unwrap()));
+    output.read_line(&mut String::new()).unwrap();
+    assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
+    let errors = String::from_utf8(child.wait_with_output().unwrap().stderr).unwrap();
+    assert!(errors.contains("examples/ring.rs: interrupted"), "{errors}");
+}
