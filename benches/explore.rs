@@ -21,10 +21,10 @@ use std::fs;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;

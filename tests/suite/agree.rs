@@ -2,9 +2,9 @@
 //!
 //! See [`support::scale`] for how many. Whatever fails prints the seed and the system.
 
+use paramcheck_explore::breadth_first::End;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_nets::explore::engine::End;
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status};

@@ -5,17 +5,17 @@
 use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
-use paramcheck_emulation::labs::triples::{NotEncoded, encode};
-use paramcheck_emulation::labs::{self as packed, states::states};
-use paramcheck_emulation::rcheck::{Engine, Halt, Unfit};
 use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
 use paramcheck_labs::semantics::step::{Rules, Stepper};
+use paramcheck_labs_engine::triples::{NotEncoded, encode};
+use paramcheck_labs_engine::{self as packed, states::states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_within};
+use paramcheck_rcheck_engine::{Engine, Halt, Unfit};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;

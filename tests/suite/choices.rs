@@ -7,11 +7,11 @@ use itertools::Itertools;
 
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::instance::encode;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::collective::{Region, Side};
 use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::isomorphism::canonical_form;

@@ -1,22 +1,24 @@
 //! Exploration of the corpus: errors are reached at the size expected, and nowhere else.
 
+use paramcheck_nets::explore::petri::MarkingLayout;
 use std::collections::BTreeSet;
 
+use paramcheck_explore::breadth_first::{End, SearchOptions, explore};
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::{Goal, Wide};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::Reach as Reached;
-use paramcheck_nets::explore::engine::{End, SearchOptions, explore};
 use paramcheck_nets::explore::goal::implies_dead;
-use paramcheck_nets::explore::pack::Layout;
 use paramcheck_nets::explore::petri::NetSystem;
 use paramcheck_nets::explore::search::{
     ErrorReach, NetExploration, Reduction, explore_net, find, find_directed, find_marking,
 };
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_nets::explore::symmetry::Family;
-use paramcheck_nets::explore::system::{Goal, TransitionSystem, Wide};
 use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
@@ -222,7 +224,7 @@ const MAX_COMPARED: usize = 50;
 /// What is prepared for large searches alone, from the beginning: every marking is found, and as near as it
 /// is.
 fn compare_refined(net: &Net, plain: &Plain, name: &str) {
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let unlimited = Budget::unlimited();
     let system = NetSystem::<Wide>::new(net, &layout, &unlimited).unwrap();
     system.expect_more(usize::MAX);

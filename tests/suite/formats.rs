@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::backend::{esbmc, z3};
 use paramcheck_emulation::emit::Instance;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;

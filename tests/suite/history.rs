@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_explore::breadth_first::SearchOptions;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::engine::SearchOptions;
 use paramcheck_nets::explore::search::{Reduction, find};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;

@@ -1,11 +1,11 @@
 //! Errors that speak of structure, in single instances: the ways to evaluate them, reductions, enumeration.
 
 use itertools::Itertools;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_nets::instance::enumerate::trees;

@@ -4,8 +4,8 @@
 //! and definitions, so that what is used in many places is written once. A Boolean is an integer, 0 or 1;
 //! arithmetic is exact (on overflow an expression has no value, and the step it guards or makes is no step).
 
-pub(crate) mod define;
-pub(crate) mod terms;
+pub mod define;
+pub mod terms;
 
 use paramcheck_text::index::Idx;
 
@@ -60,12 +60,12 @@ pub struct Array {
 
 impl Array {
     /// The position of a variable in it.
-    pub(crate) fn position(&self, variable: VariableId) -> Option<usize> {
+    pub fn position(&self, variable: VariableId) -> Option<usize> {
         variable.index().checked_sub(self.first.index()).filter(|position| *position < self.count)
     }
 
     /// Its variables.
-    pub(crate) fn variables(&self) -> impl Iterator<Item = VariableId> + use<> {
+    pub fn variables(&self) -> impl Iterator<Item = VariableId> + use<> {
         (self.first.index()..self.first.index() + self.count).map(VariableId::new)
     }
 }
@@ -98,7 +98,7 @@ pub enum Operator {
 
 impl Operator {
     /// Whether its values are Booleans.
-    pub(crate) fn is_condition(self) -> bool {
+    pub fn is_condition(self) -> bool {
         matches!(
             self,
             Operator::Equal | Operator::Less | Operator::LessOrEqual | Operator::And | Operator::Or
@@ -106,7 +106,7 @@ impl Operator {
     }
 
     /// As C, Promela and people write it.
-    pub(crate) fn symbol(self) -> &'static str {
+    pub fn symbol(self) -> &'static str {
         match self {
             Operator::Add => "+",
             Operator::Subtract => "-",
@@ -159,7 +159,7 @@ impl Expression {
     }
 
     /// Whether some bounds are known of it that it does not show.
-    pub(crate) fn is_known(&self) -> bool {
+    pub fn is_known(&self) -> bool {
         match self {
             Expression::Known(..) | Expression::Defined(_) => true,
             Expression::If(parts) => parts.iter().any(Expression::is_known),
@@ -174,7 +174,7 @@ impl Expression {
     }
 
     /// Whether its values are Booleans as it stands, and texts write it as a condition.
-    pub(crate) fn is_condition(&self) -> bool {
+    pub fn is_condition(&self) -> bool {
         match self {
             Expression::Constant(number) => matches!(number, 0 | 1),
             Expression::Not(_) | Expression::At(..) | Expression::Truth(_) => true,
@@ -189,7 +189,7 @@ impl Expression {
     }
 
     /// Its value in a state of a structure; `None` where it has none.
-    pub(crate) fn value(&self, structure: &Structure, state: &State) -> Option<i64> {
+    pub fn value(&self, structure: &Structure, state: &State) -> Option<i64> {
         let value = |expression: &Expression| expression.value(structure, state);
         Some(match self {
             Expression::Constant(number) => *number,

@@ -9,9 +9,6 @@
 //! to text. What a structure does is defined once, in [`evolution`]: every writer means that, and the
 //! interpreter of `semantics`, which shares nothing with this module but the model, is held against it.
 //!
-//! The engines for the languages of agents are here too: [`labs`] and [`rcheck`] pack their states, and write them
-//! for other verifiers.
-//!
 //! [`backend`] says how other verifiers are queried; what they claim to be violations is taken step by step
 //! in [`replay`]. No process is started here, and no verdict given (see the crate `verdict`).
 //!
@@ -33,18 +30,15 @@
 
 pub(crate) mod algebra;
 pub mod backend;
-mod distinct;
 pub mod dot;
 pub mod emit;
 pub mod evolution;
 pub mod expression;
 pub mod instance;
-pub mod labs;
 pub mod packed;
 pub mod process;
 pub mod program;
 pub mod question;
-pub mod rcheck;
 pub mod replay;
 pub mod states;
 pub mod table;

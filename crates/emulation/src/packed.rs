@@ -10,8 +10,9 @@ use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_nets::explore::pack::{Condition as Cube, Cubes, FieldId, Value};
-use paramcheck_nets::explore::system::{State, TransitionSystem};
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::pack::{Condition as Cube, Cubes, FieldId, Value};
+use paramcheck_explore::system::State;
 use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};

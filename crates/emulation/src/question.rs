@@ -177,7 +177,7 @@ impl Demand {
     }
 
     /// Calls `each` with every expression of the condition.
-    pub(crate) fn each_expression<'c>(&'c mut self, each: &mut impl FnMut(&'c mut Expression)) {
+    pub fn each_expression<'c>(&'c mut self, each: &mut impl FnMut(&'c mut Expression)) {
         match self {
             Demand::Never(condition)
             | Demand::Eventually(condition)

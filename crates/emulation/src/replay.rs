@@ -22,7 +22,7 @@ mod outcomes;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replayed {
     /// The states; one more than steps.
-    pub(crate) states: Vec<State>,
+    pub states: Vec<State>,
     /// The steps. For a question of reachability only those to the first state that violates it.
     pub steps: Vec<TripleId>,
     /// For an infinite run, the number of steps before the loop.

@@ -13,33 +13,33 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// More counters are not written as vectors.
-pub(crate) const MAX_VECTOR_LENGTH: usize = 8;
+pub const MAX_VECTOR_LENGTH: usize = 8;
 
 /// Per counter, by its number, what is offered or required; counters that do not matter are left out.
-pub(crate) type Entries = Vec<(usize, String)>;
+pub type Entries = Vec<(usize, String)>;
 
 /// A line of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Row {
+pub struct Row {
     /// The entry condition.
-    pub(crate) entry: Entries,
+    pub entry: Entries,
     /// What has to be true of values besides; may be empty.
-    pub(crate) guard: String,
+    pub guard: String,
     /// The action.
-    pub(crate) action: String,
+    pub action: String,
     /// The exit condition.
-    pub(crate) exit: Entries,
+    pub exit: Entries,
     /// A remark; may be empty.
-    pub(crate) note: String,
+    pub note: String,
 }
 
 /// Lines with a title.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Section {
+pub struct Section {
     /// The title.
-    pub(crate) title: String,
+    pub title: String,
     /// The lines.
-    pub(crate) rows: Vec<Row>,
+    pub rows: Vec<Row>,
 }
 
 /// A structure as tables: per agent, then what agents do together, then what the numbers stand for.
@@ -112,7 +112,7 @@ fn key(has_silent: bool, has_joins: bool) -> String {
 }
 
 /// A triple as a line.
-pub(crate) fn row(structure: &Structure, triple: &Triple) -> Row {
+pub fn row(structure: &Structure, triple: &Triple) -> Row {
     Row {
         entry: triple
             .entry
@@ -142,7 +142,7 @@ fn by_cases(structure: &Structure, cases: &Cases) -> String {
 }
 
 /// An action: a label, for an invisible one with what it was made of; λ.
-pub(crate) fn action(structure: &Structure, triple: &Triple) -> String {
+pub fn action(structure: &Structure, triple: &Triple) -> String {
     let label = |id| structure.labels.get(id).map_or("?", String::as_str);
     match (triple.action, triple.via) {
         (Action::Start, _) => "λ start".to_owned(),
@@ -153,12 +153,12 @@ pub(crate) fn action(structure: &Structure, triple: &Triple) -> String {
 }
 
 /// An id in an entry condition; 0 for "has terminated".
-pub(crate) fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
+pub fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
     if structure.is_done(counter, offer) { "0".to_owned() } else { offer.0.to_string() }
 }
 
 /// The ids offered by a location; 0 where it has terminated, `-` where nothing can be done.
-pub(crate) fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
+pub fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
     let found = structure.counters.get(counter).and_then(|counter| counter.locations.get(location));
     let Some(Location { offers, is_final, .. }) = found else { return String::new() };
     match offers.as_slice() {
@@ -172,7 +172,7 @@ pub(crate) fn offered(structure: &Structure, counter: CounterId, location: Locat
 }
 
 /// Sections of lines in columns, without those that are empty; first what the counters are called.
-pub(crate) fn write(counters: &[&str], sections: &[Section]) -> String {
+pub fn write(counters: &[&str], sections: &[Section]) -> String {
     let rows = || sections.iter().flat_map(|section| &section.rows);
     let is_vector = counters.len() <= MAX_VECTOR_LENGTH;
     // Elements of vectors stand below each other.
@@ -237,6 +237,6 @@ pub(crate) fn write(counters: &[&str], sections: &[Section]) -> String {
 /// The widest that a column gets.
 const MAX_COLUMN_WIDTH: usize = 40;
 
-pub(crate) fn padded(text: &str, width: usize, is_right: bool) -> String {
+pub fn padded(text: &str, width: usize, is_right: bool) -> String {
     if is_right { format!("{text:>width$}") } else { format!("{text:<width$}") }
 }

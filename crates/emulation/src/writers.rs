@@ -21,7 +21,7 @@ use super::question::{Condition, Demand};
 use super::triple::{Action, CounterId, LocationId, Structure, Triple, TripleId};
 
 mod atom;
-pub(crate) mod bounds;
+pub mod bounds;
 pub mod c;
 pub mod chc;
 mod infix;
@@ -202,7 +202,7 @@ struct DataNames {
 
 impl Structure {
     /// What a triple does in words: its label, and for a synchronisation what came together.
-    pub(crate) fn action_words(&self, triple: &Triple) -> String {
+    pub fn action_words(&self, triple: &Triple) -> String {
         match triple.action {
             Action::Start => "start".to_owned(),
             Action::Join => "join".to_owned(),
@@ -214,7 +214,7 @@ impl Structure {
     }
 
     /// The names of those who take part.
-    pub(crate) fn agent_words(&self, triple: &Triple) -> String {
+    pub fn agent_words(&self, triple: &Triple) -> String {
         itertools::join(
             triple.agents.iter().filter_map(|&agent| self.agents.get(agent as usize)).map(|a| &a.name),
             ", ",

@@ -18,7 +18,6 @@ use std::time::Instant;
 use itertools::Itertools;
 use paramcheck_driver::Walk;
 use paramcheck_driver::text::decimal;
-use paramcheck_emulation::labs::triples::Texts;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
     About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, Loaded, Model,
@@ -26,6 +25,7 @@ use paramcheck_interface::{
 };
 use paramcheck_labs::model::{self, System};
 use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_engine::triples::Texts;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

@@ -11,12 +11,11 @@
 //! [`trace`] holds firing sequences and replays them by the plain semantics. [`fair`] decides live properties.
 //! Exploration alone never proves anything about all sizes.
 
-pub mod cluster;
 mod directed;
-pub mod engine;
 pub mod fair;
 pub mod goal;
-pub mod pack;
+#[cfg(test)]
+mod layout_tests;
 pub mod petri;
 mod reduced;
 mod redundant;
@@ -25,7 +24,6 @@ pub mod search;
 mod stubborn;
 pub mod sweep;
 pub mod symmetry;
-pub mod system;
 pub mod trace;
 
 /// Whether an error is reached. Of several instances it is the greatest.

@@ -9,7 +9,7 @@
 //!
 //! ```
 //! use paramcheck_model::{error::ErrorFormula, lower::load};
-//! use paramcheck_nets::explore::engine::{End, SearchOptions};
+//! use paramcheck_explore::breadth_first::{End, SearchOptions};
 //! use paramcheck_nets::explore::search::{Reduction, explore_net};
 //! use paramcheck_nets::instance::{enumerate::trees, unfold::unfold};
 //! use paramcheck_text::limits::Budget;

@@ -4,11 +4,11 @@
 //! liveness property. Agreement proves nothing, but a contradiction is a bug. Exploration is not trusted either: a
 //! trace that would convict an engine is replayed first.
 
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::fair::{Graph, Outcome};
 use paramcheck_nets::explore::search::{Reduction, find};
 use paramcheck_nets::explore::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};

@@ -6,13 +6,13 @@
 
 use std::time::Instant;
 
-use paramcheck_emulation::rcheck::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
+use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
-use paramcheck_nets::explore::cluster::Job;
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check as reference;
 use paramcheck_rcheck::semantics::explore::{Space, explore};
 use paramcheck_rcheck::semantics::step::Fault;
+use paramcheck_rcheck_engine::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
 use paramcheck_temporal::check::{self, Answer as Found, Options as Search, is_safety};
 use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::{End, Fairness, Run as FoundRun};
@@ -32,8 +32,8 @@ pub use dialect::unchecked_warning;
 pub use evidence::Run;
 pub use foreign::Foreign;
 pub use judge::{starved, truth};
-pub use paramcheck_emulation::rcheck::sequential::Goal;
-pub use paramcheck_emulation::rcheck::{Counts, Unfit};
+pub use paramcheck_rcheck_engine::sequential::Goal;
+pub use paramcheck_rcheck_engine::{Counts, Unfit};
 
 /// The maximum number of states of a system whose proofs are rechecked.
 pub const MAX_RECHECKED_STATES: usize = 500;

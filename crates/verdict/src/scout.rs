@@ -1,6 +1,7 @@
 //! The scout of the engines and the judge of their candidates: exploration of concrete instances for one
 //! question.
 
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_invariants::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_invariants::outcome::Scout;
 use paramcheck_invariants::strategy::QUICK_STATES;
@@ -8,7 +9,6 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{Reduction, find, find_directed, reachable};
 use paramcheck_nets::explore::sweep::{ReachedError, Sweep};
 use paramcheck_nets::explore::trace::Trace;

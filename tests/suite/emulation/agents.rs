@@ -4,7 +4,6 @@
 use insta::assert_snapshot;
 
 use paramcheck_emulation::evolution::State;
-use paramcheck_emulation::labs::program::{AgentProgram, Goal, cadp, program};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_emulation::writers::chc::{Encoding, Options as Clauses, chc};
@@ -15,6 +14,7 @@ use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, Run, replay_all};
 use paramcheck_labs::semantics::step::{Rules, Schedule as Turns};
 use paramcheck_labs::{Parameters, load};
+use paramcheck_labs_engine::program::{AgentProgram, Goal, cadp, program};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 

@@ -4,13 +4,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
-use paramcheck_emulation::rcheck::smv::{NotWritten, smv};
 use paramcheck_interface::Options as Settings;
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
 use paramcheck_rcheck::semantics::explore::explore;
+use paramcheck_rcheck_engine::smv::{NotWritten, smv};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::rcheck::{Goal, decide};

@@ -2,12 +2,12 @@
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck::cli::expected::{Case, Expectation};
-use paramcheck_emulation::labs::engine::{self, Engine};
 use paramcheck_interface::Options;
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_engine::engine::{self, Engine};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::{Goal, Violation, decide};

@@ -5,9 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::labs::Unfit;
-use paramcheck_emulation::labs::engine::{Engine, Options, Outcome};
-use paramcheck_emulation::labs::program::{AgentProgram, Goal, NotProgrammed, program};
 use paramcheck_emulation::question::{Condition, Demand, Moment};
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::number::Width;
@@ -16,6 +13,9 @@ use paramcheck_labs::semantics::explore::{NoSpace, Space, explore};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs::{Parameters, load};
+use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::engine::{Engine, Options, Outcome};
+use paramcheck_labs_engine::program::{AgentProgram, Goal, NotProgrammed, program};
 use paramcheck_text::limits::Budget;
 
 use super::{known, random};

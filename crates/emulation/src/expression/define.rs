@@ -11,7 +11,7 @@ use super::terms::size;
 
 /// There are too many definitions, or one is too large.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TooLarge;
+pub struct TooLarge;
 
 /// From how many parts on an expression gets a name.
 const LARGE: usize = 16;
@@ -21,22 +21,22 @@ const MAX_DEFINITIONS: usize = 20_000;
 const MAX_PARTS: usize = 2_000_000;
 
 /// The definitions of a structure in the making.
-pub(crate) struct Definitions {
+pub struct Definitions {
     /// The structure: its variables and arrays are all there.
-    pub(crate) structure: Structure,
+    pub structure: Structure,
     /// Whether nothing gets a name.
-    pub(crate) is_inlined: bool,
+    pub is_inlined: bool,
     known: FxHashMap<String, DefinitionId>,
     parts: usize,
 }
 
 impl Definitions {
-    pub(crate) fn new(structure: Structure) -> Definitions {
+    pub fn new(structure: Structure) -> Definitions {
         Definitions { structure, is_inlined: false, known: FxHashMap::default(), parts: 0 }
     }
 
     /// The expression, by a name if it is large.
-    pub(crate) fn shared(&mut self, expression: Expression) -> Result<Expression, TooLarge> {
+    pub fn shared(&mut self, expression: Expression) -> Result<Expression, TooLarge> {
         let parts = size(&expression);
         if parts < LARGE {
             return Ok(expression);
@@ -46,7 +46,7 @@ impl Definitions {
     }
 
     /// The expression by a name, unless it is one that needs none.
-    pub(crate) fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, TooLarge> {
+    pub fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, TooLarge> {
         let parts = size(&expression);
         if self.is_inlined && parts > MAX_PARTS {
             return Err(TooLarge);
@@ -73,7 +73,7 @@ impl Definitions {
     }
 
     /// The structure, with the definitions that its triples, or one of `others`, use.
-    pub(crate) fn finish(mut self, others: &mut [&mut Expression]) -> Structure {
+    pub fn finish(mut self, others: &mut [&mut Expression]) -> Structure {
         let count = self.structure.definitions.len();
         let mut used = vec![false; count];
         let mut mark =

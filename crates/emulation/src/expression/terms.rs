@@ -4,10 +4,10 @@
 
 use crate::expression::{Expression, Operator};
 
-pub(crate) const TRUE: Expression = Expression::Constant(1);
-pub(crate) const FALSE: Expression = Expression::Constant(0);
+pub const TRUE: Expression = Expression::Constant(1);
+pub const FALSE: Expression = Expression::Constant(0);
 
-pub(crate) fn number(value: i64) -> Expression {
+pub fn number(value: i64) -> Expression {
     Expression::Constant(value)
 }
 
@@ -16,7 +16,7 @@ fn binary(operator: Operator, left: Expression, right: Expression) -> Expression
 }
 
 /// That a number is not 0.
-pub(crate) fn truth(value: Expression) -> Expression {
+pub fn truth(value: Expression) -> Expression {
     match value {
         Expression::Constant(value) => number(i64::from(value != 0)),
         value if value.is_condition() => value,
@@ -24,7 +24,7 @@ pub(crate) fn truth(value: Expression) -> Expression {
     }
 }
 
-pub(crate) fn not(condition: Expression) -> Expression {
+pub fn not(condition: Expression) -> Expression {
     match condition {
         Expression::Constant(value) => number(i64::from(value == 0)),
         Expression::Not(inner) if inner.is_condition() => *inner,
@@ -32,7 +32,7 @@ pub(crate) fn not(condition: Expression) -> Expression {
     }
 }
 
-pub(crate) fn and(left: Expression, right: Expression) -> Expression {
+pub fn and(left: Expression, right: Expression) -> Expression {
     match (&left, &right) {
         (Expression::Constant(0), _) | (_, Expression::Constant(0)) => FALSE,
         (Expression::Constant(_), _) => right,
@@ -42,7 +42,7 @@ pub(crate) fn and(left: Expression, right: Expression) -> Expression {
     }
 }
 
-pub(crate) fn or(left: Expression, right: Expression) -> Expression {
+pub fn or(left: Expression, right: Expression) -> Expression {
     match (&left, &right) {
         (Expression::Constant(0), _) => right,
         (_, Expression::Constant(0)) => left,
@@ -52,16 +52,16 @@ pub(crate) fn or(left: Expression, right: Expression) -> Expression {
     }
 }
 
-pub(crate) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
+pub fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
     parts.into_iter().fold(TRUE, and)
 }
 
-pub(crate) fn any(parts: impl IntoIterator<Item = Expression>) -> Expression {
+pub fn any(parts: impl IntoIterator<Item = Expression>) -> Expression {
     parts.into_iter().fold(FALSE, or)
 }
 
 /// A value by case.
-pub(crate) fn choose(condition: Expression, then: Expression, otherwise: Expression) -> Expression {
+pub fn choose(condition: Expression, then: Expression, otherwise: Expression) -> Expression {
     match (&condition, &then, &otherwise) {
         (Expression::Constant(0), ..) => otherwise,
         (Expression::Constant(_), ..) => then,
@@ -73,7 +73,7 @@ pub(crate) fn choose(condition: Expression, then: Expression, otherwise: Express
     }
 }
 
-pub(crate) fn equal(left: Expression, right: Expression) -> Expression {
+pub fn equal(left: Expression, right: Expression) -> Expression {
     match (&left, &right) {
         (Expression::Constant(left), Expression::Constant(right)) => number(i64::from(left == right)),
         _ if left == right => TRUE,
@@ -81,14 +81,14 @@ pub(crate) fn equal(left: Expression, right: Expression) -> Expression {
     }
 }
 
-pub(crate) fn less(left: Expression, right: Expression) -> Expression {
+pub fn less(left: Expression, right: Expression) -> Expression {
     match (&left, &right) {
         (Expression::Constant(left), Expression::Constant(right)) => number(i64::from(left < right)),
         _ => binary(Operator::Less, left, right),
     }
 }
 
-pub(crate) fn at_most(left: Expression, right: Expression) -> Expression {
+pub fn at_most(left: Expression, right: Expression) -> Expression {
     match (&left, &right) {
         (Expression::Constant(left), Expression::Constant(right)) => number(i64::from(left <= right)),
         _ => binary(Operator::LessOrEqual, left, right),
@@ -96,7 +96,7 @@ pub(crate) fn at_most(left: Expression, right: Expression) -> Expression {
 }
 
 /// Sums, differences, products, quotients and remainders, where they are within 64 bits.
-pub(crate) fn arithmetic(operator: Operator, left: Expression, right: Expression) -> Expression {
+pub fn arithmetic(operator: Operator, left: Expression, right: Expression) -> Expression {
     if let (Expression::Constant(left), Expression::Constant(right)) = (&left, &right) {
         let value = match operator {
             Operator::Add => left.checked_add(*right),
@@ -119,16 +119,16 @@ pub(crate) fn arithmetic(operator: Operator, left: Expression, right: Expression
     }
 }
 
-pub(crate) fn plus(left: Expression, right: Expression) -> Expression {
+pub fn plus(left: Expression, right: Expression) -> Expression {
     arithmetic(Operator::Add, left, right)
 }
 
-pub(crate) fn minus(left: Expression, right: Expression) -> Expression {
+pub fn minus(left: Expression, right: Expression) -> Expression {
     arithmetic(Operator::Subtract, left, right)
 }
 
 /// A number of which it is known that it lies between two.
-pub(crate) fn known(value: Expression, least: i64, greatest: i64) -> Expression {
+pub fn known(value: Expression, least: i64, greatest: i64) -> Expression {
     match value {
         Expression::Constant(_) | Expression::Variable(_) => value,
         value if value.is_condition() => value,
@@ -138,7 +138,7 @@ pub(crate) fn known(value: Expression, least: i64, greatest: i64) -> Expression 
 }
 
 /// How many parts an expression has; definitions are one.
-pub(crate) fn size(expression: &Expression) -> usize {
+pub fn size(expression: &Expression) -> usize {
     let parts: usize = match expression {
         Expression::Constant(_)
         | Expression::Variable(_)

@@ -7,7 +7,8 @@
 use std::cell::OnceCell;
 use std::marker::PhantomData;
 
-use paramcheck_nets::explore::system::{Goal, State, TransitionSystem};
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::system::{Goal, State};
 use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};

@@ -1,7 +1,7 @@
 //! How the states of a structure are stored: a bit field for each counter, and one for whose turn it is.
 
-use paramcheck_nets::explore::pack::{FieldId, Layout, Value};
-use paramcheck_nets::explore::system::State;
+use paramcheck_explore::pack::{FieldId, Layout, Value};
+use paramcheck_explore::system::State;
 use paramcheck_text::index::Idx;
 
 use crate::evolution;

@@ -11,9 +11,9 @@ use super::NotWritable;
 
 /// A least and a greatest value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Bounds {
-    pub(crate) least: i128,
-    pub(crate) greatest: i128,
+pub struct Bounds {
+    pub least: i128,
+    pub greatest: i128,
 }
 
 impl Bounds {
@@ -30,7 +30,7 @@ impl Bounds {
     }
 
     /// Whether all its numbers lie within others.
-    pub(crate) fn is_within(self, least: i64, greatest: i64) -> bool {
+    pub fn is_within(self, least: i64, greatest: i64) -> bool {
         i128::from(least) <= self.least && self.greatest <= i128::from(greatest)
     }
 }
@@ -39,7 +39,7 @@ impl Bounds {
 ///
 /// # Errors
 /// Some triple may leave 64 bits.
-pub(crate) fn bounds(structure: &Structure) -> Result<Bounds, NotWritable> {
+pub fn bounds(structure: &Structure) -> Result<Bounds, NotWritable> {
     let mut all = Bounds::BOOLEAN;
     for variable in &structure.variables {
         all = all.with(Bounds { least: variable.least.into(), greatest: variable.greatest.into() });
@@ -61,7 +61,7 @@ pub(crate) fn bounds(structure: &Structure) -> Result<Bounds, NotWritable> {
 ///
 /// # Errors
 /// It may leave 64 bits.
-pub(crate) fn values(
+pub fn values(
     structure: &Structure,
     triple: TripleId,
     expression: &Expression,
@@ -73,7 +73,7 @@ pub(crate) fn values(
 ///
 /// # Errors
 /// It may leave 64 bits.
-pub(crate) fn of_expression(structure: &Structure, expression: &Expression) -> Result<Bounds, NotWritable> {
+pub fn of_expression(structure: &Structure, expression: &Expression) -> Result<Bounds, NotWritable> {
     let mut all = Bounds { ..Bounds::BOOLEAN };
     value(structure, TripleId::new(0), expression, &mut all)?;
     Ok(all)

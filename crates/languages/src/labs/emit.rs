@@ -1,10 +1,10 @@
 //! The output formats.
 
-use paramcheck_emulation::labs::program::{Goal, NotProgrammed, cadp};
-use paramcheck_emulation::labs::triples::{MAX_TRIPLES, NotEncoded, dot, encode, table};
-use paramcheck_emulation::labs::{Unfit, states};
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_labs_engine::program::{Goal, NotProgrammed, cadp};
+use paramcheck_labs_engine::triples::{MAX_TRIPLES, NotEncoded, dot, encode, table};
+use paramcheck_labs_engine::{Unfit, states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use paramcheck_driver::Declaration;
-use paramcheck_emulation::labs::program::FAULT;
 use paramcheck_interface::{
     self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings,
 };
@@ -13,6 +12,7 @@ use paramcheck_labs::model::{self, Modality, System, Within};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs::{lower, parser};
+use paramcheck_labs_engine::program::FAULT;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::diagnostic::codes::labs::meaning::{
     DUPLICATE, MISPLACED, NO_INITIAL_STATE, OUT_OF_RANGE,

@@ -7,11 +7,11 @@
 mod atlas;
 
 use itertools::Itertools;
-use paramcheck_emulation::labs::triples::{
-    ComponentId, LocationId, MAX_TRIPLES, NotEncoded, Structure, Texts, Triple, TripleId, counters, encode,
-};
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_labs::model::KindId;
+use paramcheck_labs_engine::triples::{
+    ComponentId, LocationId, MAX_TRIPLES, NotEncoded, Structure, Texts, Triple, TripleId, counters, encode,
+};
 use paramcheck_picture::automata::{self, Automaton, JOIN, LegendEntry, State, Transition, parallel_name};
 use paramcheck_picture::{Bound, undrawable};
 use paramcheck_text::index::Idx;

@@ -1,11 +1,11 @@
 //! The output formats of R-CHECK.
 
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::rcheck::sequential::{NotProgrammed, Sequential};
-use paramcheck_emulation::rcheck::{smv::smv, triples};
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_process::semantics::check::Schedule;
+use paramcheck_rcheck_engine::sequential::{NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::{smv::smv, triples};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::export;
 use paramcheck_verdict::rcheck::{Goal, started};

@@ -13,10 +13,11 @@ use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
-use crate::explore::engine::{End, Step};
-use crate::explore::pack::Layout;
-use crate::explore::system::{Goal, State, TransitionSystem};
 use crate::instance::net::Net;
+use paramcheck_explore::breadth_first::{End, Step};
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::{Expanded, Goal, State};
 use paramcheck_model::component::{ComponentType, TypeId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -63,7 +64,7 @@ pub(super) fn search<T: TransitionSystem>(
         let state = search.states[number].state.clone();
         let count =
             system.successors(&state, None, &mut scratch, &mut |action, state| next.push((action, state)));
-        match goal.holds(&state, count == 0) {
+        match goal.holds(&state, Expanded::complete(count)) {
             Some(true) => {
                 found.end = End::Reached;
                 found.path = Some(search.path(number));

@@ -4,11 +4,13 @@
 //! Formulas over components are evaluated by [`ErrorCheck`], as is all that has no quicker form; it is the
 //! definition that the quick forms are tested against.
 
-use crate::explore::pack::{Condition, Cubes, Layout};
-use crate::explore::system::{Goal, State};
+use crate::explore::petri::MarkingLayout;
 use crate::instance::marking::ErrorCheck;
 use crate::instance::net::{ComponentId, Net, PatternOccurrence};
 use crate::instance::structure::rows_suffice;
+use paramcheck_explore::pack::Value;
+use paramcheck_explore::pack::{Condition, Cubes, Layout};
+use paramcheck_explore::system::{Goal, State};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -131,7 +133,10 @@ impl Quick {
                     let places = occurrence.conditions.iter();
                     places
                         .map(|(component, states)| {
-                            ((*component).into(), states.iter().map(|&state| state.into()).collect())
+                            (
+                                (*component).into(),
+                                states.iter().map(|&state| Value::new(state.index())).collect(),
+                            )
                         })
                         .collect()
                 };

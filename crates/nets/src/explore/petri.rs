@@ -8,13 +8,14 @@
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::explore::engine::WORTH_SHARING;
-use crate::explore::pack::{Cubes, FieldId, Layout, Value};
 use crate::explore::redundant::After;
-use crate::explore::system::{State, TransitionSystem};
 use crate::instance::choices::{Choices, Roles};
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
+use paramcheck_explore::breadth_first::WORTH_SHARING;
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::pack::{Cubes, FieldId, Layout, Value};
+use paramcheck_explore::system::State;
 use paramcheck_model::component::StateId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -25,34 +26,35 @@ impl From<ComponentId> for FieldId {
     }
 }
 
-impl From<StateId> for Value {
-    fn from(state: StateId) -> Value {
-        Value::new(state.index())
-    }
-}
-
-impl From<Value> for StateId {
-    fn from(value: Value) -> StateId {
-        StateId::new(value.index())
-    }
-}
-
-impl Layout {
+/// A layout as one for markings: a component is a field, and its state is the field's value.
+pub trait MarkingLayout {
     /// The layout for markings of `net`.
-    pub fn new(net: &Net) -> Layout {
+    fn of_net(net: &Net) -> Self;
+    /// The state of a component in a packed marking.
+    fn state_of(&self, state: &impl State, component: impl Into<FieldId>) -> StateId;
+    /// `marking`, packed.
+    fn pack<S: State>(&self, marking: &Marking) -> S;
+    /// The marking that `state` is.
+    fn unpack<S: State>(&self, state: &S) -> Marking;
+}
+
+impl MarkingLayout for Layout {
+    fn of_net(net: &Net) -> Layout {
         Layout::of_counts(net.components().iter().map(|component| component.state_count))
     }
 
-    /// `marking`, packed.
-    pub fn pack<S: State>(&self, marking: &Marking) -> S {
+    fn state_of(&self, state: &impl State, component: impl Into<FieldId>) -> StateId {
+        StateId::new(self.get(state, component).index())
+    }
+
+    fn pack<S: State>(&self, marking: &Marking) -> S {
         let mut state = S::zero(self.words());
         marking.enumerate().for_each(|(component, &value)| self.set(&mut state, component, value));
         state
     }
 
-    /// The marking that `state` is.
-    pub fn unpack<S: State>(&self, state: &S) -> Marking {
-        self.fields().map(|field| self.get(state, field).into()).collect()
+    fn unpack<S: State>(&self, state: &S) -> Marking {
+        self.fields().map(|field| self.state_of(state, field)).collect()
     }
 }
 
@@ -96,7 +98,9 @@ impl<'a, S: State> NetSystem<'a, S> {
         let mut deltas = Vec::with_capacity(net.transitions().len());
         for transition in net.transitions() {
             step()?;
-            pre_sets.push(transition.moves.iter().map(|m| (m.component.into(), m.from.into())).collect());
+            pre_sets.push(
+                transition.moves.iter().map(|m| (m.component.into(), Value::new(m.from.index()))).collect(),
+            );
             let changes: Vec<_> = transition
                 .moves
                 .iter()
@@ -151,7 +155,7 @@ impl<'a, S: State> NetSystem<'a, S> {
     #[inline]
     pub(super) fn outcomes(&self, state: &S, action: usize, choices: &mut Choices) -> usize {
         let Some(collective) = action.checked_sub(self.deltas.len()) else { return 1 };
-        choices.select_enabled(&self.collectives[collective], |id| self.layout.get(state, id).into());
+        choices.select_enabled(&self.collectives[collective], |id| self.layout.state_of(state, id));
         if choices.count() > self.max_choices {
             self.is_cut.store(true, Ordering::Relaxed);
         }

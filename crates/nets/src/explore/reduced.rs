@@ -3,12 +3,13 @@
 //! Its paths are not firing sequences of the net where markings are replaced by their representatives;
 //! [`ReducedNet::lift`] makes one of a path.
 
-use crate::explore::engine::Step;
 use crate::explore::petri::NetSystem;
 use crate::explore::stubborn::{self, Stubborn};
 use crate::explore::symmetry::Symmetry;
-use crate::explore::system::{State, TransitionSystem};
 use crate::instance::choices::Choices;
+use paramcheck_explore::breadth_first::Step;
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::system::State;
 
 /// A net with its reductions prepared. An action's number is the transition that the representative fires.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! Partial-order reduction that keeps every marking: transitions that are redundant after others.
 //!
-//! What a search may leave out is defined at [`TransitionSystem`](crate::explore::system::TransitionSystem).
+//! What a search may leave out is defined at [`TransitionSystem`](paramcheck_explore::system::TransitionSystem).
 //! A transition t is redundant, where u led to the state and whatever else is marked,
 //!
 //! - after u if they are *independent* (neither moves a component that the other takes part in) and t has the

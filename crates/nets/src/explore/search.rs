@@ -5,19 +5,21 @@
 //! lists the markings.
 
 use crate::explore::Reach;
-use crate::explore::cluster::Job;
 use crate::explore::directed::{Distances, search};
-use crate::explore::engine::{End, Exploration, SearchOptions, Step, explore, explore_on};
 use crate::explore::goal::{depends_on_order, goal, implies_dead, termination};
-use crate::explore::pack::Layout;
+use crate::explore::petri::MarkingLayout;
 use crate::explore::petri::NetSystem;
 use crate::explore::reduced::ReducedNet;
 use crate::explore::stubborn::Stubborn;
 use crate::explore::symmetry::{Family, Symmetry};
-use crate::explore::system::{Goal, State, Wide, with_width};
 use crate::explore::trace::Trace;
 use crate::instance::marking::Marking;
 use crate::instance::net::{Net, NetTransitionId};
+use paramcheck_explore::breadth_first::{End, Exploration, SearchOptions, Step, explore, explore_on};
+use paramcheck_explore::cluster::Job;
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::{Goal, State, Wide};
+use paramcheck_explore::with_width;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -165,7 +167,7 @@ pub(super) fn explore_net_among(
         job.inspect(|job| job.withdraw(stop, budget));
         NetExploration::nothing(End::Stopped(stop), errors.len())
     };
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let mut reduction = reduction.sound_for(all);
     let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, &layout, all, budget)).transpose();
     let symmetry = match symmetry {
@@ -290,7 +292,7 @@ pub fn find_marking(
     options: &SearchOptions,
     budget: &Budget,
 ) -> (Reach, Option<Trace>) {
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let options = SearchOptions { stops_at_goals: true, ..*options };
     let found =
         with_width!(layout.words(), S => to_marking::<S>(job, net, &layout, target, &options, budget));
@@ -347,7 +349,7 @@ pub fn find_directed(
     max_states: usize,
     budget: &Budget,
 ) -> DirectedSearch {
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let found = with_width!(layout.words(), S => {
         directed::<S>(system, net, &layout, error, target, max_states, budget)
     });
@@ -383,7 +385,7 @@ fn directed<S: State>(
 /// Calls `each` with the reachable markings of `net`, the nearest first, at most `max_states` of them; true
 /// if those were all. Nothing is called where the budget ends before.
 pub fn reachable(net: &Net, max_states: usize, budget: &Budget, mut each: impl FnMut(&Marking)) -> bool {
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let options = SearchOptions { max_states, ..SearchOptions::default() };
     let Ok(system) = NetSystem::<Wide>::new(net, &layout, budget) else { return false };
     let found = explore(&system.within(max_states), &[], &options, budget);

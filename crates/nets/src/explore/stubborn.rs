@@ -16,10 +16,11 @@
 //!
 //! Only dead markings are kept, and not their distances. The set of a marking depends on the marking alone.
 
-use crate::explore::pack::Layout;
-use crate::explore::system::State;
+use crate::explore::petri::MarkingLayout;
 use crate::instance::choices::{Member, Roles};
 use crate::instance::net::{ComponentId, Move, Net};
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::State;
 use paramcheck_model::component::StateId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -92,7 +93,7 @@ impl<'a> Stubborn<'a> {
 
     /// Calls `take` with what a set must have if it has this collective.
     fn around<S: State>(&self, roles: &Roles, layout: &Layout, state: &S, mut take: impl FnMut(&[u32])) {
-        let here = |member: &Member| StateId::from(layout.get(state, member.component));
+        let here = |member: &Member| layout.state_of(state, member.component);
         let place = |member: &Member| self.net.place(member.component, here(member));
         let blocks = |member: &&Member| {
             !member.is_optional && member.moves.iter().all(|(_, m)| m.from != here(member))
@@ -185,7 +186,7 @@ impl<'a> Stubborn<'a> {
             } else {
                 let places = &self.moves[transition as usize];
                 let waiting =
-                    places.iter().filter(|place| layout.get(state, place.component) != place.state.into());
+                    places.iter().filter(|place| layout.state_of(state, place.component) != place.state);
                 let fewest = waiting.min_by_key(|place| self.entering[place.number].len());
                 if let Some(place) = fewest {
                     take(&self.entering[place.number]);

@@ -8,14 +8,14 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use crate::explore::Reach;
-use crate::explore::cluster::Job;
-use crate::explore::engine::{End, SearchOptions};
 use crate::explore::search::{NetExploration, Reduction, explore_net_among};
 use crate::explore::trace::Trace;
 use crate::instance::net::Net;
 use crate::instance::select::{Nets, Part, Selection};
 use crate::instance::structure::Signature;
 use crate::instance::unfold::NotUnfolded;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::cluster::Job;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;

@@ -18,12 +18,13 @@
 //! Sound whatever is found, for a representative is always made by automorphisms. How many are found only
 //! decides how many markings are saved.
 
+use crate::explore::petri::MarkingLayout;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::explore::pack::Layout;
-use crate::explore::system::State;
 use crate::instance::net::{ComponentId, Net};
 use crate::instance::structure::Signature;
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::State;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::PatternGroupId;
@@ -58,7 +59,7 @@ pub(crate) struct Symmetry {
 /// # Errors
 /// `budget` ended before that was known.
 pub fn is_symmetric(system: &System, net: &Net, error: &ErrorFormula, budget: &Budget) -> Result<bool, Stop> {
-    Ok(!Symmetry::new(system, net, &Layout::new(net), &[error], budget)?.families().is_empty())
+    Ok(!Symmetry::new(system, net, &Layout::of_net(net), &[error], budget)?.families().is_empty())
 }
 
 impl Symmetry {

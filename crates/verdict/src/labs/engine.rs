@@ -2,15 +2,15 @@
 
 use std::time::{Duration, Instant};
 
-use paramcheck_emulation::labs::Unfit;
-use paramcheck_emulation::labs::engine::{self, Counts, Engine, Evidence, Outcome};
-use paramcheck_emulation::labs::reduce::Reductions;
+use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
-use paramcheck_nets::explore::cluster::Job;
+use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::engine::{self, Counts, Engine, Evidence, Outcome};
+use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};

@@ -7,13 +7,13 @@ use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use paramcheck_emulation::labs::Unfit;
-use paramcheck_emulation::labs::engine::Engine;
-use paramcheck_emulation::labs::simulate::{End, Judged, Simulator};
 use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::run::{Ending, Run, Violation as Claimed, replay_all};
 use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::engine::Engine;
+use paramcheck_labs_engine::simulate::{End, Judged, Simulator};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{run, unknown};

@@ -3,7 +3,6 @@
 //! A counterexample counts after it has been replayed and judged on the reference semantics. A proof counts only if
 //! the verifier has also excluded runtime errors.
 
-use paramcheck_emulation::labs::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
@@ -11,6 +10,7 @@ use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs::semantics::run::{Ending, Violation as Claimed};
 use paramcheck_labs::semantics::step::{Fairness, Rules};
+use paramcheck_labs_engine::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;

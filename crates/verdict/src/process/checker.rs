@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::process::{NotEncoded, encode};
+use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Bug, Options, Unknown};
-use paramcheck_nets::explore::cluster::Job;
 use paramcheck_process::model::Goal;
 use paramcheck_process::semantics::check::{
     Execution, Finding, Mismatch, Outcome, RunStep, Schedule, decide, find, replay,

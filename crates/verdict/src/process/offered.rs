@@ -7,8 +7,9 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_nets::explore::cluster::Job;
-use paramcheck_nets::explore::system::{State, TransitionSystem};
+use paramcheck_explore::cluster::Job;
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::system::State;
 use paramcheck_process::model::{Atom, Formula, Goal, LabelId};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_temporal::formula as temporal;

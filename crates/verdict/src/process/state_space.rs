@@ -9,10 +9,11 @@ use paramcheck_emulation::packed::{Interpreted, Packed, PackedSystem, Packing, V
 use paramcheck_emulation::question::Condition;
 use paramcheck_emulation::states::{self, breadth_first};
 use paramcheck_emulation::triple::TripleId;
-use paramcheck_nets::explore::cluster::Job;
-use paramcheck_nets::explore::engine::{End, SearchOptions, explore_on};
-use paramcheck_nets::explore::system::{Goal, State, TransitionSystem};
-use paramcheck_nets::with_width;
+use paramcheck_explore::breadth_first::{End, SearchOptions, explore_on};
+use paramcheck_explore::cluster::Job;
+use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::system::{Goal, State};
+use paramcheck_explore::with_width;
 use paramcheck_process::semantics::check::RunStep;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;

@@ -4,9 +4,9 @@
 //! second time, and there is no warning if the verdicts agree. Both semantics have the same steps unless an
 //! out-of-range assignment is reachable, which has a warning of its own.
 
-use paramcheck_emulation::rcheck::{Checked, Engine, Question, Reducer};
 use paramcheck_rcheck::dialect::{Translation, fault_warning, translate};
 use paramcheck_rcheck::model::{Formula, Observation, Spec, System};
+use paramcheck_rcheck_engine::{Checked, Engine, Question, Reducer};
 use paramcheck_temporal::check::{Answer as Found, Options as Search};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;

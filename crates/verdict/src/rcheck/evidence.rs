@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use paramcheck_emulation::rcheck::Engine;
 use paramcheck_interface::{Bug, End};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check::Position;
@@ -15,6 +14,7 @@ use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
 use paramcheck_rcheck::semantics::step::{
     Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
 };
+use paramcheck_rcheck_engine::Engine;
 use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
 use paramcheck_text::limits::Budget;
 

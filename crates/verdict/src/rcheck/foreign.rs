@@ -5,12 +5,12 @@
 //! the reference semantics.
 
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::rcheck::sequential::{Goal, NotProgrammed, Sequential};
-use paramcheck_emulation::rcheck::{Checked, Engine, Question};
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_interface::Bug;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
+use paramcheck_rcheck_engine::sequential::{Goal, NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::{Checked, Engine, Question};
 use paramcheck_temporal::replay::{Refusal, violates};
 use paramcheck_temporal::system::Run;
 use paramcheck_text::limits::Budget;

@@ -1,8 +1,8 @@
 //! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
 //! after never holds.
 
-use paramcheck_emulation::rcheck::{Engine, Reducer};
 use paramcheck_rcheck::model::{Formula, Spec, Term};
+use paramcheck_rcheck_engine::{Engine, Reducer};
 use paramcheck_temporal::check::Options;
 use paramcheck_text::limits::Budget;
 

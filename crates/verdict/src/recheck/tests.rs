@@ -1,10 +1,10 @@
 //! A trace that is changed in any way is no violation.
 
 use super::recheck;
+use paramcheck_explore::breadth_first::SearchOptions;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::engine::SearchOptions;
 use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::enumerate::trees;

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use itertools::iproduct;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
+use paramcheck_explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::{Status, labs, rcheck};

@@ -2,9 +2,9 @@
 
 use paramcheck_emulation::packed::{Interpreted, Packed, PackedSystem, Violation};
 use paramcheck_emulation::question::{Demand, Question};
-use paramcheck_nets::explore::cluster::{Cluster, simulate};
-use paramcheck_nets::explore::engine::{self, SearchOptions};
-use paramcheck_nets::explore::system::Wide;
+use paramcheck_explore::breadth_first::{self, SearchOptions};
+use paramcheck_explore::cluster::{Cluster, simulate};
+use paramcheck_explore::system::Wide;
 
 use super::*;
 
@@ -60,8 +60,18 @@ fn interpreted_triples_do_what_tables_do() {
             let Some(Demand::Never(never)) = Question::demand_of(&check.goal) else { continue };
             let violation = Violation::new(&packed, &never, &budget).unwrap().unwrap();
             let [one, other] = [
-                engine::explore(&PackedSystem::<Wide>::new(&packed), &[violation.goal()], &options, &budget),
-                engine::explore(&triples.system(), &[triples.goal(&never, &budget)], &options, &budget),
+                breadth_first::explore(
+                    &PackedSystem::<Wide>::new(&packed),
+                    &[violation.goal()],
+                    &options,
+                    &budget,
+                ),
+                breadth_first::explore(
+                    &triples.system(),
+                    &[triples.goal(&never, &budget)],
+                    &options,
+                    &budget,
+                ),
             ]
             .map(|found| (found.states(), found.transitions, found.goals));
             assert_eq!(one, other, "{seed}: {}", check.name);

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_emulation::labs::triples::{ComponentId, LocationId, Structure, Triple, encode};
 use paramcheck_labs::model::{KindId, System};
 use paramcheck_labs::semantics::control::{Control, Edge, TermId};
 use paramcheck_labs::semantics::step::State;
+use paramcheck_labs_engine::triples::{ComponentId, LocationId, Structure, Triple, encode};
 use paramcheck_picture::{MAX_STATES, key};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;

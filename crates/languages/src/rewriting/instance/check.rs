@@ -5,6 +5,7 @@
 //! is rechecked; a proof is the explorer's word.
 
 use paramcheck_driver::text::plural;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_interface::{
     Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
     Scope, Status, Trace, Unknown,
@@ -13,7 +14,6 @@ use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::property::{Atom, Property as LtlProperty};
 use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::fair::{Graph, Outcome};
 use paramcheck_nets::explore::search::{explore_net_on, find_marking};
 use paramcheck_nets::explore::trace::replay;

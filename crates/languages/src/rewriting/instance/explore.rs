@@ -3,9 +3,9 @@
 use std::time::Instant;
 
 use itertools::Itertools;
+use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
-use paramcheck_nets::explore::cluster::Job;
-use paramcheck_nets::explore::engine::{End, SearchOptions};
 use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net_on};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;

@@ -3,11 +3,12 @@
 //! A *node* is the number of a marking, breadth first; 0 is the initial one. Unlike the explorer's engine this
 //! keeps every step: fairness speaks of those that are not taken.
 
-use crate::explore::pack::Layout;
+use crate::explore::petri::MarkingLayout;
 use crate::explore::runs::MAX_STEPS;
-use crate::explore::system::Wide;
 use crate::explore::trace::Trace;
 use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::Wide;
 use paramcheck_model::live::Places;
 use paramcheck_text::index::{Idx, Numbered};
 use paramcheck_text::limits::{Budget, Stop};
@@ -50,7 +51,7 @@ pub struct Graph<'a> {
 impl<'a> Graph<'a> {
     /// The initial marking of `net`. The graph grows no further once it has more than `max_states` markings.
     pub fn new(net: &'a Net, max_states: usize) -> Self {
-        let layout = Layout::new(net);
+        let layout = Layout::of_net(net);
         let mut markings = Numbered::default();
         markings.number(layout.pack(&net.initial()));
         let max_states = max_states.min(MAX_NUMBERED);
@@ -111,7 +112,7 @@ impl<'a> Graph<'a> {
 
     /// Whether `component` is in one of `places` there.
     pub(super) fn is_in(&self, node: usize, component: ComponentId, places: &Places) -> bool {
-        let state = self.layout.get(&self.markings.values()[node], component).into();
+        let state = self.layout.state_of(&self.markings.values()[node], component);
         places.contains(&(self.net.components()[component].component_type, state))
     }
 

@@ -1,10 +1,10 @@
 //! The quick forms of errors against their definition.
 
 use super::*;
-use crate::explore::system::Wide;
 use crate::instance::enumerate::trees;
 use crate::instance::marking::Marking;
 use crate::instance::unfold::unfold;
+use paramcheck_explore::system::Wide;
 use paramcheck_model::lower::load;
 
 const MODEL: &str = "
@@ -25,7 +25,7 @@ fn goals_hold_where_their_formulas_do() {
     let mut holding = 0;
     for tree in (3..=6).flat_map(|size| trees(&system, size)) {
         let net = unfold(&system, &tree);
-        let layout = Layout::new(&net);
+        let layout = Layout::of_net(&net);
         let mut markings: Vec<Marking> = vec![Marking::new()];
         for component in net.components() {
             let longer = markings.iter().flat_map(|marking| {
@@ -43,7 +43,10 @@ fn goals_hold_where_their_formulas_do() {
             let goal = goal::<Wide>(&system, &net, &layout, &error.formula);
             for marking in &markings {
                 let expected = check.holds(&net, marking);
-                let found = goal.holds(&layout.pack(marking), net.is_dead(marking));
+                let found = goal.holds(
+                    &layout.pack(marking),
+                    paramcheck_explore::system::Expanded::complete(usize::from(!net.is_dead(marking))),
+                );
                 assert_eq!(found, expected, "{}: {marking:?}", error.name);
                 holding += usize::from(found == Some(true));
             }

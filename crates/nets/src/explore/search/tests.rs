@@ -31,7 +31,7 @@ fn search(
     max_states: usize,
     budget: &Budget,
 ) -> NetExploration {
-    let layout = Layout::new(net);
+    let layout = Layout::of_net(net);
     let options = SearchOptions { max_states, stops_at_goals: true, ..SearchOptions::default() };
     let goals: [Goal<'_, Wide>; 1] = [Goal::new(|state: &Wide, _| goal(&layout.unpack(state)))];
     let Ok(system) = NetSystem::new(net, &layout, budget) else {
@@ -133,7 +133,7 @@ fn an_ended_budget_ends_every_way_of_preparing() {
             (End::Stopped(Stop::Memory), 0, Reach::Undecided)
         );
     }
-    let layout = Layout::new(&net);
+    let layout = Layout::of_net(&net);
     assert_eq!(Stubborn::new(&net, &budget).err(), Some(Stop::Memory));
     assert_eq!(Symmetry::new(&system, &net, &layout, &[], &budget).err(), Some(Stop::Memory));
     assert_eq!(NetSystem::<Wide>::new(&net, &layout, &budget).err(), Some(Stop::Memory));

@@ -13,7 +13,7 @@ fn families(text: &str, size: usize, errors: &[&str]) -> Vec<String> {
     let net = unfold(&system, &tree);
     let formulas: Vec<_> = errors.iter().map(|name| system.error_named(name).expect(name).formula).collect();
     let formulas: Vec<_> = formulas.iter().collect();
-    let found = Symmetry::new(&system, &net, &Layout::new(&net), &formulas, &Budget::unlimited()).unwrap();
+    let found = Symmetry::new(&system, &net, &Layout::of_net(&net), &formulas, &Budget::unlimited()).unwrap();
     let name = |id: &ComponentId| net.components()[*id].name.as_str();
     let group = |group: &Vec<ComponentId>| group.iter().map(name).collect::<Vec<_>>().join(" ");
     let family = |family: &Family| family.groups.iter().map(group).collect::<Vec<_>>().join(", ");
@@ -119,7 +119,7 @@ fn what_exchanges_make_of_a_marking_has_the_same_representative() {
     for (text, size, groups) in [(CHAINS, 9, 3), (two_levels.as_str(), 22, 3), (tangled.as_str(), 9, 2)] {
         let system = load(text).system.expect("a system");
         let net = unfold(&system, &trees(&system, size).next().expect("an instance"));
-        let layout = Layout::new(&net);
+        let layout = Layout::of_net(&net);
         let symmetry = Symmetry::new(&system, &net, &layout, &[], &Budget::unlimited()).unwrap();
         let outermost = symmetry.families().last().expect("a family");
         assert_eq!(outermost.groups.len(), groups, "{:?}", symmetry.families());

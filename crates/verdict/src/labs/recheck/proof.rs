@@ -5,7 +5,6 @@
 //! stores as the search has. What implies a property without a search is checked to be inductive
 //! ([`implies`](paramcheck_labs::semantics::inductive::implies)).
 
-use paramcheck_emulation::labs::values::Values;
 use paramcheck_interface::Bug;
 use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs::semantics::check::{Answer, decide};
@@ -14,6 +13,7 @@ use paramcheck_labs::semantics::explore::{Space, explore_by, holds_in};
 use paramcheck_labs::semantics::inductive::implies;
 use paramcheck_labs::semantics::step::{Rules, Stepper};
 use paramcheck_labs::semantics::store::Store;
+use paramcheck_labs_engine::values::Values;
 use paramcheck_text::limits::Budget;
 
 use crate::Proof;

@@ -3,8 +3,8 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::question::{Condition, Demand, Question};
-use paramcheck_nets::explore::cluster::Job;
-use paramcheck_nets::explore::engine::SearchOptions;
+use paramcheck_explore::breadth_first::SearchOptions;
+use paramcheck_explore::cluster::Job;
 use paramcheck_process::model::Goal;
 use paramcheck_process::semantics::check::{Finding, Schedule, find};
 use paramcheck_process::semantics::network::Incomplete;

@@ -1,8 +1,8 @@
 //! Several processes under round-robin, and at their limits.
 
 use paramcheck_emulation::packed::Interpreted;
-use paramcheck_nets::explore::cluster::{Checkpoints, Parcel, Shape, Stamp};
-use paramcheck_nets::explore::engine::{SearchOptions, explore};
+use paramcheck_explore::breadth_first::{SearchOptions, explore};
+use paramcheck_explore::cluster::{Checkpoints, Parcel, Shape, Stamp};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::*;

@@ -1,10 +1,10 @@
 //! LAbS under `--max-steps`, and safety properties in `ltl`: several processes answer as one does.
 
+use paramcheck_explore::cluster::{Cluster, simulate};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_nets::explore::cluster::{Cluster, simulate};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::labs::{Goal, count, decide};
 use paramcheck_verdict::{Proof, Status};

@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paramcheck_distributed::Dataflow;
-use paramcheck_emulation::labs::engine::Counts;
+use paramcheck_explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::Options;
 use paramcheck_labs::model::{Modality, Property};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_nets::explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_labs_engine::engine::Counts;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::{Status, labs, rcheck};

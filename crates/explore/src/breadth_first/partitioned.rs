@@ -1,0 +1,280 @@
+//! The search by several processes: each worker keeps the states whose hash it owns (Stern and Dill,
+//! *Parallelizing the Murφ verifier*, CAV 1997), and all go through the levels together.
+//!
+//! A level takes rounds: each [`Partition`] sends some successors to their owners, and takes in what it gets. So a
+//! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
+//! A checkpoint is a whole level with the tally of those before it.
+//!
+//! A search that no limit ends finds the same numbers and traces as [`explore`]. At the limit of states, the level
+//! that does not fit is only looked through for goals ([`beyond`]).
+
+use super::backwards::predecessor;
+use super::{
+    End, Exploration, GoalFound, SearchOptions, Seen, Step, Visited, are_reached, explore, far_more, parallel,
+};
+use crate::cluster::{Checkpoints, Job, Stamp};
+use crate::system::{Goal, Role, State, TransitionSystem};
+use paramcheck_text::limits::{Budget, Stop};
+
+mod beyond;
+mod partition;
+mod tally;
+#[cfg(test)]
+mod tests;
+
+use partition::Partition;
+use tally::Tally;
+
+/// From how many states of a level on the workers of a process get threads of their own.
+const WORTH_THREADS: usize = 1 << 9;
+
+/// What a search by several processes leaves in one of them.
+#[derive(Clone, Debug)]
+pub(super) struct Share<S> {
+    /// The states of its workers.
+    pub(super) partitions: Vec<Visited<S>>,
+    /// How many all processes found.
+    pub(super) states: usize,
+    /// Per goal.
+    pub(super) traces: Vec<Option<Vec<Step<S>>>>,
+}
+
+/// As [`explore`], together with the other processes of `job` where there is one. Each gets the same result, but
+/// for [`Exploration::own_states`]. `options.memory` is divided among the workers of this process. The loss of a
+/// process ends `budget` too, and with it what this one would go on to do alone.
+///
+/// The name of `job` must determine `system` and `goals`, and states must be packed alike everywhere. A system
+/// that gives too few successors, for any reason but the end of `budget`, must say so by a
+/// [`Halt`](crate::system::Halt). Nothing else that it notes by the way reaches other processes, or a run
+/// that resumes.
+pub fn explore_on<T: TransitionSystem>(
+    job: Option<Job<'_>>,
+    system: &T,
+    goals: &[Goal<'_, T::State>],
+    options: &SearchOptions,
+    budget: &Budget,
+) -> Exploration<T::State> {
+    let Some(job) = job else { return explore(system, goals, options, budget) };
+    let initial = system.initial();
+    let width = initial.first().map_or(1, |state| state.words().len());
+    let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
+    let shape = job.shape();
+    let question = (width, hash, system.max_depth(), goals.len(), options.stops_at_goals);
+    let job = job.part((shape.processes, shape.workers, question));
+    let memory = options.memory.map(|bytes| bytes / shape.workers);
+    let partitions =
+        (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();
+    let tally = Tally::new(goals.len());
+    let mut search =
+        Search { job, system, goals, options, budget, partitions, level: 0, tally, evaluated: 0 };
+    let end = search.run(initial).unwrap_or_else(End::Stopped);
+    let found = search.finish(end);
+    if found.end == End::Stopped(Stop::Lost) {
+        budget.switch.stop(Stop::Lost);
+    }
+    found
+}
+
+struct Search<'a, T: TransitionSystem> {
+    job: Job<'a>,
+    system: &'a T,
+    goals: &'a [Goal<'a, T::State>],
+    options: &'a SearchOptions,
+    budget: &'a Budget,
+    partitions: Vec<Partition<T::State>>,
+    /// The level gone through.
+    level: usize,
+    /// Of all processes.
+    tally: Tally,
+    /// How many states there are up to that level.
+    evaluated: usize,
+}
+
+impl<T: TransitionSystem> Search<'_, T> {
+    fn run(&mut self, initial: Vec<T::State>) -> Result<End, Stop> {
+        let checkpoints = self.job.cluster.checkpoints();
+        // One that was killed may have kept a level less than the others.
+        let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
+        let kept = self.job.meet(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
+        let kept = kept.unwrap_or(0) as usize;
+        match checkpoints.filter(|_| kept > 0) {
+            Some(checkpoints) => self.resume(checkpoints, kept)?,
+            None => self.partitions.iter_mut().for_each(|one| one.start(&initial, self.job.shape())),
+        }
+        drop(initial);
+        self.add_up()?;
+        while self.tally.stop.is_none() {
+            if let Some(checkpoints) = checkpoints.filter(|_| self.level >= kept && !self.tally.is_cut) {
+                let (job, level, tally) = (self.job.name, self.level, self.tally.to_words());
+                parallel::each(self.threads(), &mut self.partitions, |one| {
+                    one.save(checkpoints, job, level, &tally)
+                });
+            }
+            self.evaluated = self.tally.states;
+            let is_whole = self.go_through_level()?;
+            self.add_up()?;
+            match self.conclusion() {
+                Some(End::StateLimit) if is_whole => return self.look_beyond(),
+                Some(end) => return Ok(end),
+                None => self.level += 1,
+            }
+        }
+        Err(self.tally.stop.unwrap_or(Stop::Lost))
+    }
+
+    /// Reads so many levels, or those within the limit of states; the last of them is still to be gone through.
+    fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
+        let (job, max_states, budget) = (self.job.name, self.options.max_states, self.budget);
+        let mut read: Vec<_> = self.partitions.iter_mut().map(|one| (one, Ok(Vec::new()))).collect();
+        parallel::each(read.len(), &mut read, |(one, tally)| {
+            *tally = one.load(checkpoints, job, levels, max_states, budget)
+        });
+        let own = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
+        let all = self.job.part("resume").gather(own, budget)?;
+        let (levels, tally) = all[0].split_first().ok_or(Stop::Lost)?;
+        (self.level, self.tally) = (*levels as usize - 1, Tally::of_words(tally).ok_or(Stop::Lost)?);
+        Ok(())
+    }
+
+    fn threads(&self) -> usize {
+        let is_small =
+            self.partitions[0].visited.level_len(self.level) * self.system.hints().weight < WORTH_THREADS;
+        if is_small { 1 } else { self.partitions.len() }
+    }
+
+    /// Evaluates the states of the level and finds those of the next, until one process must stop. Whether
+    /// all were evaluated.
+    fn go_through_level(&mut self) -> Result<bool, Stop> {
+        let Search { job, system, goals, budget, level, .. } = *self;
+        self.partitions.iter_mut().for_each(|one| one.visited.begin_level());
+        system.expect_more(self.tally.states);
+        let (threads, mut states) = (self.threads(), self.tally.states);
+        // Twice what one machine allows itself: it has come to the limit in another order.
+        let (more, mut at_limit) = (far_more(self.options.max_states as u64).saturating_mul(2), 0);
+        loop {
+            let fits = states <= self.options.max_states;
+            let keeps = fits && system.max_depth() != Some(level);
+            parallel::each(threads, &mut self.partitions, |one| {
+                one.expand((system, goals), level, job.shape(), keeps, budget);
+            });
+            let sent = self.partitions.iter_mut().map(|one| std::mem::take(&mut one.parcels)).collect();
+            let got = job.cluster.exchange(Stamp { job: job.name, level: Some(level) }, sent, budget)?;
+            let news = partition::News::of(&got[0]).ok_or(Stop::Lost)?;
+            if news.is_stopped {
+                return Ok(false);
+            }
+            self.partitions.iter_mut().zip(got).for_each(|(one, parcels)| one.parcels = parcels);
+            parallel::each(threads, &mut self.partitions, Partition::take_in);
+            states = news.states;
+            budget.progress.set(states as u64);
+            if fits {
+                at_limit = news.transitions;
+            }
+            if news.left == 0 || news.transitions - at_limit > more {
+                return Ok(news.left == 0);
+            }
+        }
+    }
+
+    /// Adds what all have seen since the last time.
+    fn add_up(&mut self) -> Result<(), Stop> {
+        // Asked after the work: a system may give too few successors once the budget has ended.
+        let mut own = Tally { stop: self.budget.check().err(), ..Tally::new(self.goals.len()) };
+        self.partitions.iter_mut().for_each(|one| own.add(one.tally(self.level)));
+        let all = self.sum("tally", &own)?;
+        (self.tally.states, self.tally.peak_bytes) = (0, 0);
+        self.tally.add(all);
+        Ok(())
+    }
+
+    /// The sum of `own` and what the other processes bring under this name.
+    fn sum(&self, name: &str, own: &Tally) -> Result<Tally, Stop> {
+        let own = vec![own.to_words(); self.job.shape().processes];
+        let mut sum = Tally::new(self.goals.len());
+        for words in self.job.part(name).scatter(Some(self.level), Ok(own), self.budget)? {
+            sum.add(Tally::of_words(&words).ok_or(Stop::Lost)?);
+        }
+        Ok(sum)
+    }
+
+    /// Why the search ends after a level, if it does.
+    fn conclusion(&self) -> Option<End> {
+        let Tally { stop, is_cut, states, ref goals, .. } = self.tally;
+        let ending = if self.options.stops_at_goals { &goals[..] } else { &[] };
+        if are_reached(self.goals, ending) {
+            Some(End::Reached)
+        } else if let Some(stop) = stop {
+            Some(End::Stopped(stop))
+        } else if ending.iter().any(|goal| goal.first.is_none() && goal.undecided > 0) {
+            Some(End::Undecided)
+        } else if is_cut || states > self.options.max_states {
+            Some(End::StateLimit)
+        } else {
+            (states == self.evaluated).then_some(End::Exhausted)
+        }
+    }
+
+    fn finish(self, end: End) -> Exploration<T::State> {
+        let unpacked = self.tally.goals.iter().map(|&GoalFound { count, undecided, ref first }| {
+            let first = first.as_ref().map(|(level, words)| (*level, T::State::from_words(words)));
+            GoalFound { count, undecided, first }
+        });
+        let mut goals: Vec<_> = unpacked.collect();
+        let traces = goals.iter().zip(self.goals).map(|(found, goal)| {
+            found
+                .first
+                .clone()
+                .filter(|_| goal.role != Role::Counted)
+                .map(|first| self.trace(first))
+                .transpose()
+        });
+        let (end, traces) =
+            match if end == End::Stopped(Stop::Lost) { Err(Stop::Lost) } else { traces.collect() } {
+                Ok(traces) => (end, traces),
+                // What is reached without a trace is no answer.
+                Err(stop) => {
+                    for goal in &mut goals {
+                        *goal = GoalFound { count: 0, undecided: goal.undecided + goal.count, first: None };
+                    }
+                    (End::Stopped(stop), Vec::new())
+                }
+            };
+        let Tally { transitions, dead, peak_bytes, states, is_cut, .. } = self.tally;
+        let partitions = self.partitions.into_iter().map(|one| one.visited).collect();
+        let levels = self.level + usize::from(states > 0);
+        let states = if end == End::Reached { self.evaluated } else { states };
+        let share = Some(Share { partitions, states: states.min(self.options.max_states), traces });
+        Exploration {
+            end,
+            transitions,
+            dead,
+            levels,
+            goals,
+            is_cut,
+            visited: Visited::new(),
+            peak_bytes,
+            share,
+        }
+    }
+
+    /// Backwards, level by level: each process names its greatest predecessor, and the greatest of these is taken.
+    fn trace(&self, (level, mut target): (usize, T::State)) -> Result<Vec<Step<T::State>>, Stop> {
+        let (mut steps, threads) = (Vec::new(), self.partitions.len());
+        for before in (0..level).rev() {
+            let own = self
+                .partitions
+                .iter()
+                .filter_map(|one| predecessor(&one.visited, self.system, before, &target, threads));
+            let own =
+                own.max().map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
+            let all = self.job.part((before, target.words())).gather(Ok(own), self.budget)?;
+            let greatest = all.iter().max().and_then(|words| words.split_last());
+            // There is one, unless the system has stopped giving successors.
+            let (action, words) = greatest.ok_or_else(|| self.budget.check().err().unwrap_or(Stop::Work))?;
+            steps.push((Some(*action as u32), std::mem::replace(&mut target, T::State::from_words(words))));
+        }
+        steps.push((None, target));
+        steps.reverse();
+        Ok(steps)
+    }
+}

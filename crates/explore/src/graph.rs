@@ -1,0 +1,286 @@
+//! The part of a product that a search has found: numbered pairs, whose edges are computed again when needed.
+//!
+//! A pair beyond the state limit gets no number, and a pair with too many steps gets no edges. A search goes on in the
+//! rest, where every cycle is real, but it then proves nothing.
+
+use std::collections::VecDeque;
+
+use paramcheck_temporal::system::End;
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::answer::{Answer, Fault, Incomplete, Limits, Order, Report, Run};
+use crate::product::{Cursor, Product};
+use crate::state::hash;
+use crate::system::{Halt, Packed, State};
+use crate::table::Table;
+
+/// The work between two checks of the limits, in edges.
+const PACE: usize = 1 << 12;
+/// The number of pairs in the first round of [`Order::NearestFirst`], and its growth from round to round.
+const FIRST_ROUND: usize = 1 << 12;
+const GROWTH: usize = 8;
+/// The search for a short path to a counterexample may add as many pairs as there are, and at least this many.
+const MIN_DETOUR: usize = 1 << 20;
+
+/// An edge: the number of a pair, and a position among its edges.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Leg {
+    pub from: u32,
+    pub edge: usize,
+}
+
+/// A sequence of edges, and the pair in which it ends.
+pub(crate) struct Path {
+    pub legs: Vec<Leg>,
+    pub end: u32,
+}
+
+pub(crate) struct Graph<'a> {
+    pub cursor: Cursor<'a>,
+    pub table: Table,
+    pub initial: Vec<u32>,
+    /// For each edge of the pair that was expanded last, the number of its target.
+    pub targets: Vec<Option<u32>>,
+    /// The number of bytes that the search uses beside the table.
+    pub other_bytes: usize,
+    /// The reason why edges are missing, if any are.
+    incomplete: Option<Incomplete>,
+    has_fault: bool,
+    max_states: usize,
+    memory: Option<usize>,
+    budget: Budget,
+    work: usize,
+    hashes: Vec<u64>,
+}
+
+impl<'a> Graph<'a> {
+    /// The initial pairs, or the first `max_states` of them.
+    pub(crate) fn new(product: &'a Product<'a>, limits: &Limits<'_>, max_states: usize) -> Self {
+        let (mut table, all) = (Table::new(product.hints.words), product.initial());
+        let number = |pair: &Packed| table.number(pair.words(), pair.hash(), max_states);
+        let initial: Vec<u32> = all.iter().filter_map(number).collect();
+        Graph {
+            cursor: product.cursor(),
+            table,
+            incomplete: (initial.len() < all.len()).then_some(Incomplete::States),
+            initial,
+            targets: Vec::new(),
+            other_bytes: 0,
+            has_fault: false,
+            max_states,
+            memory: limits.memory,
+            budget: limits.budget.clone(),
+            work: PACE,
+            hashes: Vec::new(),
+        }
+    }
+
+    /// The `max_states` pairs that are nearest to the initial ones, numbered by their distance. No others are added.
+    pub(crate) fn nearest(
+        product: &'a Product<'a>,
+        limits: &Limits<'_>,
+        max_states: usize,
+    ) -> Result<Self, Stop> {
+        let mut graph = Graph::new(product, limits, max_states);
+        let mut next = 0;
+        while next < graph.table.len() && graph.table.len() < max_states {
+            graph.expand(next as u32)?;
+            next += 1;
+        }
+        Ok(graph)
+    }
+
+    /// Computes the edges of a pair into `cursor`, and their targets into `targets`.
+    pub(crate) fn expand(&mut self, number: u32) -> Result<(), Stop> {
+        self.check_limits()?;
+        let pair = self.table.get(number);
+        if self.cursor.enter(pair) {
+            self.cursor.expand(pair);
+        }
+        let edges = &self.cursor.edges;
+        match edges.halt {
+            None => {}
+            Some(Halt::Fault(..)) => self.has_fault = true,
+            Some(Halt::TooManySteps) => self.incomplete = Some(Incomplete::Steps),
+            Some(Halt::NoRoom) => self.incomplete = Some(Incomplete::NoRoom),
+            Some(Halt::Stopped(stop)) => return Err(stop),
+        }
+        self.hashes.clear();
+        self.hashes.extend((0..edges.list.len()).map(|edge| hash(edges.target(edge))));
+        self.table.prefetch(&self.hashes);
+        self.targets.clear();
+        for (edge, hash) in self.hashes.iter().enumerate() {
+            let target = self.table.number(edges.target(edge), *hash, self.max_states);
+            if target.is_none() {
+                self.incomplete.get_or_insert(Incomplete::States);
+            }
+            self.targets.push(target);
+        }
+        Ok(())
+    }
+
+    fn check_limits(&mut self) -> Result<(), Stop> {
+        self.work += self.cursor.product.hints.weight + self.targets.len();
+        if self.work < PACE {
+            return Ok(());
+        }
+        self.work = 0;
+        self.budget.check()?;
+        self.budget.progress.set(self.table.len() as u64);
+        match self.memory {
+            Some(memory) if self.table.bytes_with(PACE) + self.other_bytes > memory => Err(Stop::Memory),
+            _ => Ok(()),
+        }
+    }
+
+    /// Prepares for finding paths to what the search has found. That may take a little longer than the budget
+    /// allows, and add pairs for shortcuts if there is room.
+    pub(crate) fn begin_evidence(&mut self) {
+        let found = self.table.len();
+        let more = found.max(MIN_DETOUR);
+        let has_room = self.memory.take().is_none_or(|memory| self.table.bytes_with(more) * 2 <= memory);
+        self.max_states = self.max_states.min(if has_room { found + more } else { found });
+        self.budget = self.budget.for_evidence();
+    }
+
+    /// A shortest path from one of `sources`, along edges that are `admitted`, to a pair that is `wanted`. Both are
+    /// called when the pair has just been expanded.
+    ///
+    /// # Panics
+    /// There is no such path.
+    pub(crate) fn path(
+        &mut self,
+        sources: &[u32],
+        admitted: &dyn Fn(&Self, usize) -> bool,
+        wanted: &dyn Fn(&Self, u32) -> bool,
+    ) -> Result<Path, Stop> {
+        // For each pair that was reached, its predecessor plus 1. A source is its own.
+        let mut parents = vec![0_u32; self.table.len()];
+        let mut queue = VecDeque::from_iter(sources.iter().copied());
+        for &source in sources {
+            parents[source as usize] = source + 1;
+        }
+        let end = loop {
+            let Some(number) = queue.pop_front() else {
+                unreachable!("a pair that was reached is unreachable")
+            };
+            self.expand(number)?;
+            if wanted(self, number) {
+                break number;
+            }
+            parents.resize(self.table.len(), 0);
+            for (edge, target) in self.edges() {
+                if parents[target as usize] == 0 && admitted(self, edge) {
+                    parents[target as usize] = number + 1;
+                    queue.push_back(target);
+                }
+            }
+        };
+        let (mut legs, mut to) = (Vec::new(), end);
+        while parents[to as usize] != to + 1 {
+            let from = parents[to as usize] - 1;
+            self.expand(from)?;
+            let edge = self.edges().find(|&(edge, target)| target == to && admitted(self, edge));
+            let Some((edge, _)) = edge else { unreachable!("the steps of a state have changed") };
+            legs.push(Leg { from, edge });
+            to = from;
+        }
+        legs.reverse();
+        Ok(Path { legs, end })
+    }
+
+    /// A shortest path from the initial pairs to one that is `wanted`.
+    pub(crate) fn prefix(&mut self, wanted: &dyn Fn(&Self, u32) -> bool) -> Result<Path, Stop> {
+        self.path(&self.initial.clone(), &|_, _| true, wanted)
+    }
+
+    /// The positions and targets of those edges of the current pair whose target has a number.
+    #[inline]
+    pub(crate) fn edges(&self) -> impl Iterator<Item = (usize, u32)> {
+        self.targets.iter().enumerate().filter_map(|(edge, target)| Some((edge, (*target)?)))
+    }
+
+    /// The system's run along `prefix`, and then around `cycle` forever unless that is empty.
+    pub(crate) fn run(&mut self, prefix: &Path, cycle: &[Leg]) -> Result<Run, Stop> {
+        let mut positions = Vec::new();
+        for leg in prefix.legs.iter().chain(cycle) {
+            self.expand(leg.from)?;
+            positions.push((
+                Packed::from_words(self.table.get(leg.from)),
+                self.cursor.edges.list[leg.edge].action,
+            ));
+        }
+        if cycle.is_empty() {
+            positions.push((Packed::from_words(self.table.get(prefix.end)), None));
+        }
+        let end = if cycle.is_empty() { End::Open } else { End::Loop(prefix.legs.len()) };
+        Ok(self.cursor.product.project(&Run { positions, end }))
+    }
+
+    /// The verdict of a search that has found no violation.
+    fn without_violation(&mut self) -> Result<Answer, Stop> {
+        if let Some(incomplete) = self.incomplete {
+            return Ok(Answer::Unknown(incomplete));
+        }
+        if !self.has_fault {
+            return Ok(Answer::Holds);
+        }
+        self.begin_evidence();
+        let path = self.prefix(&|graph, _| graph.cursor.edges.halt.is_some())?;
+        self.expand(path.end)?;
+        let Some(Halt::Fault(action, id)) = self.cursor.edges.halt else {
+            unreachable!("all halts are faults")
+        };
+        Ok(Answer::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
+    }
+
+    /// The number of the system's states in the pairs.
+    fn states(&self) -> usize {
+        let product = self.cursor.product;
+        let pairs = (0..self.table.len() as u32).map(|number| self.table.get(number));
+        if !pairs.clone().any(|pair| product.has_history(pair)) {
+            return self.table.len();
+        }
+        let mut states = pairs.map(|pair| product.state(pair)).peekable();
+        let mut distinct = Table::new(states.peek().map_or(1, |state| state.words().len()));
+        for state in states {
+            distinct.number(state.words(), state.hash(), usize::MAX);
+        }
+        distinct.len()
+    }
+}
+
+/// Looks for a counterexample with `search`, once or in rounds, as `limits` say.
+pub(crate) fn decide(
+    product: &Product<'_>,
+    limits: &Limits<'_>,
+    search: &mut dyn FnMut(&mut Graph<'_>) -> Result<Option<Run>, Stop>,
+) -> Report {
+    let mut max_states = if limits.order == Order::DepthFirst { usize::MAX } else { FIRST_ROUND };
+    loop {
+        max_states = max_states.min(limits.max_states);
+        let graph = match limits.order {
+            Order::DepthFirst => Ok(Graph::new(product, limits, max_states)),
+            Order::NearestFirst => Graph::nearest(product, limits, max_states),
+        };
+        let mut graph = match graph {
+            Ok(graph) => graph,
+            Err(stop) => {
+                return Report { answer: Answer::Unknown(stop.into()), states: 0, pairs: 0, depth: None };
+            }
+        };
+        let found = search(&mut graph);
+        let pairs = graph.table.len();
+        let answer = found
+            .and_then(|run| run.map_or_else(|| graph.without_violation(), |run| Ok(Answer::Violated(run))));
+        let answer = answer.unwrap_or_else(|stop| Answer::Unknown(stop.into()));
+        if !matches!(answer, Answer::Unknown(Incomplete::States | Incomplete::Steps))
+            || pairs < max_states
+            || max_states == limits.max_states
+        {
+            let states = if answer == Answer::Holds { graph.states() } else { pairs };
+            return Report { answer, states, pairs, depth: None };
+        }
+        max_states = max_states.saturating_mul(GROWTH);
+    }
+}

@@ -1,0 +1,38 @@
+//! Explicit-state searches, each written once for all languages.
+//!
+//! A language implements two traits on packed states ([`pack`]): [`TransitionSystem`](system::TransitionSystem),
+//! which gives successors, and [`Labelled`](labelled::Labelled), which adds atoms and units of fairness. Each search
+//! takes [`Limits`](answer::Limits), and returns counts or an [`Answer`](answer::Answer) with a run.
+//!
+//! | to find | call |
+//! | --- | --- |
+//! | state counts, shortest traces; on several threads or a [`cluster`] | [`breadth_first`](breadth_first::breadth_first) |
+//! | a shortest violation of a [`Monitor`](monitor::Monitor), also in bounded runs | [`bad_prefix`](safety::bad_prefix) |
+//! | a fair cycle that a monitor accepts | [`fair_cycle`](fair::fair_cycle) |
+//! | a state from which a goal is unreachable | [`closed_set`](closed::closed_set) |
+//! | a counterexample to an LTL formula | [`ltl`](ltl::ltl), which chooses among the above |
+//!
+//! The searches see a language through trait objects, so they are compiled here and not once per language. Their
+//! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.
+
+pub mod answer;
+pub mod breadth_first;
+pub mod closed;
+pub mod cluster;
+mod components;
+pub mod distinct;
+pub mod fair;
+mod graph;
+pub mod labelled;
+mod lasso;
+pub mod legacy;
+pub mod ltl;
+pub mod monitor;
+pub mod pack;
+pub mod product;
+pub mod safety;
+pub mod state;
+pub mod stored;
+pub mod system;
+mod table;
+mod units;

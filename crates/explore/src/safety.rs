@@ -1,0 +1,111 @@
+//! Safety properties: a shortest run after which a monitor has accepted, whatever follows.
+//!
+//! This is breadth-first search in the product, so it runs on several threads and on a cluster. Fairness does not
+//! matter, because every finite run can be continued fairly (Kupferman and Vardi, *Model checking of safety
+//! properties*, FMSD 19, 2001).
+
+use std::ops::ControlFlow;
+
+use paramcheck_temporal::system::End;
+use paramcheck_text::limits::Stop;
+
+use crate::answer::{Answer, Fault, Limits, Report, Run};
+use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
+use crate::distinct::distinct;
+use crate::product::{Cursor, Product};
+use crate::system::{Action, Expanded, Goal, Hints, Packed};
+
+/// The action by which a dead state repeats.
+const REPEAT: Action = Action::MAX;
+
+/// Searches for a shortest run to a pair in which the monitor [`is_violated`](crate::monitor::Monitor::is_violated).
+pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
+    let mut report = bad_prefix_of_pairs(product, limits);
+    if let Answer::Violated(run) = &mut report.answer {
+        *run = product.project(run);
+    }
+    report
+}
+
+/// Like [`bad_prefix`], but a counterexample is a run of the product.
+pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) -> Report {
+    let mut reached = search(product, vec![Goal::of_halt(|halt| halt == VIOLATION)], limits);
+    let (pairs, mut states) = (reached.states, reached.states);
+    let answer = match (reached.goals[0].run.take(), reached.incomplete, reached.fault.take()) {
+        (Some(run), ..) => Answer::Violated(without_repeats(run)),
+        (None, Some(incomplete), _) => Answer::Unknown(incomplete),
+        (None, None, Some(fault)) => Answer::Fault(Fault {
+            run: Run { end: End::Open, ..product.project(&without_repeats(fault.run)) },
+            ..fault
+        }),
+        (None, None, None) => match count_states(product, &reached, limits) {
+            Ok(count) => {
+                states = count;
+                Answer::Holds
+            }
+            Err(stop) => Answer::Unknown(stop.into()),
+        },
+    };
+    Report { answer, states, pairs, depth: Some(reached.depth) }
+}
+
+fn without_repeats(mut run: Run) -> Run {
+    for (_, action) in &mut run.positions {
+        action.take_if(|action| *action == REPEAT);
+    }
+    run
+}
+
+/// The number of the system's states in the pairs of all processes.
+fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -> Result<usize, Stop> {
+    let own = vec![u64::from(reached.own_states().any(|pair| product.has_history(pair)))];
+    let all = match limits.job {
+        Some(job) => job.part("history").gather(Ok(own), limits.budget)?.concat(),
+        None => own,
+    };
+    if !all.contains(&1) {
+        return Ok(reached.states);
+    }
+    distinct(
+        limits.job.map(|job| job.part("states")),
+        reached.own_states().map(|pair| product.state(pair)),
+        limits.budget,
+    )
+}
+
+impl Source for Product<'_> {
+    fn initial(&self) -> Vec<Packed> {
+        self.initial()
+    }
+
+    fn hints(&self) -> Hints {
+        self.hints
+    }
+
+    fn worker(&self) -> Box<dyn Worker + Send + '_> {
+        Box::new(self.cursor())
+    }
+}
+
+impl Worker for Cursor<'_> {
+    fn successors(
+        &mut self,
+        from: &[u64],
+        _: Option<Action>,
+        each: &mut (dyn FnMut(Action, &[u64]) -> ControlFlow<()> + '_),
+    ) -> Expanded {
+        if self.enter(from) {
+            if self.is_violated(from) {
+                return Expanded::halted(VIOLATION);
+            }
+            self.expand(from);
+        }
+        let edges = &self.edges;
+        let _ = edges
+            .list
+            .iter()
+            .enumerate()
+            .try_for_each(|(at, edge)| each(edge.action.unwrap_or(REPEAT), edges.target(at)));
+        Expanded { enabled: edges.list.len(), halt: edges.halt }
+    }
+}

@@ -1,0 +1,336 @@
+//! A system and one question about it as a sequential [`Program`](paramcheck_emulation::program::Program), which every writer
+//! writes and every back end reads.
+//!
+//! In: an engine, for its compiled commands, and a [`Goal`]. Out: a [`Sequential`], and from a run of it the run of
+//! the system ([`Sequential::run`]).
+//!
+//! - Locations and locals are variables ([`fields`]): who receives depends on the state, and an exit condition can't.
+//! - A command that sends is one triple, with the receivers' updates as conditional assignments; a supply is one per
+//!   command that gets ([`steps`]).
+//! - In a state that shows an error of the model no step is taken.
+//! - Every question is one of reachability. The automaton of a property reads each step behind it ([`claim`]).
+
+use paramcheck_rcheck::model::Spec;
+use paramcheck_temporal::system::{End, Fairness, Run};
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::Engine;
+use paramcheck_emulation::evolution::State;
+use paramcheck_emulation::expression::define::Definitions;
+use paramcheck_emulation::expression::terms::{FALSE, and, at_most, equal, not, number};
+use paramcheck_emulation::expression::{Assignment, Expression, Variable, VariableId};
+use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::replay::Replayed;
+use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
+
+mod claim;
+mod fields;
+mod steps;
+
+use steps::Draft;
+
+/// The most triples.
+const MAX_TRIPLES: usize = 20_000;
+
+/// What a program is to decide.
+#[derive(Clone, Copy, Debug)]
+pub enum Goal {
+    /// Whether the property at this position holds of the runs that count.
+    Spec(usize, Fairness),
+    /// Whether a state without a step is reached.
+    Deadlock,
+    /// Whether an error of the model is reached.
+    Fault,
+}
+
+impl Goal {
+    /// What it is called in programs, and by who asks for one: `spec_3`, `deadlock`, `fault`.
+    pub fn name(self) -> String {
+        match self {
+            Goal::Spec(position, _) => super::smv::name_of(position),
+            Goal::Deadlock => "deadlock".to_owned(),
+            Goal::Fault => "fault".to_owned(),
+        }
+    }
+}
+
+/// Why a system or a question is no program.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotProgrammed {
+    /// A local may have infinitely many values.
+    #[error("`{0}` is an `int` that is computed: give it a range, such as `0..9`")]
+    Unbounded(String),
+    /// It has too many parts.
+    #[error("the program would be too large")]
+    TooLarge,
+    /// A number is too large.
+    #[error("an expression may leave the integers of 64 bits")]
+    Overflow,
+    /// The automaton of the property is too large.
+    #[error("the automaton of the formula is too large")]
+    Formula,
+    /// The property divides by what may be 0, or observes a property variable that may leave its range.
+    #[error("a condition or an observation of the property may have no value")]
+    NoValue,
+    /// A limit of the run was reached.
+    #[error("{0}")]
+    Stopped(Stop),
+}
+
+type Made<T> = Result<T, NotProgrammed>;
+
+/// What a triple is in the system.
+#[derive(Clone, Debug)]
+enum Meaning {
+    /// A step: commands, by their numbers among those of all instances, each with when it is executed.
+    Step(Vec<(usize, Expression)>),
+    /// No step is possible, and the state repeats.
+    Stutter,
+    /// The loop of a run begins.
+    Loop,
+    /// Nothing: a choice is made, or the automaton moves.
+    Nothing,
+}
+
+/// A program, and what leads back from it.
+#[derive(Clone, Debug)]
+pub struct Sequential {
+    /// What it does.
+    pub structure: Structure,
+    /// The question about it.
+    pub question: Question,
+    /// Whether an error of the model can be reached, as far as is known without search.
+    pub may_fail: bool,
+    meanings: IndexVec<TripleId, Meaning>,
+    /// Per field of the engine's states its variable, or its only value.
+    fields: Vec<Expression>,
+}
+
+impl Sequential {
+    /// The program of a question about the system of an engine, which has an initial state.
+    ///
+    /// # Errors
+    /// Why there is none.
+    pub fn new(engine: &Engine<'_>, goal: Goal, budget: &Budget) -> Result<Sequential, NotProgrammed> {
+        let claim = match goal {
+            Goal::Spec(position, fairness) => {
+                let spec: &Spec = &engine.system.specs[position];
+                Some(claim::Claim::new(engine, spec, fairness, budget)?)
+            }
+            Goal::Deadlock | Goal::Fault => None,
+        };
+        let mut builder = Builder::new(engine, claim.as_ref(), budget);
+        builder.declare_fields()?;
+        let mut drafts = builder.steps()?;
+        let faults = std::mem::take(&mut builder.faults);
+        let fault = builder.any("fault", faults)?;
+        let progress = builder.any("progress", drafts.iter().map(|draft| draft.guard.clone()).collect())?;
+        let is_stuck = and(not(fault.clone()), not(progress));
+        for draft in &mut drafts {
+            draft.guard = and(not(fault.clone()), draft.guard.clone());
+        }
+        let may_fail = fault != FALSE;
+        let bad = match &claim {
+            Some(claim) => builder.claim(claim, drafts, is_stuck)?,
+            None => {
+                drafts.into_iter().try_for_each(|draft| builder.add(draft, Phase::Step, Phase::Step))?;
+                if matches!(goal, Goal::Fault) { fault } else { is_stuck }
+            }
+        };
+        Ok(builder.finish(goal, bad, may_fail))
+    }
+
+    /// A run of this program as one of the engine; `None` if the engine has no such run.
+    pub fn run(&self, engine: &mut Engine<'_>, replayed: &Replayed) -> Option<Run<u32, u32>> {
+        let is_same = |engine: &Engine<'_>, number: u32, state: &State| {
+            let own = |field| engine.program.layout.get(engine.states.get(number), field);
+            self.fields
+                .iter()
+                .enumerate()
+                .all(|(field, one)| one.value(&self.structure, state) == Some(own(field)))
+        };
+        let first = replayed.states.first()?;
+        let mut at = *engine.initial().iter().find(|number| is_same(engine, **number, first))?;
+        let mut run = Run { positions: Vec::new(), end: End::Open };
+        for (triple, around) in replayed.steps.iter().zip(replayed.states.windows(2)) {
+            match self.meanings.get(*triple)? {
+                Meaning::Step(commands) => {
+                    let executed = commands
+                        .iter()
+                        .filter(|(_, when)| when.value(&self.structure, &around[0]) == Some(1));
+                    let executed: Vec<usize> = executed.map(|(command, _)| *command).collect();
+                    let steps = engine.steps(at).ok()?.to_vec();
+                    let (by, next) = steps.into_iter().find(|(by, next)| {
+                        engine.commands(*by).eq(executed.iter().copied())
+                            && is_same(engine, *next, &around[1])
+                    })?;
+                    run.positions.push((at, Some(by)));
+                    at = next;
+                }
+                Meaning::Stutter => {
+                    run.end = End::Stops;
+                    break;
+                }
+                Meaning::Loop => run.end = End::Loop(run.positions.len()),
+                Meaning::Nothing => {}
+            }
+        }
+        if !matches!(run.end, End::Loop(_)) {
+            run.positions.push((at, None));
+        }
+        Some(run)
+    }
+}
+
+/// Where the one program counter is.
+#[derive(Clone, Copy)]
+enum Phase {
+    /// The system takes a step.
+    Step,
+    /// The automaton reads it.
+    Read,
+}
+
+impl Phase {
+    fn offer(self) -> OfferId {
+        OfferId(self as u32 + 1)
+    }
+}
+
+/// A program in the making.
+struct Builder<'e, 'a> {
+    engine: &'e Engine<'a>,
+    budget: &'e Budget,
+    definitions: Definitions,
+    meanings: IndexVec<TripleId, Meaning>,
+    fields: Vec<Expression>,
+    /// The values of variables that have few, ascending.
+    values: rustc_hash::FxHashMap<VariableId, Vec<i64>>,
+    /// Where a loop is looked for: what it must come back to, each with the variable that remembers it.
+    copies: Option<Vec<(VariableId, VariableId)>>,
+    /// Per instance which of several receives it prefers, if it ever has the choice.
+    choices: Vec<Option<VariableId>>,
+    /// When a state shows an error of the model.
+    faults: Vec<Expression>,
+}
+
+impl<'e, 'a> Builder<'e, 'a> {
+    fn new(engine: &'e Engine<'a>, claim: Option<&claim::Claim<'_>>, budget: &'e Budget) -> Self {
+        let mut structure = Structure::default();
+        let phases = [(Phase::Step, "step")].into_iter().chain(claim.map(|_| (Phase::Read, "read")));
+        let locations = phases.map(|(phase, name)| Location {
+            offers: vec![phase.offer()],
+            is_final: false,
+            name: name.to_owned(),
+        });
+        let name = "system".to_owned();
+        let counter = Counter {
+            name: name.clone(),
+            agent: 0,
+            parent: None,
+            locations: locations.collect(),
+            initial: Idx::new(0),
+        };
+        let counter = structure.counters.push(counter);
+        structure.agents.push(Agent { name, counter });
+        Builder {
+            engine,
+            budget,
+            definitions: Definitions::new(structure),
+            meanings: IndexVec::new(),
+            fields: Vec::new(),
+            values: rustc_hash::FxHashMap::default(),
+            copies: claim.filter(|claim| !claim.is_safety).map(|_| Vec::new()),
+            choices: vec![None; engine.program.units.len()],
+            faults: Vec::new(),
+        }
+    }
+
+    fn variable(&mut self, name: String, (least, greatest): (i64, i64), initial: Vec<i64>) -> VariableId {
+        self.definitions.structure.variables.push(Variable { name, agent: None, least, greatest, initial })
+    }
+
+    /// A Boolean that is false at first.
+    fn flag(&mut self, name: String) -> VariableId {
+        self.variable(name, (0, 1), vec![0])
+    }
+
+    /// A variable that a loop must come back to. Its copy stands beside it, which keeps decision diagrams small.
+    fn state_variable(&mut self, name: &str, bounds: (i64, i64), initial: Vec<i64>) -> VariableId {
+        let own = self.variable(name.to_owned(), bounds, initial);
+        if self.copies.is_some() {
+            let copy = self.variable(format!("saved {name}"), bounds, vec![bounds.0]);
+            self.copies.get_or_insert_default().push((own, copy));
+        }
+        own
+    }
+
+    /// An expression by a name that begins with `what`.
+    fn named(&mut self, what: &str, expression: Expression) -> Made<Expression> {
+        self.budget.check().map_err(NotProgrammed::Stopped)?;
+        let name = format!("{what}_{}", self.definitions.structure.definitions.len());
+        self.definitions.named(&name, expression).map_err(|_| NotProgrammed::TooLarge)
+    }
+
+    /// A disjunction by a name.
+    fn any(&mut self, what: &str, parts: Vec<Expression>) -> Made<Expression> {
+        self.named(what, fields::any(parts))
+    }
+
+    fn add(&mut self, draft: Draft, from: Phase, to: Phase) -> Made<()> {
+        let Draft { label, guard, mut assignments, meaning } = draft;
+        let structure = &mut self.definitions.structure;
+        if structure.triples.len() >= MAX_TRIPLES {
+            return Err(NotProgrammed::TooLarge);
+        }
+        if guard == FALSE {
+            return Ok(());
+        }
+        assignments.retain(|(variable, value)| *value != Expression::Variable(*variable));
+        let action = Action::Step(structure.labels.push(label));
+        structure.triples.push(Triple {
+            cases: Vec::new(),
+            entry: vec![(Idx::new(0), from.offer())],
+            guard,
+            action,
+            assignments: assignments
+                .into_iter()
+                .map(|(variable, value)| Assignment { variable, value })
+                .collect(),
+            exit: vec![(Idx::new(0), Idx::new(to as usize))],
+            agents: vec![0],
+            via: None,
+            parts: Vec::new(),
+        });
+        self.meanings.push(meaning);
+        Ok(())
+    }
+
+    /// The program in which `bad` must never hold.
+    fn finish(mut self, goal: Goal, mut bad: Expression, may_fail: bool) -> Sequential {
+        let mut used = vec![&mut bad];
+        for meaning in self.meanings.iter_mut() {
+            if let Meaning::Step(commands) = meaning {
+                used.extend(commands.iter_mut().map(|(_, when)| when));
+            }
+        }
+        let mut structure = self.definitions.finish(&mut used);
+        let invariant = |(id, variable): (VariableId, &Variable)| match self.values.get(&id) {
+            Some(values) => fields::any(values.iter().map(|value| is(id, *value))),
+            None => within(&Expression::Variable(id), variable.least, variable.greatest),
+        };
+        structure.invariants = structure.variables.enumerate().map(invariant).collect();
+        let question = Question { name: goal.name(), demand: Demand::Never(Condition::Holds(bad)) };
+        Sequential { structure, question, may_fail, meanings: self.meanings, fields: self.fields }
+    }
+}
+
+/// That a variable has a value.
+fn is(variable: VariableId, value: i64) -> Expression {
+    equal(Expression::Variable(variable), number(value))
+}
+
+fn within(value: &Expression, least: i64, greatest: i64) -> Expression {
+    and(at_most(number(least), value.clone()), at_most(value.clone(), number(greatest)))
+}

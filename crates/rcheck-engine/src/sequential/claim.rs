@@ -1,0 +1,271 @@
+//! A property as part of a program: the automaton of its negation, which reads each step behind it.
+//!
+//! A step leaves its letter in a flag per atom; a transition of the automaton is a triple that tests these. A safety
+//! property is violated where the automaton comes to read everything. For any other the program may once save its
+//! state, and must not come back to it having seen all marks and been fair (Biere, Artho, Schuppan, *Liveness
+//! checking as safety checking*, FMICS 2002). So verifiers that know neither LTL nor fairness decide both.
+
+use itertools::Itertools;
+use paramcheck_process::semantics::check::Schedule;
+use paramcheck_rcheck::model::Spec;
+use paramcheck_temporal::automaton::{Automaton, Refused};
+use paramcheck_temporal::formula::Atom;
+use paramcheck_temporal::letter::Cube;
+use paramcheck_temporal::normal::Arena;
+use paramcheck_temporal::system::Fairness;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::fields::{Value, all, any};
+use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase, is};
+use crate::code::Code;
+use crate::observed::{Observer, Seen};
+use crate::question::Meaning as AtomMeaning;
+use crate::smv::MAX_CASES;
+use crate::{Engine, Question, program};
+use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
+use paramcheck_emulation::expression::{Expression, VariableId};
+
+/// A property, and the automaton of its negation.
+pub(super) struct Claim<'a> {
+    question: Question<'a>,
+    automaton: Automaton,
+    fairness: Fairness,
+    /// Whether a violation shows after finitely many steps. Fairness does not matter then.
+    pub(super) is_safety: bool,
+}
+
+impl<'a> Claim<'a> {
+    pub(super) fn new(
+        engine: &Engine<'a>,
+        spec: &'a Spec,
+        fairness: Fairness,
+        budget: &Budget,
+    ) -> Made<Self> {
+        let question = Question::new(engine, &spec.formula, &spec.observations);
+        if question.is_undefined() {
+            return Err(NotProgrammed::NoValue);
+        }
+        let mut arena = Arena::new();
+        let negation = arena.add_negated(question.formula());
+        let automaton = Automaton::new(&arena, negation, budget).map_err(|why| match why {
+            Refused::TooLarge => NotProgrammed::Formula,
+            Refused::Stopped(stop) => NotProgrammed::Stopped(stop),
+        })?;
+        Ok(Claim { question, automaton, fairness, is_safety: arena.classes(negation).is_guarantee })
+    }
+}
+
+impl Builder<'_, '_> {
+    /// Adds the steps and the automaton; gives the condition that the property is violated.
+    pub(super) fn claim(
+        &mut self,
+        claim: &Claim<'_>,
+        mut steps: Vec<Draft>,
+        is_stuck: Expression,
+    ) -> Made<Expression> {
+        let automaton = &claim.automaton;
+        steps.push(Draft {
+            label: "stutter".to_owned(),
+            guard: is_stuck,
+            assignments: Vec::new(),
+            meaning: Meaning::Stutter,
+        });
+        let atoms = 0..claim.question.meanings.len();
+        let letter: Vec<VariableId> =
+            atoms.map(|atom| self.atom(&claim.question, atom, &mut steps)).try_collect()?;
+        // An automaton that accepts nothing has no initial state: it begins in one without transitions.
+        let dead = program::number(automaton.states.len());
+        let initial =
+            automaton.initial.iter().map(|state| i64::from(*state)).pad_using(1, |_| dead).collect();
+        let state = self.state_variable("claim", (0, dead.max(1)), initial);
+        let mut reads = transitions(automaton, state, &letter);
+        let violated = if claim.is_safety {
+            let lost = (0..automaton.states.len() as u32).filter(|one| automaton.reads_all(*one));
+            any(lost.map(|one| is(state, one.into())))
+        } else {
+            self.lasso(claim, state, &mut steps, &mut reads)?
+        };
+        steps.into_iter().try_for_each(|step| self.add(step, Phase::Step, Phase::Read))?;
+        reads.into_iter().try_for_each(|(read, _)| self.add(read, Phase::Read, Phase::Step))?;
+        Ok(violated)
+    }
+
+    /// The flag in which steps leave the value that an atom had when they were taken.
+    fn atom(&mut self, question: &Question<'_>, atom: usize, steps: &mut [Draft]) -> Made<VariableId> {
+        let flag = self.flag(format!("atom {atom}"));
+        let of_state = match &question.meanings[atom] {
+            AtomMeaning::State(code) => {
+                let holds = sure(self.value(code, &|field| Ok(self.fields[field].clone()))?)?;
+                Some(self.named("holds", holds)?)
+            }
+            AtomMeaning::Enabled(command) => {
+                let enabled = |step: &Draft| and(step.guard.clone(), executes(step, |one| one == *command));
+                Some(self.any("enabled", steps.iter().map(enabled).collect())?)
+            }
+            AtomMeaning::Executed(command) => {
+                let received = self.state_variable(&format!("received {atom}"), (0, 1), vec![0]);
+                for step in steps.iter_mut() {
+                    step.assignments.push((received, executes(step, |one| one == *command)));
+                }
+                Some(is(received, 1))
+            }
+            AtomMeaning::Sends(_) | AtomMeaning::Progress | AtomMeaning::Observed(_) => None,
+        };
+        for step in steps {
+            let holds = of_state.clone().map_or_else(|| self.of_step(question, atom, step), Ok)?;
+            if holds != FALSE {
+                step.assignments.push((flag, self.named("holds", holds)?));
+            }
+        }
+        Ok(flag)
+    }
+
+    /// When a step makes an atom true.
+    fn of_step(&self, question: &Question<'_>, atom: usize, step: &Draft) -> Made<Expression> {
+        let mut commands = step.commands().iter().map(|(command, _)| *command);
+        let Some(producer) = commands.next().and_then(|one| question.of_producer(self.engine, one)) else {
+            return Ok(FALSE);
+        };
+        let getter = commands.next().map_or(0, |command| self.engine.program.unit_of(command));
+        let code = producer.atoms.iter().find(|(own, _)| *own as usize == atom);
+        code.map_or(Ok(FALSE), |(_, code)| self.observed(&producer.observer, code, getter, &[]))
+    }
+
+    /// An observation, where property variables have these values.
+    fn observed(
+        &self,
+        observer: &Observer,
+        code: &Code<Seen>,
+        getter: usize,
+        properties: &[(usize, i64)],
+    ) -> Made<Expression> {
+        sure(self.value(code, &|seen| match seen {
+            Seen::Field(field) => Ok(self.fields[field].clone()),
+            Seen::Getter => Ok(number(program::number(getter))),
+            Seen::Property(id) => {
+                let found = properties.iter().find(|(own, _)| *own == id);
+                found.map(|(_, value)| number(*value)).ok_or(NotProgrammed::NoValue)
+            }
+            Seen::Addressed(at) => self.addressed(observer, at),
+        })?)
+    }
+
+    /// A quantifier over the property variables, written out.
+    fn addressed(&self, observer: &Observer, at: usize) -> Made<Expression> {
+        let addressed = &observer.addressed[at];
+        let ranges = addressed.ranges.as_ref().ok_or(NotProgrammed::TooLarge)?;
+        let values = ranges.iter().map(|&(id, low, high)| (low..=high).map(move |value| (id, value)));
+        let mut cases = Vec::new();
+        for case in values.multi_cartesian_product() {
+            self.budget.check().map_err(NotProgrammed::Stopped)?;
+            if cases.len() as u64 >= MAX_CASES {
+                return Err(NotProgrammed::TooLarge);
+            }
+            let to = self.observed(observer, &addressed.to, 0, &case)?;
+            let body = self.observed(observer, &addressed.body, 0, &case)?;
+            cases.push(if addressed.is_universal { or(not(to), body) } else { and(to, body) });
+        }
+        Ok(if addressed.is_universal { all(cases) } else { any(cases) })
+    }
+
+    /// Adds the triple that saves the state; gives the condition that an accepting, fair loop is closed.
+    fn lasso(
+        &mut self,
+        claim: &Claim<'_>,
+        state: VariableId,
+        steps: &mut [Draft],
+        reads: &mut [(Draft, u64)],
+    ) -> Made<Expression> {
+        let saved = self.flag("saved".to_owned());
+        // Without marks any loop is accepting, but it must have a step: the empty set is on every transition.
+        let marks = (0..u64::BITS).map(|bit| claim.automaton.marks & 1 << bit).filter(|mark| *mark != 0);
+        let marks: Vec<u64> = marks.pad_using(1, |_| 0).collect();
+        let has = |own: u64, mark: u64| own & mark == mark;
+        let mut closed = vec![Expression::At(Idx::new(0), vec![Idx::new(Phase::Step as usize)])];
+        for (at, mark) in marks.iter().enumerate() {
+            let seen = self.flag(format!("mark {at}"));
+            for (read, _) in reads.iter_mut().filter(|(_, own)| has(*own, *mark)) {
+                read.assignments.push((seen, Expression::Variable(saved)));
+            }
+            closed.push(is(seen, 1));
+        }
+        closed.push(self.fair(claim.fairness, saved, steps)?);
+        let mut assignments = vec![(saved, TRUE)];
+        for (own, copy) in self.copies.take().unwrap_or_default() {
+            assignments.push((copy, Expression::Variable(own)));
+            closed.push(equal(Expression::Variable(own), Expression::Variable(copy)));
+        }
+        // Every accepting loop passes the first mark, so it may as well begin there.
+        let begins =
+            claim.automaton.states.iter().positions(|own| own.iter().any(|one| has(one.marks, marks[0])));
+        let guard = and(is(saved, 0), any(begins.map(|one| is(state, program::number(one)))));
+        self.add(
+            Draft { label: "save".to_owned(), guard, assignments, meaning: Meaning::Loop },
+            Phase::Step,
+            Phase::Step,
+        )?;
+        Ok(all(closed))
+    }
+
+    /// The condition that the steps since the state was saved are fair to every instance.
+    fn fair(&mut self, fairness: Fairness, saved: VariableId, steps: &mut [Draft]) -> Made<Expression> {
+        let schedule = match fairness {
+            Fairness::None => return Ok(TRUE),
+            Fairness::Weak => Schedule::WeaklyFair,
+            Fairness::Strong => Schedule::StronglyFair,
+        };
+        self.definitions.structure.order = Some(schedule.words().to_owned());
+        let engine = self.engine;
+        let mut fair = Vec::new();
+        for (id, instance) in engine.system.instances.enumerate() {
+            let acts = |step: &Draft| executes(step, |command| engine.program.unit_of(command) == id.index());
+            let is_able =
+                self.any("able", steps.iter().map(|step| and(step.guard.clone(), acts(step))).collect())?;
+            let mut once = |what: &str, happens: &dyn Fn(&Draft) -> Expression| {
+                let flag = self.flag(format!("{} {what}", instance.name));
+                for step in steps.iter_mut() {
+                    step.assignments.push((flag, or(is(flag, 1), and(is(saved, 1), happens(step)))));
+                }
+                is(flag, 1)
+            };
+            fair.push(match fairness {
+                Fairness::Strong => or(once("acted", &acts), not(once("was able", &|_| is_able.clone()))),
+                _ => once("was served", &|step| or(acts(step), not(is_able.clone()))),
+            });
+        }
+        Ok(all(fair))
+    }
+}
+
+/// The transitions of an automaton, each with its marks. They clear the letter, so that it makes no more states.
+fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) -> Vec<(Draft, u64)> {
+    let mut drafts = Vec::new();
+    for (source, transitions) in (0..).zip(&automaton.states) {
+        for one in transitions {
+            let literals = (0..).zip(letter).cartesian_product([false, true]);
+            let demanded =
+                literals.filter(|((atom, _), holds)| one.cube.implies(&Cube::literal(Atom(*atom), *holds)));
+            let guard =
+                and(is(state, source), all(demanded.map(|((_, flag), holds)| is(*flag, holds.into()))));
+            let assignments = letter
+                .iter()
+                .map(|flag| (*flag, FALSE))
+                .chain([(state, number(one.target.into()))])
+                .collect();
+            let label = format!("claim {source} to {}", one.target);
+            drafts.push((Draft { label, guard, assignments, meaning: Meaning::Nothing }, one.marks));
+        }
+    }
+    drafts
+}
+
+/// When a step executes one of some commands.
+fn executes(step: &Draft, is_meant: impl Fn(usize) -> bool) -> Expression {
+    any(step.commands().iter().filter(|(command, _)| is_meant(*command)).map(|(_, when)| when.clone()))
+}
+
+/// A condition that always has a value.
+fn sure(made: Value) -> Made<Expression> {
+    if made.fails == FALSE { Ok(truth(made.value)) } else { Err(NotProgrammed::NoValue) }
+}

@@ -1,0 +1,192 @@
+//! The fields of states as variables, and codes over them as expressions.
+//!
+//! A local that only ever has one value is that value; a comparison with what a variable never is, is false. Most
+//! pairs of a send and a receive vanish so.
+
+use itertools::Itertools;
+use paramcheck_rcheck::model::{Arithmetic, Atom, Comparison, InstanceId};
+use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, initial_values};
+use paramcheck_text::index::Idx;
+
+use super::{Builder, Made, NotProgrammed, within};
+use crate::code::Code;
+use crate::program;
+use crate::values::Values;
+use paramcheck_emulation::expression::terms::{
+    FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, size, truth,
+};
+use paramcheck_emulation::expression::{Expression, Operator};
+use paramcheck_emulation::writers::bounds;
+
+/// The most parts of the expressions of one code: a divisor stands in them more than once.
+const MAX_PARTS: usize = 100_000;
+
+/// A code as expressions, both of which always have a value.
+pub(super) struct Value {
+    /// Its value, where it has one.
+    pub(super) value: Expression,
+    /// When it has none.
+    pub(super) fails: Expression,
+}
+
+/// A disjunction of logarithmic depth: writers recurse.
+pub(super) fn any(parts: impl IntoIterator<Item = Expression>) -> Expression {
+    parts.into_iter().tree_reduce(or).unwrap_or(FALSE)
+}
+
+/// A conjunction, likewise.
+pub(super) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
+    parts.into_iter().tree_reduce(and).unwrap_or(TRUE)
+}
+
+impl Builder<'_, '_> {
+    /// Declares the location and the locals of each instance, with their initial values.
+    pub(super) fn declare_fields(&mut self) -> Made<()> {
+        let system = self.engine.system;
+        let values = Values::new(system);
+        let assumptions: Vec<Expression> =
+            system.instances.indices().map(|id| self.declare(id, &values)).try_collect()?;
+        self.definitions.structure.assumption = Some(all(assumptions)).filter(|one| !one.is_true());
+        Ok(())
+    }
+
+    /// Declares the fields of an instance; gives what its initial values must satisfy together.
+    fn declare(&mut self, id: InstanceId, values: &Values) -> Made<Expression> {
+        let system = self.engine.system;
+        let (instance, agent) = (&system.instances[id], system.agent_of(id));
+        let Initial::Values(initial) = initial_values(system, id, usize::MAX, MAX_INITIAL) else {
+            return Err(NotProgrammed::TooLarge);
+        };
+        let layout = &self.engine.program.layout;
+        self.field(&format!("{} at", instance.name), layout.bounds(self.fields.len()), vec![0]);
+        let base = self.fields.len();
+        let mut combinations: usize = 1;
+        for (local, variable) in agent.locals.iter().enumerate() {
+            let name = format!("{}.{}", instance.name, variable.name);
+            let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
+            let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
+            let bounds = ends.unwrap_or(layout.bounds(base + local));
+            if bounds == crate::code::ANY {
+                return Err(NotProgrammed::Unbounded(name));
+            }
+            let own: Vec<i64> = initial.iter().map(|values| values[local]).sorted().dedup().collect();
+            combinations = combinations.saturating_mul(own.len());
+            self.field(&name, bounds, own);
+            if let (Some(Expression::Variable(variable)), Some(few)) = (self.fields.last(), few) {
+                self.values.insert(*variable, few);
+            }
+        }
+        if combinations == initial.len() {
+            return Ok(TRUE);
+        }
+        let place = |atom: &Atom| match atom {
+            Atom::Local(local) => Code::Atom(base + local),
+            Atom::Myself => Code::Constant(program::number(id.index())),
+            Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
+        };
+        let code = Code::all([&agent.init, &instance.init].into_iter().map(|term| Code::new(term, &place)));
+        Ok(truth(self.value(&code, &|field| Ok(self.fields[field].clone()))?.value))
+    }
+
+    fn field(&mut self, name: &str, bounds: (i64, i64), initial: Vec<i64>) {
+        let field = match bounds.0 == bounds.1 {
+            true => number(bounds.0),
+            false => Expression::Variable(self.state_variable(name, bounds, initial)),
+        };
+        self.fields.push(field);
+    }
+
+    /// That two values are equal.
+    pub(super) fn same(&self, left: Expression, right: Expression) -> Expression {
+        let few = |expression: &Expression| match expression {
+            Expression::Constant(value) => Some(vec![*value]),
+            Expression::Variable(id) => self.values.get(id).cloned(),
+            _ => None,
+        };
+        match (few(&left), few(&right)) {
+            (Some(left), Some(right)) if !left.iter().any(|one| right.contains(one)) => FALSE,
+            _ => equal(left, right),
+        }
+    }
+
+    /// A code whose places are these expressions. The recursion is bounded by the height of terms.
+    pub(super) fn value<A: Copy>(
+        &self,
+        code: &Code<A>,
+        place: &dyn Fn(A) -> Made<Expression>,
+    ) -> Made<Value> {
+        let of = |code: &Code<A>| self.value(code, place);
+        let sure = |value| Value { value, fails: FALSE };
+        let made = match code {
+            Code::Constant(value) => sure(number(*value)),
+            Code::Atom(one) => sure(place(*one)?),
+            Code::Is(one, value) => sure(self.same(place(*one)?, number(*value))),
+            Code::Nothing => Value { value: FALSE, fails: TRUE },
+            Code::Not(inner) => negated(of(inner)?),
+            Code::All(parts) => conjunction(parts.iter().map(of).try_collect()?),
+            Code::Any(parts) => {
+                let parts: Vec<Value> = parts.iter().map(of).try_collect()?;
+                let value = any(parts.iter().map(|part| truth(part.value.clone())));
+                Value { value, fails: conjunction(parts.into_iter().map(negated).collect()).fails }
+            }
+            Code::Negative(inner) => self.computed(Arithmetic::Subtract, sure(number(0)), of(inner)?)?,
+            Code::Compute(operation, parts) => self.computed(*operation, of(&parts[0])?, of(&parts[1])?)?,
+            Code::Compare(comparison, parts) => {
+                let (left, right) = (of(&parts[0])?, of(&parts[1])?);
+                Value {
+                    value: self.compared(*comparison, left.value, right.value),
+                    fails: or(left.fails, right.fails),
+                }
+            }
+            Code::Within(low, high, inner) => {
+                let Value { value, fails } = of(inner)?;
+                Value { fails: or(fails, not(within(&value, *low, *high))), value }
+            }
+        };
+        if size(&made.value) + size(&made.fails) > MAX_PARTS {
+            Err(NotProgrammed::TooLarge)
+        } else {
+            Ok(made)
+        }
+    }
+
+    fn compared(&self, comparison: Comparison, left: Expression, right: Expression) -> Expression {
+        match comparison {
+            Comparison::Equal => self.same(left, right),
+            Comparison::NotEqual => not(self.same(left, right)),
+            Comparison::Less => less(left, right),
+            Comparison::AtMost => at_most(left, right),
+            Comparison::Greater => less(right, left),
+            Comparison::AtLeast => at_most(right, left),
+        }
+    }
+
+    fn computed(&self, operation: Arithmetic, left: Value, right: Value) -> Made<Value> {
+        let (operator, by_zero) = match operation {
+            Arithmetic::Add => (Operator::Add, FALSE),
+            Arithmetic::Subtract => (Operator::Subtract, FALSE),
+            Arithmetic::Multiply => (Operator::Multiply, FALSE),
+            Arithmetic::Divide => (Operator::Divide, self.same(right.value.clone(), number(0))),
+        };
+        let value = arithmetic(operator, left.value, choose(by_zero.clone(), number(1), right.value));
+        // An overflow is an error of the model even where the value is not used, so writers would see it too late.
+        bounds::of_expression(&self.definitions.structure, &value).map_err(|_| NotProgrammed::Overflow)?;
+        Ok(Value { value, fails: any([left.fails, right.fails, by_zero]) })
+    }
+}
+
+fn negated(inner: Value) -> Value {
+    Value { value: not(truth(inner.value)), fails: inner.fails }
+}
+
+/// Operands behind a false one need no value.
+fn conjunction(parts: Vec<Value>) -> Value {
+    let both = |left: Value, right: Value| {
+        let holds = truth(left.value);
+        Value {
+            fails: or(left.fails, and(holds.clone(), right.fails)),
+            value: and(holds, truth(right.value)),
+        }
+    };
+    parts.into_iter().tree_reduce(both).unwrap_or(Value { value: TRUE, fails: FALSE })
+}

@@ -1,0 +1,323 @@
+//! The steps of a system as guards and assignments, and when a state shows an error of the model.
+//!
+//! This follows the engine (`rcheck::engine`), with conditions in place of branches. A receiver takes the first
+//! receive that is ready, unless a triple before the step has made it prefer another one. So there is no triple for
+//! each combination of the receivers' choices.
+
+use paramcheck_rcheck::model::BROADCAST;
+use paramcheck_text::index::Idx;
+
+use super::fields::{Value, all, any};
+use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is, within};
+use crate::code::Code;
+use crate::program::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
+use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
+use paramcheck_emulation::expression::{Expression, VariableId};
+
+/// A triple without its entry and exit conditions.
+pub(super) struct Draft {
+    pub(super) label: String,
+    pub(super) guard: Expression,
+    pub(super) assignments: Vec<(VariableId, Expression)>,
+    pub(super) meaning: Meaning,
+}
+
+impl Draft {
+    /// The commands that it may execute, each with when it does; of the producer first.
+    pub(super) fn commands(&self) -> &[(usize, Expression)] {
+        match &self.meaning {
+            Meaning::Step(commands) => commands,
+            Meaning::Stutter | Meaning::Loop | Meaning::Nothing => &[],
+        }
+    }
+}
+
+/// What places stand for.
+#[derive(Clone, Copy)]
+struct Sight<'v> {
+    myself: usize,
+    yourself: usize,
+    sent: &'v [Expression],
+    channel: &'v Expression,
+}
+
+impl Sight<'_> {
+    fn of(myself: usize) -> Self {
+        Sight { myself, yourself: myself, sent: &[], channel: &Expression::Constant(BROADCAST) }
+    }
+}
+
+/// A command that may take part in a step.
+struct Part<'v> {
+    sight: Sight<'v>,
+    edge: &'v Edge,
+    /// When it can.
+    is_ready: Expression,
+    /// When it does.
+    is_taken: Expression,
+}
+
+impl<'v> Part<'v> {
+    fn sure(sight: Sight<'v>, edge: &'v Edge) -> Self {
+        Part { sight, edge, is_ready: TRUE, is_taken: TRUE }
+    }
+}
+
+impl<'e> Builder<'e, '_> {
+    /// All steps. The triples that choose among receives are added.
+    pub(super) fn steps(&mut self) -> Made<Vec<Draft>> {
+        let mut drafts = Vec::new();
+        for myself in 0..self.engine.program.units.len() {
+            for (is_there, commands) in self.locations(myself) {
+                for send in &commands.sends {
+                    drafts.push(self.send(myself, &is_there, send)?);
+                }
+                for supply in &commands.supplies {
+                    self.supply((myself, supply), &is_there, &mut drafts)?;
+                }
+                if drafts.len() > MAX_TRIPLES {
+                    return Err(NotProgrammed::TooLarge);
+                }
+            }
+        }
+        drafts.retain(|draft| draft.guard != FALSE);
+        for choice in self.choices.clone().into_iter().flatten() {
+            drafts.iter_mut().for_each(|draft| draft.assignments.push((choice, number(0))));
+            let variable = self.definitions.structure.variables[choice].clone();
+            for value in 1..=variable.greatest {
+                let (label, assignments) =
+                    (format!("{} {value}", variable.name), vec![(choice, number(value))]);
+                self.add(
+                    Draft { label, guard: is(choice, 0), assignments, meaning: Meaning::Nothing },
+                    Phase::Step,
+                    Phase::Step,
+                )?;
+            }
+        }
+        Ok(drafts)
+    }
+
+    /// Per location of an instance: that it is there, and its commands.
+    fn locations(&self, instance: usize) -> Vec<(Expression, &'e Commands)> {
+        let program = &self.engine.program;
+        let unit = &program.units[instance];
+        (0..)
+            .map(|at| equal(self.fields[unit.base].clone(), number(at)))
+            .zip(&program.kinds[unit.kind].at)
+            .collect()
+    }
+
+    /// The value of a code as an instance sees it.
+    fn seen(&self, code: &Code<Place>, sight: Sight<'_>) -> Made<Value> {
+        let local = |of: usize, at: usize| self.fields[self.engine.program.units[of].base + 1 + at].clone();
+        self.value(code, &|place| {
+            Ok(match place {
+                Place::Own(at) => local(sight.myself, at),
+                Place::Other(at) => local(sight.yourself, at),
+                Place::Sent(at) => sight.sent[at].clone(),
+                Place::Channel => sight.channel.clone(),
+                Place::Myself => number(program::number(sight.myself)),
+                Place::Yourself => number(program::number(sight.yourself)),
+            })
+        })
+    }
+
+    /// The condition that no value is outside its limit.
+    fn fits(&self, limits: &[Limit], sight: Sight<'_>) -> Made<Expression> {
+        let fits = |(code, (low, high)): &Limit| {
+            self.seen(code, sight).map(|made| or(made.fails, within(&made.value, *low, *high)))
+        };
+        Ok(all(limits.iter().map(fits).collect::<Made<Vec<_>>>()?))
+    }
+
+    /// The value of a code that is evaluated `when` this holds: an error of the model, if it has none then.
+    fn evaluate(&mut self, code: &Code<Place>, sight: Sight<'_>, when: &Expression) -> Made<Expression> {
+        let made = self.seen(code, sight)?;
+        if made.fails != FALSE {
+            let fault = self.named("fails", and(when.clone(), made.fails))?;
+            self.faults.push(fault);
+        }
+        Ok(made.value)
+    }
+
+    /// That `when` holds, and then a condition.
+    fn then(&mut self, when: &Expression, code: &Code<Place>, sight: Sight<'_>) -> Made<Expression> {
+        Ok(and(when.clone(), truth(self.evaluate(code, sight, when)?)))
+    }
+
+    /// The condition that `when` holds, the guard of a command holds, and its update is within its limits.
+    fn admits(&mut self, when: &Expression, edge: &Edge, sight: Sight<'_>) -> Made<Expression> {
+        Ok(and(self.then(when, &edge.guard, sight)?, self.fits(&edge.update_limits, sight)?))
+    }
+
+    /// Per message variable what a command sends.
+    fn data(&mut self, myself: usize, edge: &Edge, when: &Expression) -> Made<Vec<Expression>> {
+        let mut sent = vec![number(0); self.engine.program.messages];
+        for assign in &edge.data {
+            sent[assign.to] = self.evaluate(&assign.value, Sight::of(myself), when)?;
+        }
+        Ok(sent)
+    }
+
+    fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Made<Draft> {
+        let program = &self.engine.program;
+        let own = Sight::of(myself);
+        let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
+        let channel = &self.evaluate(&send.channel, own, &sends)?;
+        let sent = &self.data(myself, &send.edge, &sends)?;
+        let is_broadcast = self.same(channel.clone(), number(BROADCAST));
+        let multicasts = and(sends.clone(), not(is_broadcast.clone()));
+        let (mut guard, mut parts) = (vec![sends.clone()], vec![Part::sure(own, &send.edge)]);
+        for (yourself, other) in program.units.iter().enumerate().filter(|(other, _)| *other != myself) {
+            let theirs = Sight { sent, channel, ..Sight::of(yourself) };
+            let listens = self.evaluate(&program.kinds[other.kind].receive_guard, theirs, &multicasts)?;
+            let is_connected = or(is_broadcast.clone(), truth(listens));
+            let when = and(sends.clone(), is_connected.clone());
+            let is_addressed = self.evaluate(&send.to[other.kind], Sight { myself, ..theirs }, &when)?;
+            let is_meant = and(is_connected.clone(), truth(is_addressed));
+            let receives = self.receives(theirs, &send.edge, &sends, &is_meant)?;
+            let is_ready = any(receives.iter().map(|part| part.is_ready.clone()));
+            guard.push(any([is_broadcast.clone(), not(is_connected), is_ready]));
+            parts.extend(receives);
+        }
+        self.joined(self.title(myself, &send.edge), all(guard), parts)
+    }
+
+    /// The commands by which an instance may receive what is sent, where it `is_meant`: connected and addressed.
+    fn receives<'v>(
+        &mut self,
+        sight: Sight<'v>,
+        sent: &Edge,
+        sends: &Expression,
+        is_meant: &Expression,
+    ) -> Made<Vec<Part<'v>>>
+    where
+        'e: 'v,
+    {
+        let mut parts = Vec::new();
+        for (is_there, commands) in self.locations(sight.myself) {
+            let begin = parts.len();
+            let is_asked = and(is_there, is_meant.clone());
+            for receive in &commands.receives {
+                let channel =
+                    self.evaluate(&receive.channel, sight, &and(sends.clone(), is_asked.clone()))?;
+                if !receive.edge.needs.are_in(&sent.gives) {
+                    continue;
+                }
+                let hears = and(is_asked.clone(), self.same(channel, sight.channel.clone()));
+                let guard = self.evaluate(&receive.edge.guard, sight, &and(sends.clone(), hears.clone()))?;
+                let fits = self.fits(&receive.edge.update_limits, sight)?;
+                let is_ready = self.named("ready", and(and(hears, truth(guard)), fits))?;
+                if is_ready != FALSE {
+                    parts.push(Part { sight, edge: &receive.edge, is_taken: is_ready.clone(), is_ready });
+                }
+            }
+            if parts.len() > begin + 1 {
+                self.choose_among(sight.myself, &mut parts[begin..])?;
+            }
+        }
+        Ok(parts)
+    }
+
+    /// Sees to it that exactly one of the receives at a location is taken, if some are ready.
+    fn choose_among(&mut self, instance: usize, parts: &mut [Part<'_>]) -> Made<()> {
+        let name = &self.engine.system.instances[Idx::new(instance)].name;
+        let choice = self.choices[instance].unwrap_or_else(|| self.flag(format!("{name} prefers")));
+        self.choices[instance] = Some(choice);
+        let greatest = &mut self.definitions.structure.variables[choice].greatest;
+        *greatest = program::number(parts.len() - 1).max(*greatest);
+        let preferred = (0..).zip(parts.iter()).map(|(at, part)| and(is(choice, at), part.is_ready.clone()));
+        let mut others = vec![self.any("preferred", preferred.collect())?];
+        for (at, part) in (0..).zip(parts) {
+            let is_chosen = or(is(choice, at), not(any(others.clone())));
+            part.is_taken = self.named("taken", and(part.is_ready.clone(), is_chosen))?;
+            others.push(part.is_ready.clone());
+        }
+        Ok(())
+    }
+
+    fn supply(
+        &mut self,
+        supply: (usize, &Supply),
+        is_there: &Expression,
+        drafts: &mut Vec<Draft>,
+    ) -> Made<()> {
+        for getter in (0..self.engine.program.units.len()).filter(|other| *other != supply.0) {
+            for (is_also_there, commands) in self.locations(getter) {
+                let are_there = and(is_there.clone(), is_also_there);
+                for get in &commands.gets {
+                    drafts.extend(self.exchange(supply, (getter, get), &are_there)?);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn exchange(
+        &mut self,
+        (supplier, supply): (usize, &Supply),
+        (getter, get): (usize, &Get),
+        are_there: &Expression,
+    ) -> Made<Option<Draft>> {
+        let theirs = Sight { yourself: supplier, ..Sight::of(getter) };
+        let meet = match &get.whom {
+            Whom::Named(whom) => {
+                let is_named = Code::same(whom.clone(), Code::Constant(program::number(supplier)));
+                self.then(are_there, &is_named, theirs)?
+            }
+            Whom::Such(_) if supply.is_myself => return Ok(None),
+            Whom::Such(kinds) => {
+                self.then(are_there, &kinds[self.engine.program.units[supplier].kind], theirs)?
+            }
+        };
+        let meet = and(meet, self.fits(&supply.edge.data_limits, Sight::of(supplier))?);
+        let meet = and(meet, self.fits(&get.edge.data_limits, theirs)?);
+        let (sent, reply) = (self.data(supplier, &supply.edge, &meet)?, self.data(getter, &get.edge, &meet)?);
+        if !supply.edge.needs.are_in(&get.edge.gives) || !get.edge.needs.are_in(&supply.edge.gives) {
+            return Ok(None);
+        }
+        let (own, theirs) = (Sight { sent: &reply, ..Sight::of(supplier) }, Sight { sent: &sent, ..theirs });
+        let supplies = self.admits(&meet, &supply.edge, own)?;
+        let guard = self.admits(&supplies, &get.edge, theirs)?;
+        let label = format!("{} to {}", self.title(supplier, &supply.edge), self.title(getter, &get.edge));
+        self.joined(label, guard, vec![Part::sure(own, &supply.edge), Part::sure(theirs, &get.edge)])
+            .map(Some)
+    }
+
+    /// The step in which these commands are executed together.
+    fn joined(&mut self, label: String, guard: Expression, parts: Vec<Part<'_>>) -> Made<Draft> {
+        let guard = self.named("possible", guard)?;
+        let (mut assigned, mut commands) = (std::collections::BTreeMap::new(), Vec::new());
+        for Part { sight, edge, is_ready, is_taken } in parts {
+            let unit = self.engine.program.units[sight.myself];
+            let when = and(guard.clone(), is_ready);
+            let mut values = vec![(unit.base, number(edge.target))];
+            for assign in &edge.update {
+                values.push((unit.base + 1 + assign.to, self.evaluate(&assign.value, sight, &when)?));
+            }
+            for (field, value) in values {
+                let Expression::Variable(variable) = self.fields[field] else { continue };
+                let otherwise = assigned.remove(&variable).unwrap_or(Expression::Variable(variable));
+                assigned.insert(variable, choose(is_taken.clone(), value, otherwise));
+            }
+            commands.push((unit.first_command + edge.position, is_taken));
+        }
+        Ok(Draft {
+            label,
+            guard,
+            assignments: assigned.into_iter().collect(),
+            meaning: Meaning::Step(commands),
+        })
+    }
+
+    /// An instance and the label of its command, or the position of one that has none.
+    fn title(&self, instance: usize, edge: &Edge) -> String {
+        let (system, id) = (self.engine.system, Idx::new(instance));
+        let label = system.agent_of(id).commands[edge.position].label.clone();
+        format!(
+            "{} {}",
+            system.instances[id].name,
+            label.unwrap_or_else(|| format!("command {}", edge.position))
+        )
+    }
+}

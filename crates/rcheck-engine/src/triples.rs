@@ -1,0 +1,74 @@
+//! The structure automata of a system as transition triples, for people: a table, or a graph.
+//!
+//! Each command is a triple of its agent. Which triples a step joins depends on the state, so these are not what
+//! other verifiers get: that is made in [`sequential`](super::sequential).
+
+use itertools::Itertools;
+use paramcheck_rcheck::model::System;
+use paramcheck_rcheck::vocabulary::Rcheck;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::reading::excerpt;
+
+use paramcheck_emulation::expression::Expression;
+use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple};
+
+/// How steps are made of the triples.
+const STEPS: &str = "
+steps
+  a triple that sends (!) is joined with one that receives (?) of each instance that is connected, addressed and ready
+  on a channel other than *, any other connected instance blocks it
+  a triple that supplies is joined with one that gets, of another instance
+";
+
+/// The triples of all instances as a table; `text` is what the system was read from.
+///
+/// # Errors
+/// The budget ended.
+pub fn table(system: &System, text: &str, budget: &Budget) -> Result<String, Stop> {
+    Ok(paramcheck_emulation::table::table(&structure(system, text), budget)? + STEPS)
+}
+
+/// The same for Graphviz, as a graph of this name.
+///
+/// # Errors
+/// The budget ended.
+pub fn dot(system: &System, text: &str, name: &str, budget: &Budget) -> Result<String, Stop> {
+    paramcheck_emulation::dot::dot(&structure(system, text), name, budget)
+}
+
+/// Guards and assignments stand in the labels, as they are written.
+fn structure(system: &System, text: &str) -> Structure {
+    let mut structure = Structure::default();
+    for (id, instance) in system.instances.enumerate() {
+        let agent = system.agent_of(id);
+        let first = structure.triples.len() + 1;
+        let offer = |position: usize| OfferId((first + position) as u32);
+        let location = |at: usize| Location {
+            offers: agent.commands.iter().positions(|command| command.source == at).map(offer).collect(),
+            is_final: false,
+            name: format!("{}-automaton-state = {at}", instance.name),
+        };
+        let locations = (0..agent.locations.max(1)).map(location).collect();
+        let name = instance.name.clone();
+        let counter =
+            Counter { name: name.clone(), agent: id.number(), parent: None, locations, initial: Idx::new(0) };
+        let counter = structure.counters.push(counter);
+        structure.agents.push(Agent { name, counter });
+        for (position, command) in agent.commands.iter().enumerate() {
+            let label = structure.labels.push(excerpt(Rcheck::default(), text, command.span));
+            structure.triples.push(Triple {
+                cases: Vec::new(),
+                entry: vec![(counter, offer(position))],
+                guard: Expression::TRUE,
+                action: Action::Step(label),
+                assignments: Vec::new(),
+                exit: vec![(counter, Idx::new(command.target))],
+                agents: vec![id.number()],
+                via: None,
+                parts: Vec::new(),
+            });
+        }
+    }
+    structure
+}
