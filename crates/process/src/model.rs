@@ -15,9 +15,9 @@ use crate::Language;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
+pub use paramcheck_reference::LabelId;
+
 paramcheck_text::define_index! {
-    /// A label of steps: an action of the model, or `tau`.
-    pub struct LabelId;
     /// A term.
     pub struct TermId;
     /// A constant.

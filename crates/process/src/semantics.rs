@@ -8,10 +8,10 @@
 //! process are held against up to strong bisimilarity, so it uses nothing of them: only the resolved model.
 
 pub mod behaviour;
-pub mod bisimulation;
 pub mod check;
 mod combine;
 pub mod explore;
 pub mod inner;
-pub mod lts;
 pub mod network;
+
+pub use paramcheck_reference::{bisimulation, lts};

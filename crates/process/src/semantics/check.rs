@@ -11,7 +11,6 @@ use super::explore::Space;
 use super::lts::Lts;
 use super::network::{Incomplete, Step};
 use crate::model::{Goal, LabelId};
-use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
 
 mod execution;
@@ -25,46 +24,12 @@ mod runs;
 mod tests;
 
 pub use execution::{Execution, ExecutionStep, RunEnd};
+pub use paramcheck_reference::Schedule;
 pub use replay::{Evidence, Mismatch, replay};
 pub use retrace::retrace;
 
 use formula::Valuation;
 use runs::Runs;
-
-/// What is assumed of the order in which agents act.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
-pub enum Schedule {
-    /// Nothing: all runs count.
-    #[default]
-    Any,
-    /// Weak fairness: no agent stops for ever while it can act in every state.
-    WeaklyFair,
-    /// Strong fairness: no agent stops for ever while it can act infinitely often.
-    StronglyFair,
-    /// Whoever has the turn takes any step of its own, or passes if it has none.
-    RoundRobin,
-}
-
-impl Schedule {
-    /// Which runs it lets count, of those whose steps it allows.
-    pub fn fairness(self) -> Fairness {
-        match self {
-            Schedule::Any | Schedule::RoundRobin => Fairness::None,
-            Schedule::WeaklyFair => Fairness::Weak,
-            Schedule::StronglyFair => Fairness::Strong,
-        }
-    }
-
-    /// The assumption in words, for an answer.
-    pub fn words(self) -> &'static str {
-        match self {
-            Schedule::Any => "in any order",
-            Schedule::WeaklyFair => "under weak fairness",
-            Schedule::StronglyFair => "under strong fairness",
-            Schedule::RoundRobin => "round-robin",
-        }
-    }
-}
 
 /// The answer to a check.
 #[derive(Clone, Debug, PartialEq, Eq)]

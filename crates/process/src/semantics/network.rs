@@ -17,40 +17,10 @@ use crate::model::{
     LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term, TermId, tau,
 };
 use crate::show;
+use paramcheck_reference::MAX_PROCESSES;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Larger networks are not explored.
-const MAX_NODES: usize = 1 << 20;
-
-/// Why the states of a system are not all known.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Incomplete {
-    /// The budget ended.
-    Stopped(Stop),
-    /// There are more states than allowed; this many were found.
-    States(usize),
-    /// There are more agents than can be explored.
-    Agents,
-    /// The automaton of a temporal formula would be too large.
-    Formula,
-}
-
-impl std::fmt::Display for Incomplete {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Incomplete::Stopped(stop) => stop.fmt(f),
-            Incomplete::States(limit) => write!(f, "the limit of {limit} states was reached"),
-            Incomplete::Formula => f.write_str("the automaton of the formula is too large"),
-            Incomplete::Agents => write!(f, "more than {MAX_NODES} processes side by side"),
-        }
-    }
-}
-
-impl From<Stop> for Incomplete {
-    fn from(stop: Stop) -> Self {
-        Incomplete::Stopped(stop)
-    }
-}
+pub use paramcheck_reference::Incomplete;
 
 /// An operator above the agents; what it stands over has smaller positions.
 enum Node {
@@ -80,7 +50,7 @@ impl Network {
         let mut todo = vec![Todo::Enter(system.root)];
         let mut done: Vec<usize> = Vec::new();
         while let Some(next) = todo.pop() {
-            if network.nodes.len() + todo.len() > MAX_NODES {
+            if network.nodes.len() + todo.len() > MAX_PROCESSES {
                 return Err(Incomplete::Agents);
             }
             budget.check()?;

@@ -10,8 +10,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use super::lts::{Lts, Transition};
-use crate::model::LabelId;
+use crate::lts::{LabelId, Lts, Transition};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 

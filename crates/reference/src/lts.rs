@@ -7,13 +7,14 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::network::Incomplete;
-use crate::model::LabelId;
+use crate::incomplete::Incomplete;
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
 paramcheck_text::define_index! {
+    /// A label of steps: an action of the model, or `tau`.
+    pub struct LabelId;
     /// A set of agents.
     pub struct AgentSetId;
 }
@@ -97,7 +98,7 @@ impl Lts {
     }
 
     /// Whether all transitions of a state are known.
-    pub(crate) fn is_expanded(&self, state: u32) -> bool {
+    pub fn is_expanded(&self, state: u32) -> bool {
         (state as usize) < self.expanded()
     }
 
@@ -107,7 +108,7 @@ impl Lts {
     }
 
     /// Where the transitions of a state stand among all; empty where none is known.
-    pub(crate) fn range(&self, state: u32) -> std::ops::Range<usize> {
+    pub fn range(&self, state: u32) -> std::ops::Range<usize> {
         let state = state as usize;
         let end = self.ends.get(state).copied();
         let begin = if state == 0 { Some(0) } else { self.ends.get(state - 1).copied() };

@@ -1,7 +1,7 @@
 //! Tests of partition refinement on large systems.
 
 use super::classes;
-use crate::semantics::lts::{Lts, Transition};
+use crate::lts::{Lts, Transition};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 

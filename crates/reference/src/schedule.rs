@@ -1,0 +1,38 @@
+//! Schedulers for systems of agents.
+
+use paramcheck_temporal::system::Fairness;
+
+/// The assumption about the order in which agents act.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
+pub enum Schedule {
+    /// Nothing: all runs count.
+    #[default]
+    Any,
+    /// Weak fairness: no agent stops forever while it can act in every state.
+    WeaklyFair,
+    /// Strong fairness: no agent stops forever while it can act infinitely often.
+    StronglyFair,
+    /// The agent that has the turn takes any step of its own, or passes if it has none.
+    RoundRobin,
+}
+
+impl Schedule {
+    /// The fairness assumption on the runs that this schedule allows.
+    pub fn fairness(self) -> Fairness {
+        match self {
+            Schedule::Any | Schedule::RoundRobin => Fairness::None,
+            Schedule::WeaklyFair => Fairness::Weak,
+            Schedule::StronglyFair => Fairness::Strong,
+        }
+    }
+
+    /// The assumption in words, for an answer.
+    pub fn words(self) -> &'static str {
+        match self {
+            Schedule::Any => "in any order",
+            Schedule::WeaklyFair => "under weak fairness",
+            Schedule::StronglyFair => "under strong fairness",
+            Schedule::RoundRobin => "round-robin",
+        }
+    }
+}
