@@ -10,14 +10,11 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Unfit;
+use super::machine::{Machine, Unit, number};
 use super::pool::Pool;
-use super::program::{Program, Unit, number};
 use super::symmetry::Classes;
 
-mod maker;
-
-pub(super) use maker::is_enabled;
-use maker::{Maker, Scratch};
+use super::successors::{Maker, Scratch};
 
 /// Why the steps from a state are not known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +45,7 @@ enum Known {
 #[derive(Debug)]
 pub struct Engine<'a> {
     pub(super) system: &'a System,
-    pub(super) program: Program,
+    pub(super) machine: Machine,
     /// The instances that are kept sorted: none, unless this is a quotient.
     pub(super) classes: Classes,
     /// The instances that could be kept sorted.
@@ -92,11 +89,11 @@ impl<'a> Engine<'a> {
     /// # Errors
     /// The initial states are not known.
     pub fn within(system: &'a System, memory: Option<usize>, budget: &Budget) -> Result<Engine<'a>, Unfit> {
-        let program = Program::new(system);
+        let machine = Machine::new(system);
         let states = initial_states(system, budget)?;
         let room = memory.map_or(MAX_KEPT, |memory| memory / 4);
-        let mut engine = Engine::without_states(system, program, Classes::default(), room);
-        engine.alike = Classes::new(system, &engine.program, &states);
+        let mut engine = Engine::without_states(system, machine, Classes::default(), room);
+        engine.alike = Classes::new(system, &engine.machine, &states);
         engine.set_budget(budget);
         for state in states.iter() {
             let packed = engine.packed(&state);
@@ -114,7 +111,7 @@ impl<'a> Engine<'a> {
 
     /// Whether limits are checked after this many initial states.
     fn is_check_due(&self, states: usize) -> bool {
-        states.is_multiple_of(FIELDS_PER_CHECK.div_ceil(self.program.layout.fields().max(1)))
+        states.is_multiple_of(FIELDS_PER_CHECK.div_ceil(self.machine.layout.fields().max(1)))
     }
 
     /// Replaces the budget, and forgets that the previous one was exhausted.
@@ -127,12 +124,12 @@ impl<'a> Engine<'a> {
         self.stop
     }
 
-    fn without_states(system: &'a System, program: Program, classes: Classes, room: usize) -> Engine<'a> {
+    fn without_states(system: &'a System, machine: Machine, classes: Classes, room: usize) -> Engine<'a> {
         Engine {
             system,
-            states: Pool::new(Some(program.layout.words())),
-            scratch: Scratch::new(&program),
-            program,
+            states: Pool::new(Some(machine.layout.words())),
+            scratch: Scratch::new(&machine),
+            machine,
             classes,
             alike: Classes::default(),
             budget: Budget::unlimited(),
@@ -149,14 +146,14 @@ impl<'a> Engine<'a> {
     /// An engine of the same system that keeps these instances sorted; none, if states can't be numbered or
     /// the budget is exhausted.
     pub(super) fn quotient(&self, classes: Classes) -> Option<Engine<'a>> {
-        let mut quotient = Engine::without_states(self.system, self.program.clone(), classes, self.room);
+        let mut quotient = Engine::without_states(self.system, self.machine.clone(), classes, self.room);
         quotient.set_budget(&self.budget);
         for (count, state) in (1..).zip(&self.initial) {
             if self.is_check_due(count) {
                 self.budget.check().ok()?;
             }
             let mut words = self.states.get(*state).to_vec();
-            quotient.classes.sort(&self.program, &mut words, &mut Vec::new());
+            quotient.classes.sort(&self.machine, &mut words, &mut Vec::new());
             quotient.states.number(&words)?;
         }
         quotient.initial = (0..).take(quotient.len()).collect();
@@ -165,7 +162,7 @@ impl<'a> Engine<'a> {
 
     /// An engine with the same steps and no states, for those that [`enter`](Engine::enter) it.
     pub(super) fn forgetful(&self) -> Engine<'a> {
-        Engine::without_states(self.system, self.program.clone(), self.classes.clone(), 0)
+        Engine::without_states(self.system, self.machine.clone(), self.classes.clone(), 0)
     }
 
     /// As [`number`](Engine::number) in a forgetful engine: all earlier numbers lose their meaning.
@@ -180,7 +177,7 @@ impl<'a> Engine<'a> {
 
     /// The number of the state with which these words begin.
     pub(super) fn number(&mut self, words: &[u64]) -> Result<u32, Halt> {
-        self.states.number(&words[..self.program.layout.words()]).ok_or(Halt::Full)
+        self.states.number(&words[..self.machine.layout.words()]).ok_or(Halt::Full)
     }
 
     /// The initial states.
@@ -208,13 +205,13 @@ impl<'a> Engine<'a> {
 
     /// Whether some step may be an error of the model, as far as bounds of expressions show.
     pub fn may_fail(&self) -> bool {
-        self.program.may_fail
+        self.machine.may_fail
     }
 
     fn packed(&self, state: &State) -> Vec<u64> {
-        let layout = &self.program.layout;
+        let layout = &self.machine.layout;
         let mut words = vec![0; layout.words()];
-        for ((unit, location), locals) in self.program.units.iter().zip(&state.locations).zip(&state.locals) {
+        for ((unit, location), locals) in self.machine.units.iter().zip(&state.locations).zip(&state.locals) {
             layout.set(&mut words, unit.base, number(*location));
             for (at, value) in locals.iter().enumerate() {
                 layout.set(&mut words, unit.base + 1 + at, *value);
@@ -226,8 +223,8 @@ impl<'a> Engine<'a> {
     /// A state as the reference has it.
     pub fn state(&self, number: u32) -> State {
         let words = self.states.get(number);
-        let layout = &self.program.layout;
-        let units = &self.program.units;
+        let layout = &self.machine.layout;
+        let units = &self.machine.units;
         let location = |unit: &Unit| usize::try_from(layout.get(words, unit.base)).unwrap_or(0);
         let locals = |unit: &Unit| {
             (0..unit.locals).map(|at| layout.get(words, unit.base + 1 + at)).collect::<Vec<i64>>()
@@ -239,8 +236,8 @@ impl<'a> Engine<'a> {
     pub fn executed(&self, number: u32) -> Vec<Executed> {
         self.commands(number)
             .map(|command| {
-                let unit = self.program.unit_of(command);
-                let first = self.program.units.get(unit).map_or(0, |unit| unit.first_command);
+                let unit = self.machine.unit_of(command);
+                let first = self.machine.units.get(unit).map_or(0, |unit| unit.first_command);
                 (Idx::new(unit), command - first)
             })
             .collect()
@@ -287,7 +284,7 @@ impl<'a> Engine<'a> {
 
     fn make(&mut self, state: u32) -> Result<(), Halt> {
         let mut maker = Maker {
-            program: &self.program,
+            machine: &self.machine,
             classes: &self.classes,
             states: &mut self.states,
             moves: &mut self.moves,

@@ -10,24 +10,25 @@
 //! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
 //! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
 
+mod atoms;
 mod code;
 mod engine;
 mod explore;
 mod layout;
+mod machine;
 mod observed;
 mod pool;
-mod program;
-mod question;
 mod reduce;
 pub mod sequential;
 pub mod smv;
+mod successors;
 mod symmetry;
 mod together;
 pub mod triples;
 mod values;
 
+pub use atoms::{Checked, Question};
 pub use engine::{Engine, Halt, Step};
 pub use explore::{Counts, Explored, Incomplete, Way};
 pub use paramcheck_rcheck::semantics::initial::Unfit;
-pub use question::{Checked, Question};
 pub use reduce::Reducer;

@@ -16,7 +16,7 @@ use rustc_hash::FxHashMap;
 
 use super::code::{ANY, Bounds, Code};
 use super::layout::Layout;
-use super::program::{Program, number, property};
+use super::machine::{Machine, number, property};
 
 /// What an observation depends on.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -53,7 +53,7 @@ pub(super) struct Observer {
 #[derive(Clone, Copy)]
 pub(super) struct Producer<'a> {
     pub(super) system: &'a System,
-    pub(super) program: &'a Program,
+    pub(super) machine: &'a Machine,
     pub(super) instance: InstanceId,
     pub(super) command: &'a Command,
 }
@@ -61,7 +61,7 @@ pub(super) struct Producer<'a> {
 impl Producer<'_> {
     /// Its place among all values, to which that of a local is added.
     fn base(self) -> usize {
-        self.program.units.get(self.instance.index()).map_or(0, |unit| unit.base + 1)
+        self.machine.units.get(self.instance.index()).map_or(0, |unit| unit.base + 1)
     }
 
     fn is_send(self) -> bool {
@@ -70,8 +70,8 @@ impl Producer<'_> {
 
     fn bounds(self) -> impl Fn(Seen) -> Bounds {
         move |seen| match seen {
-            Seen::Field(field) => self.program.layout.bounds(field),
-            Seen::Getter => (0, number(self.program.units.len())),
+            Seen::Field(field) => self.machine.layout.bounds(field),
+            Seen::Getter => (0, number(self.machine.units.len())),
             Seen::Property(_) => ANY,
             Seen::Addressed(_) => (0, 1),
         }

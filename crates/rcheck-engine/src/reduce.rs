@@ -215,7 +215,7 @@ impl<'a> Reducer<'a> {
 fn followed(own: &mut Checked<'_, '_>, reduced: &Checked<'_, '_>, run: &Numbered) -> Option<Numbered> {
     let is_like = |engine: &Engine<'_>, state: u32, sorted: u32| {
         let mut words = engine.states.get(state).to_vec();
-        reduced.engine.classes.sort(&engine.program, &mut words, &mut Vec::new());
+        reduced.engine.classes.sort(&engine.machine, &mut words, &mut Vec::new());
         words == reduced.engine.states.get(sorted)
     };
     let letter = |checked: &Checked<'_, '_>, from: u32, by: u32, to: u32| {

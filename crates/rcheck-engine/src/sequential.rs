@@ -144,7 +144,7 @@ impl Sequential {
     /// A run of this program as one of the engine; `None` if the engine has no such run.
     pub fn run(&self, engine: &mut Engine<'_>, replayed: &Replayed) -> Option<Run<u32, u32>> {
         let is_same = |engine: &Engine<'_>, number: u32, state: &State| {
-            let own = |field| engine.program.layout.get(engine.states.get(number), field);
+            let own = |field| engine.machine.layout.get(engine.states.get(number), field);
             self.fields
                 .iter()
                 .enumerate()
@@ -242,7 +242,7 @@ impl<'e, 'a> Builder<'e, 'a> {
             fields: Vec::new(),
             values: rustc_hash::FxHashMap::default(),
             copies: claim.filter(|claim| !claim.is_safety).map(|_| Vec::new()),
-            choices: vec![None; engine.program.units.len()],
+            choices: vec![None; engine.machine.units.len()],
             faults: Vec::new(),
         }
     }

@@ -12,7 +12,7 @@ use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, System};
 use paramcheck_rcheck::semantics::initial::InitialStates;
 use paramcheck_text::index::Idx;
 
-use super::program::{Program, Unit};
+use super::machine::{Machine, Unit};
 
 /// Sets of instances that can change places: each ascending, of two at least.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,10 +24,10 @@ pub(super) struct Classes {
 
 impl Classes {
     /// Instances of one agent with the same initial values, whose identity the model does not use.
-    pub(super) fn new(system: &System, program: &Program, initial: &InitialStates) -> Classes {
+    pub(super) fn new(system: &System, machine: &Machine, initial: &InitialStates) -> Classes {
         let mut classes: Vec<(_, Vec<usize>)> = Vec::new();
-        for ((id, instance), unit) in system.instances.enumerate().zip(&program.units) {
-            if has_identity(system, system.agent_of(id)) || program.layout.width(fields(unit)) > u128::BITS {
+        for ((id, instance), unit) in system.instances.enumerate().zip(&machine.units) {
+            if has_identity(system, system.agent_of(id)) || machine.layout.width(fields(unit)) > u128::BITS {
                 continue;
             }
             let key = (instance.agent, &instance.bounds, initial.of(id));
@@ -36,7 +36,7 @@ impl Classes {
                 None => classes.push((key, vec![id.index()])),
             }
         }
-        Classes::of(classes.into_iter().map(|(_, members)| members), program.units.len())
+        Classes::of(classes.into_iter().map(|(_, members)| members), machine.units.len())
     }
 
     fn of(members: impl Iterator<Item = Vec<usize>>, instances: usize) -> Classes {
@@ -56,15 +56,15 @@ impl Classes {
 
     /// Whether an instance has the values of the one before it: its steps then lead to the same sorted states.
     #[inline]
-    pub(super) fn repeats(&self, program: &Program, values: &[i64], instance: usize) -> bool {
-        let of = |instance: usize| &values[fields(&program.units[instance])];
+    pub(super) fn repeats(&self, machine: &Machine, values: &[i64], instance: usize) -> bool {
+        let of = |instance: usize| &values[fields(&machine.units[instance])];
         self.before.get(instance).copied().flatten().is_some_and(|before| of(before) == of(instance))
     }
 
     /// Sorts the values of each class in a state; `keys` is room to do so.
     #[inline]
-    pub(super) fn sort(&self, program: &Program, state: &mut [u64], keys: &mut Vec<u128>) {
-        let Program { layout, units, .. } = program;
+    pub(super) fn sort(&self, machine: &Machine, state: &mut [u64], keys: &mut Vec<u128>) {
+        let Machine { layout, units, .. } = machine;
         for class in &self.members {
             keys.clear();
             keys.extend(class.iter().map(|one| layout.bits(state, fields(&units[*one]))));

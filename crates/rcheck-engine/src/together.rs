@@ -87,7 +87,7 @@ impl<'a, S: State> TransitionSystem for Graph<'_, 'a, S> {
     }
 
     fn weight(&self) -> usize {
-        self.engine.program.units.len().pow(2)
+        self.engine.machine.units.len().pow(2)
     }
 }
 
@@ -104,7 +104,7 @@ impl Engine<'_> {
         let Some(job) = job else { return self.explore(max_states, memory, budget) };
         let job = job.part(("states", &self.classes.members));
         let options = SearchOptions { max_states, memory, ..SearchOptions::default() };
-        with_width!(self.program.layout.words(), S => self.explore_as::<S>(job, &options, budget))
+        with_width!(self.machine.layout.words(), S => self.explore_as::<S>(job, &options, budget))
     }
 
     fn explore_as<S: State>(&mut self, job: Job<'_>, options: &SearchOptions, budget: &Budget) -> Explored {

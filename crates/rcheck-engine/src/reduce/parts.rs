@@ -7,7 +7,7 @@ use paramcheck_rcheck::model::{Comparison, Formula, MessageAtom, Observation, St
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashSet;
 
-use crate::program::number;
+use crate::machine::number;
 use crate::symmetry::Classes;
 
 /// A conjunct of a property.

@@ -18,11 +18,11 @@ use paramcheck_text::limits::Budget;
 
 use super::fields::{Value, all, any};
 use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase, is};
+use crate::atoms::Meaning as AtomMeaning;
 use crate::code::Code;
 use crate::observed::{Observer, Seen};
-use crate::question::Meaning as AtomMeaning;
 use crate::smv::MAX_CASES;
-use crate::{Engine, Question, program};
+use crate::{Engine, Question, machine};
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
 use paramcheck_emulation::expression::{Expression, VariableId};
 
@@ -75,7 +75,7 @@ impl Builder<'_, '_> {
         let letter: Vec<VariableId> =
             atoms.map(|atom| self.atom(&claim.question, atom, &mut steps)).try_collect()?;
         // An automaton that accepts nothing has no initial state: it begins in one without transitions.
-        let dead = program::number(automaton.states.len());
+        let dead = machine::number(automaton.states.len());
         let initial =
             automaton.initial.iter().map(|state| i64::from(*state)).pad_using(1, |_| dead).collect();
         let state = self.state_variable("claim", (0, dead.max(1)), initial);
@@ -127,7 +127,7 @@ impl Builder<'_, '_> {
         let Some(producer) = commands.next().and_then(|one| question.of_producer(self.engine, one)) else {
             return Ok(FALSE);
         };
-        let getter = commands.next().map_or(0, |command| self.engine.program.unit_of(command));
+        let getter = commands.next().map_or(0, |command| self.engine.machine.unit_of(command));
         let code = producer.atoms.iter().find(|(own, _)| *own as usize == atom);
         code.map_or(Ok(FALSE), |(_, code)| self.observed(&producer.observer, code, getter, &[]))
     }
@@ -142,7 +142,7 @@ impl Builder<'_, '_> {
     ) -> Made<Expression> {
         sure(self.value(code, &|seen| match seen {
             Seen::Field(field) => Ok(self.fields[field].clone()),
-            Seen::Getter => Ok(number(program::number(getter))),
+            Seen::Getter => Ok(number(machine::number(getter))),
             Seen::Property(id) => {
                 let found = properties.iter().find(|(own, _)| *own == id);
                 found.map(|(_, value)| number(*value)).ok_or(NotProgrammed::NoValue)
@@ -199,7 +199,7 @@ impl Builder<'_, '_> {
         // Every accepting loop passes the first mark, so it may as well begin there.
         let begins =
             claim.automaton.states.iter().positions(|own| own.iter().any(|one| has(one.marks, marks[0])));
-        let guard = and(is(saved, 0), any(begins.map(|one| is(state, program::number(one)))));
+        let guard = and(is(saved, 0), any(begins.map(|one| is(state, machine::number(one)))));
         self.add(
             Draft { label: "save".to_owned(), guard, assignments, meaning: Meaning::Loop },
             Phase::Step,
@@ -219,7 +219,7 @@ impl Builder<'_, '_> {
         let engine = self.engine;
         let mut fair = Vec::new();
         for (id, instance) in engine.system.instances.enumerate() {
-            let acts = |step: &Draft| executes(step, |command| engine.program.unit_of(command) == id.index());
+            let acts = |step: &Draft| executes(step, |command| engine.machine.unit_of(command) == id.index());
             let is_able =
                 self.any("able", steps.iter().map(|step| and(step.guard.clone(), acts(step))).collect())?;
             let mut once = |what: &str, happens: &dyn Fn(&Draft) -> Expression| {

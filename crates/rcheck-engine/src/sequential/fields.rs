@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 
 use super::{Builder, Made, NotProgrammed, within};
 use crate::code::Code;
-use crate::program;
+use crate::machine;
 use crate::values::Values;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, size, truth,
@@ -57,7 +57,7 @@ impl Builder<'_, '_> {
         let Initial::Values(initial) = initial_values(system, id, usize::MAX, MAX_INITIAL) else {
             return Err(NotProgrammed::TooLarge);
         };
-        let layout = &self.engine.program.layout;
+        let layout = &self.engine.machine.layout;
         self.field(&format!("{} at", instance.name), layout.bounds(self.fields.len()), vec![0]);
         let base = self.fields.len();
         let mut combinations: usize = 1;
@@ -81,7 +81,7 @@ impl Builder<'_, '_> {
         }
         let place = |atom: &Atom| match atom {
             Atom::Local(local) => Code::Atom(base + local),
-            Atom::Myself => Code::Constant(program::number(id.index())),
+            Atom::Myself => Code::Constant(machine::number(id.index())),
             Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
         };
         let code = Code::all([&agent.init, &instance.init].into_iter().map(|term| Code::new(term, &place)));

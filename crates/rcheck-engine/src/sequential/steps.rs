@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 use super::fields::{Value, all, any};
 use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is, within};
 use crate::code::Code;
-use crate::program::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
+use crate::machine::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
 use paramcheck_emulation::expression::{Expression, VariableId};
 
@@ -67,7 +67,7 @@ impl<'e> Builder<'e, '_> {
     /// All steps. The triples that choose among receives are added.
     pub(super) fn steps(&mut self) -> Made<Vec<Draft>> {
         let mut drafts = Vec::new();
-        for myself in 0..self.engine.program.units.len() {
+        for myself in 0..self.engine.machine.units.len() {
             for (is_there, commands) in self.locations(myself) {
                 for send in &commands.sends {
                     drafts.push(self.send(myself, &is_there, send)?);
@@ -99,25 +99,25 @@ impl<'e> Builder<'e, '_> {
 
     /// Per location of an instance: that it is there, and its commands.
     fn locations(&self, instance: usize) -> Vec<(Expression, &'e Commands)> {
-        let program = &self.engine.program;
-        let unit = &program.units[instance];
+        let machine = &self.engine.machine;
+        let unit = &machine.units[instance];
         (0..)
             .map(|at| equal(self.fields[unit.base].clone(), number(at)))
-            .zip(&program.kinds[unit.kind].at)
+            .zip(&machine.kinds[unit.kind].at)
             .collect()
     }
 
     /// The value of a code as an instance sees it.
     fn seen(&self, code: &Code<Place>, sight: Sight<'_>) -> Made<Value> {
-        let local = |of: usize, at: usize| self.fields[self.engine.program.units[of].base + 1 + at].clone();
+        let local = |of: usize, at: usize| self.fields[self.engine.machine.units[of].base + 1 + at].clone();
         self.value(code, &|place| {
             Ok(match place {
                 Place::Own(at) => local(sight.myself, at),
                 Place::Other(at) => local(sight.yourself, at),
                 Place::Sent(at) => sight.sent[at].clone(),
                 Place::Channel => sight.channel.clone(),
-                Place::Myself => number(program::number(sight.myself)),
-                Place::Yourself => number(program::number(sight.yourself)),
+                Place::Myself => number(machine::number(sight.myself)),
+                Place::Yourself => number(machine::number(sight.yourself)),
             })
         })
     }
@@ -152,7 +152,7 @@ impl<'e> Builder<'e, '_> {
 
     /// Per message variable what a command sends.
     fn data(&mut self, myself: usize, edge: &Edge, when: &Expression) -> Made<Vec<Expression>> {
-        let mut sent = vec![number(0); self.engine.program.messages];
+        let mut sent = vec![number(0); self.engine.machine.messages];
         for assign in &edge.data {
             sent[assign.to] = self.evaluate(&assign.value, Sight::of(myself), when)?;
         }
@@ -160,7 +160,7 @@ impl<'e> Builder<'e, '_> {
     }
 
     fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Made<Draft> {
-        let program = &self.engine.program;
+        let machine = &self.engine.machine;
         let own = Sight::of(myself);
         let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
         let channel = &self.evaluate(&send.channel, own, &sends)?;
@@ -168,9 +168,9 @@ impl<'e> Builder<'e, '_> {
         let is_broadcast = self.same(channel.clone(), number(BROADCAST));
         let multicasts = and(sends.clone(), not(is_broadcast.clone()));
         let (mut guard, mut parts) = (vec![sends.clone()], vec![Part::sure(own, &send.edge)]);
-        for (yourself, other) in program.units.iter().enumerate().filter(|(other, _)| *other != myself) {
+        for (yourself, other) in machine.units.iter().enumerate().filter(|(other, _)| *other != myself) {
             let theirs = Sight { sent, channel, ..Sight::of(yourself) };
-            let listens = self.evaluate(&program.kinds[other.kind].receive_guard, theirs, &multicasts)?;
+            let listens = self.evaluate(&machine.kinds[other.kind].receive_guard, theirs, &multicasts)?;
             let is_connected = or(is_broadcast.clone(), truth(listens));
             let when = and(sends.clone(), is_connected.clone());
             let is_addressed = self.evaluate(&send.to[other.kind], Sight { myself, ..theirs }, &when)?;
@@ -225,7 +225,7 @@ impl<'e> Builder<'e, '_> {
         let choice = self.choices[instance].unwrap_or_else(|| self.flag(format!("{name} prefers")));
         self.choices[instance] = Some(choice);
         let greatest = &mut self.definitions.structure.variables[choice].greatest;
-        *greatest = program::number(parts.len() - 1).max(*greatest);
+        *greatest = machine::number(parts.len() - 1).max(*greatest);
         let preferred = (0..).zip(parts.iter()).map(|(at, part)| and(is(choice, at), part.is_ready.clone()));
         let mut others = vec![self.any("preferred", preferred.collect())?];
         for (at, part) in (0..).zip(parts) {
@@ -242,7 +242,7 @@ impl<'e> Builder<'e, '_> {
         is_there: &Expression,
         drafts: &mut Vec<Draft>,
     ) -> Made<()> {
-        for getter in (0..self.engine.program.units.len()).filter(|other| *other != supply.0) {
+        for getter in (0..self.engine.machine.units.len()).filter(|other| *other != supply.0) {
             for (is_also_there, commands) in self.locations(getter) {
                 let are_there = and(is_there.clone(), is_also_there);
                 for get in &commands.gets {
@@ -262,12 +262,12 @@ impl<'e> Builder<'e, '_> {
         let theirs = Sight { yourself: supplier, ..Sight::of(getter) };
         let meet = match &get.whom {
             Whom::Named(whom) => {
-                let is_named = Code::same(whom.clone(), Code::Constant(program::number(supplier)));
+                let is_named = Code::same(whom.clone(), Code::Constant(machine::number(supplier)));
                 self.then(are_there, &is_named, theirs)?
             }
             Whom::Such(_) if supply.is_myself => return Ok(None),
             Whom::Such(kinds) => {
-                self.then(are_there, &kinds[self.engine.program.units[supplier].kind], theirs)?
+                self.then(are_there, &kinds[self.engine.machine.units[supplier].kind], theirs)?
             }
         };
         let meet = and(meet, self.fits(&supply.edge.data_limits, Sight::of(supplier))?);
@@ -289,7 +289,7 @@ impl<'e> Builder<'e, '_> {
         let guard = self.named("possible", guard)?;
         let (mut assigned, mut commands) = (std::collections::BTreeMap::new(), Vec::new());
         for Part { sight, edge, is_ready, is_taken } in parts {
-            let unit = self.engine.program.units[sight.myself];
+            let unit = self.engine.machine.units[sight.myself];
             let when = and(guard.clone(), is_ready);
             let mut values = vec![(unit.base, number(edge.target))];
             for assign in &edge.update {

@@ -18,9 +18,9 @@ use paramcheck_temporal::system::{End as Ending, Kind, Run, System};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Graph;
+use crate::atoms::{Meaning, read_state};
 use crate::layout::Layout;
-use crate::program::Program;
-use crate::question::{Meaning, read_state};
+use crate::machine::Machine;
 use crate::{Checked, Engine, Halt, Question};
 use paramcheck_explore::distinct::distinct;
 
@@ -71,7 +71,7 @@ pub(super) struct Monitor<'m, 'a> {
     formula: &'m Formula,
     observations: &'a [Observation],
     meanings: Vec<Meaning>,
-    program: Program,
+    machine: Machine,
     automaton: Automaton,
     reads_all: Vec<bool>,
     layout: Layout,
@@ -89,14 +89,14 @@ impl<'m, 'a> Monitor<'m, 'a> {
         let last_atoms: Vec<Atom> = of_kind(Kind::Last).collect();
         let mut step_atoms = vec![0; words(kinds.len())];
         of_kind(Kind::Step).for_each(|atom| set(&mut step_atoms, atom));
-        let (own, states) = (&checked.engine.program.layout, automaton.states.len() as u32);
+        let (own, states) = (&checked.engine.machine.layout, automaton.states.len() as u32);
         let more =
             [(Sink::Undefined as i64, states.into())].into_iter().chain(last_atoms.iter().map(|_| (0, 1)));
         Monitor {
             formula,
             observations: checked.question.observations,
             meanings: checked.question.meanings.clone(),
-            program: checked.engine.program.clone(),
+            machine: checked.engine.machine.clone(),
             reads_all: (0..states).map(|state| automaton.reads_all(state)).collect(),
             automaton,
             layout: own.extended(more),
@@ -186,7 +186,7 @@ impl<'m, 'a> Monitor<'m, 'a> {
     /// The letter of a pair without its step, and whether all its conditions have a value.
     fn letter(&self, pair: &impl State) -> (Vec<u64>, bool) {
         let mut letter = vec![0; self.step_atoms.len()];
-        let is_defined = read_state(&self.meanings, &self.program, pair.words(), &mut letter);
+        let is_defined = read_state(&self.meanings, &self.machine, pair.words(), &mut letter);
         for (field, atom) in (self.field + 1..).zip(&self.last_atoms) {
             if self.layout.get(pair.words(), field) != 0 {
                 set(&mut letter, *atom);

@@ -1,7 +1,7 @@
 //! A system with everything compiled once that steps need: per kind of agents and location its commands, per
 //! pair of kinds the send guards with the receiver's relabels put in.
 //!
-//! In: the resolved model. Out: a [`Program`], over places in the values of two agents, a message and a
+//! In: the resolved model. Out: a [`Machine`], over places in the values of two agents, a message and a
 //! channel. The values of a state stand in one vector, per instance its location and then its locals.
 
 use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, System, Type};
@@ -143,7 +143,7 @@ pub(super) struct Unit {
 
 /// A compiled system.
 #[derive(Clone, Debug)]
-pub(super) struct Program {
+pub(super) struct Machine {
     pub(super) kinds: Vec<Kind>,
     pub(super) units: Vec<Unit>,
     pub(super) layout: Layout,
@@ -157,8 +157,8 @@ pub(super) struct Program {
     pub(super) commands: usize,
 }
 
-impl Program {
-    pub(super) fn new(system: &System) -> Program {
+impl Machine {
+    pub(super) fn new(system: &System) -> Machine {
         let mut compiler = Compiler { system, are_roles_sure: true, is_sure: true };
         let kinds = system.agents.enumerate().map(|(id, agent)| compiler.kind(id, agent)).collect();
         let mut units = Vec::new();
@@ -182,7 +182,7 @@ impl Program {
                 bounds.push(if is_assigned || initial.0 > initial.1 { declared } else { initial });
             }
         }
-        Program {
+        Machine {
             kinds,
             units,
             layout: Layout::new(bounds),

@@ -12,9 +12,10 @@ use paramcheck_temporal::system::{self, Kind};
 use paramcheck_text::index::Idx;
 
 use super::code::Code;
-use super::engine::{Engine, Halt, is_enabled};
+use super::engine::{Engine, Halt};
+use super::machine::Machine;
 use super::observed::{Observer, Producer, Seen};
-use super::program::Program;
+use super::successors::is_enabled;
 
 /// A formula over atoms.
 type Made = formula::Formula<Atom>;
@@ -67,8 +68,8 @@ impl<'a> Question<'a> {
             formula: Made::True,
             meanings: Vec::new(),
             kinds: Vec::new(),
-            of_producers: (0..engine.program.commands).map(|_| OnceCell::new()).collect(),
-            received: vec![None; engine.program.commands],
+            of_producers: (0..engine.machine.commands).map(|_| OnceCell::new()).collect(),
+            received: vec![None; engine.machine.commands],
             has_received: false,
             is_undefined: Cell::new(false),
         };
@@ -151,7 +152,7 @@ impl<'a> Question<'a> {
             }
             Term::Atom(StateAtom::Progress) => Made::Atom(self.atom(Meaning::Progress)),
             Term::Atom(StateAtom::Label(instance, command, moment)) => {
-                let first = engine.program.units.get(instance.index()).map_or(0, |unit| unit.first_command);
+                let first = engine.machine.units.get(instance.index()).map_or(0, |unit| unit.first_command);
                 let meaning = match moment {
                     Moment::Before => Meaning::Sends(first + command),
                     Moment::After => Meaning::Executed(first + command),
@@ -180,8 +181,8 @@ impl<'a> Question<'a> {
         let place = self.of_producers.get(command)?;
         Some(place.get_or_init(|| {
             let mut observer = Observer::default();
-            let unit = engine.program.unit_of(command);
-            let first = engine.program.units.get(unit).map_or(0, |unit| unit.first_command);
+            let unit = engine.machine.unit_of(command);
+            let first = engine.machine.units.get(unit).map_or(0, |unit| unit.first_command);
             let instance = Idx::new(unit);
             let known = self.system.agent_of(instance).commands.get(command - first);
             let mut atoms = Vec::new();
@@ -192,7 +193,7 @@ impl<'a> Question<'a> {
                     (Meaning::Observed(at), Some(known)) => {
                         let producer = Producer {
                             system: self.system,
-                            program: &engine.program,
+                            machine: &engine.machine,
                             instance,
                             command: known,
                         };
@@ -220,7 +221,7 @@ fn kind(meaning: &Meaning) -> Kind {
 
 /// A condition on a state, over its fields.
 fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
-    let base = |instance: usize| engine.program.units.get(instance).map_or(0, |unit| unit.base);
+    let base = |instance: usize| engine.machine.units.get(instance).map_or(0, |unit| unit.base);
     Code::new(term, &|atom| match atom {
         StateAtom::Location(instance) => Code::Atom(base(instance.index())),
         StateAtom::Local(instance, local) => Code::Atom(base(instance.index()) + 1 + local),
@@ -229,12 +230,12 @@ fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
 }
 
 /// Sets the atoms of the conditions that hold in a packed state; false if one has no value.
-pub(super) fn read_state(meanings: &[Meaning], program: &Program, words: &[u64], letter: &mut [u64]) -> bool {
+pub(super) fn read_state(meanings: &[Meaning], machine: &Machine, words: &[u64], letter: &mut [u64]) -> bool {
     let mut is_defined = true;
     for (atom, meaning) in (0u32..).zip(meanings) {
         let value = match meaning {
-            Meaning::State(code) => code.value(&mut |field| Some(program.layout.get(words, field))),
-            Meaning::Enabled(command) => Some(is_enabled(program, words, *command).into()),
+            Meaning::State(code) => code.value(&mut |field| Some(machine.layout.get(words, field))),
+            Meaning::Enabled(command) => Some(is_enabled(machine, words, *command).into()),
             _ => continue,
         };
         match value {
@@ -275,7 +276,7 @@ impl system::System for Checked<'_, '_> {
 
     fn state_letter(&self, state: &u32, letter: &mut [u64]) {
         let words = self.engine.states.get(*state);
-        if !read_state(&self.question.meanings, &self.engine.program, words, letter) {
+        if !read_state(&self.question.meanings, &self.engine.machine, words, letter) {
             self.question.is_undefined.set(true);
         }
     }
@@ -284,10 +285,10 @@ impl system::System for Checked<'_, '_> {
         let Some(producer) = self.engine.commands(*executed).next() else { return };
         let words = self.engine.states.get(*from);
         if let Some(of_producer) = self.question.of_producer(self.engine, producer) {
-            let layout = &self.engine.program.layout;
+            let layout = &self.engine.machine.layout;
             for (atom, code) in &of_producer.atoms {
                 let getter = || self.engine.commands(*executed).nth(1);
-                let getter = getter().map_or(0, |command| self.engine.program.unit_of(command));
+                let getter = getter().map_or(0, |command| self.engine.machine.unit_of(command));
                 match of_producer.observer.value(code, layout, words, getter) {
                     Some(0) => {}
                     Some(_) => set(letter, Atom(*atom)),
@@ -305,12 +306,12 @@ impl system::System for Checked<'_, '_> {
     }
 
     fn units(&self) -> usize {
-        self.engine.program.units.len()
+        self.engine.machine.units.len()
     }
 
     fn actors(&self, _: &u32, executed: &u32, units: &mut [u64]) {
         for command in self.engine.commands(*executed) {
-            let unit = self.engine.program.unit_of(command);
+            let unit = self.engine.machine.unit_of(command);
             if let Some(word) = units.get_mut(unit / 64) {
                 *word |= 1 << (unit % 64);
             }

@@ -6,10 +6,10 @@ use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
 use paramcheck_text::limits::Budget;
 
-use super::{Halt, Step};
 use crate::code::Code;
+use crate::engine::{Halt, Step};
+use crate::machine::{Assign, Edge, Get, Limit, Machine, Place, Receive, Send, Supply, Unit, Whom, number};
 use crate::pool::Pool;
-use crate::program::{Assign, Edge, Get, Limit, Place, Program, Receive, Send, Supply, Unit, Whom, number};
 use crate::symmetry::Classes;
 
 /// The work on one state between two checks of the budget, in instances visited.
@@ -32,11 +32,11 @@ pub(super) struct Scratch {
 }
 
 impl Scratch {
-    pub(super) fn new(program: &Program) -> Scratch {
+    pub(super) fn new(machine: &Machine) -> Scratch {
         Scratch {
-            values: vec![0; program.layout.fields()],
-            sent: vec![0; program.messages],
-            reply: vec![0; program.messages],
+            values: vec![0; machine.layout.fields()],
+            sent: vec![0; machine.messages],
+            reply: vec![0; machine.messages],
             ..Scratch::default()
         }
     }
@@ -85,7 +85,7 @@ impl Sight<'_> {
 /// Makes the steps of one state.
 pub(super) struct Maker<'e> {
     pub(super) classes: &'e Classes,
-    pub(super) program: &'e Program,
+    pub(super) machine: &'e Machine,
     pub(super) states: &'e mut Pool,
     pub(super) moves: &'e mut Pool,
     pub(super) made: &'e mut Vec<Step>,
@@ -115,12 +115,12 @@ fn give(data: &[Assign], sight: Sight<'_>, sent: &mut [i64]) -> Result<(), Halt>
 /// Whether a send at its instance's location is enabled. If so, `scratch` holds its data and its receivers.
 #[inline]
 fn offer(
-    program: &Program,
+    machine: &Machine,
     values: &[i64],
     (myself, send): (usize, &Send),
     scratch: &mut Scratch,
 ) -> Result<bool, Halt> {
-    let unit = &program.units[myself];
+    let unit = &machine.units[myself];
     let own = sight(values, unit, myself, &[]);
     if !own.admits(&send.edge)? || !own.fits(&send.edge.data_limits) {
         return Ok(false);
@@ -132,11 +132,11 @@ fn offer(
     groups.clear();
     ready.clear();
     let mut is_blocked = false;
-    for (yourself, other) in program.units.iter().enumerate() {
+    for (yourself, other) in machine.units.iter().enumerate() {
         if yourself == myself {
             continue;
         }
-        let kind = &program.kinds[other.kind];
+        let kind = &machine.kinds[other.kind];
         let theirs = Sight { channel, ..sight(values, other, yourself, sent) };
         if !is_broadcast && theirs.value(&kind.receive_guard)? == 0 {
             continue;
@@ -158,7 +158,7 @@ fn offer(
             groups.push((yourself, begin, ready.len()));
         } else if !is_broadcast {
             is_blocked = true;
-            if program.are_roles_sure {
+            if machine.are_roles_sure {
                 break;
             }
         }
@@ -168,27 +168,27 @@ fn offer(
 
 /// Whether a send, by its number among the commands of all instances, is enabled in a packed state. A send whose
 /// conditions or data cause a runtime error is not enabled.
-pub(crate) fn is_enabled(program: &Program, words: &[u64], command: usize) -> bool {
-    let myself = program.unit_of(command);
-    let unit = &program.units[myself];
-    let sends = &program.kinds[unit.kind].at[program.layout.get(words, unit.base) as usize].sends;
+pub(crate) fn is_enabled(machine: &Machine, words: &[u64], command: usize) -> bool {
+    let myself = machine.unit_of(command);
+    let unit = &machine.units[myself];
+    let sends = &machine.kinds[unit.kind].at[machine.layout.get(words, unit.base) as usize].sends;
     sends.iter().find(|send| unit.first_command + send.edge.position == command).is_some_and(|send| {
-        let mut values = vec![0; program.layout.fields()];
-        program.layout.unpack(words, &mut values);
-        offer(program, &values, (myself, send), &mut Scratch::new(program)) == Ok(true)
+        let mut values = vec![0; machine.layout.fields()];
+        machine.layout.unpack(words, &mut values);
+        offer(machine, &values, (myself, send), &mut Scratch::new(machine)) == Ok(true)
     })
 }
 
 impl Maker<'_> {
     pub(super) fn make(&mut self, state: u32, scratch: &mut Scratch) -> Result<(), Halt> {
-        let program = self.program;
+        let machine = self.machine;
         scratch.base.clear();
         scratch.base.extend_from_slice(self.states.get(state));
         let mut values = std::mem::take(&mut scratch.values);
-        program.layout.unpack(&scratch.base, &mut values);
+        machine.layout.unpack(&scratch.base, &mut values);
         let mut outcome = Ok(());
-        for myself in 0..program.units.len() {
-            if self.classes.repeats(program, &values, myself) {
+        for myself in 0..machine.units.len() {
+            if self.classes.repeats(machine, &values, myself) {
                 continue;
             }
             outcome = self.sends(&values, myself, scratch);
@@ -206,7 +206,7 @@ impl Maker<'_> {
     /// Accounts for this many passes over all instances.
     #[inline]
     fn spend(&mut self, passes: usize) -> Result<(), Halt> {
-        self.work += passes * self.program.units.len();
+        self.work += passes * self.machine.units.len();
         if self.work >= WORK_PER_CHECK {
             self.work = 0;
             self.budget.check().map_err(Halt::Stopped)?;
@@ -215,12 +215,12 @@ impl Maker<'_> {
     }
 
     fn sends(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
-        let program = self.program;
-        let unit = &program.units[myself];
-        let commands = &program.kinds[unit.kind].at[values[unit.base] as usize];
+        let machine = self.machine;
+        let unit = &machine.units[myself];
+        let commands = &machine.kinds[unit.kind].at[values[unit.base] as usize];
         self.spend(commands.sends.len() + commands.supplies.len())?;
         for send in &commands.sends {
-            if offer(program, values, (myself, send), scratch)? {
+            if offer(machine, values, (myself, send), scratch)? {
                 self.all_choices(values, (myself, &send.edge), scratch)?;
             }
         }
@@ -234,7 +234,7 @@ impl Maker<'_> {
         (myself, edge): (usize, &Edge),
         scratch: &mut Scratch,
     ) -> Result<(), Halt> {
-        let program = self.program;
+        let machine = self.machine;
         let Scratch { base, next, sent, executed, groups, ready, chosen, keys, .. } = scratch;
         let mut count: usize = 1;
         for (_, begin, end) in groups.iter() {
@@ -245,7 +245,7 @@ impl Maker<'_> {
         }
         chosen.clear();
         chosen.extend(groups.iter().map(|(_, begin, _)| *begin));
-        let unit = &program.units[myself];
+        let unit = &machine.units[myself];
         let own = sight(values, unit, myself, &[]);
         for _ in 0..count {
             next.clear();
@@ -253,9 +253,9 @@ impl Maker<'_> {
             executed.clear();
             self.execute(next, executed, unit, edge, own)?;
             for ((yourself, ..), chosen) in groups.iter().zip(chosen.iter()) {
-                let other = &program.units[*yourself];
+                let other = &machine.units[*yourself];
                 let receives: &[Receive] =
-                    &program.kinds[other.kind].at[values[other.base] as usize].receives;
+                    &machine.kinds[other.kind].at[values[other.base] as usize].receives;
                 let receive = &receives[ready[*chosen]];
                 let theirs = sight(values, other, *yourself, sent);
                 self.execute(next, executed, other, &receive.edge, theirs)?;
@@ -281,7 +281,7 @@ impl Maker<'_> {
         edge: &Edge,
         sight: Sight<'_>,
     ) -> Result<(), Halt> {
-        let layout = &self.program.layout;
+        let layout = &self.machine.layout;
         for assign in &edge.update {
             layout.set(next, unit.base + 1 + assign.to, sight.value(&assign.value)?);
         }
@@ -293,7 +293,7 @@ impl Maker<'_> {
     #[inline]
     fn add(&mut self, next: &mut [u64], executed: &[u64], keys: &mut Vec<u128>) -> Result<(), Halt> {
         self.spend(1)?;
-        self.classes.sort(self.program, next, keys);
+        self.classes.sort(self.machine, next, keys);
         let executed = self.moves.number(executed).ok_or(Halt::Full)?;
         let target = self.states.number(next).ok_or(Halt::Full)?;
         self.made.push((executed, target));
@@ -301,14 +301,14 @@ impl Maker<'_> {
     }
 
     fn supplies(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
-        let program = self.program;
-        let unit = &program.units[myself];
-        for supply in &program.kinds[unit.kind].at[values[unit.base] as usize].supplies {
-            for (yourself, other) in program.units.iter().enumerate() {
+        let machine = self.machine;
+        let unit = &machine.units[myself];
+        for supply in &machine.kinds[unit.kind].at[values[unit.base] as usize].supplies {
+            for (yourself, other) in machine.units.iter().enumerate() {
                 if yourself == myself {
                     continue;
                 }
-                for get in &program.kinds[other.kind].at[values[other.base] as usize].gets {
+                for get in &machine.kinds[other.kind].at[values[other.base] as usize].gets {
                     self.exchange(values, (myself, supply), (yourself, get), scratch)?;
                 }
             }
@@ -324,8 +324,8 @@ impl Maker<'_> {
         (getter, get): (usize, &Get),
         scratch: &mut Scratch,
     ) -> Result<(), Halt> {
-        let program = self.program;
-        let (unit, other) = (&program.units[supplier], &program.units[getter]);
+        let machine = self.machine;
+        let (unit, other) = (&machine.units[supplier], &machine.units[getter]);
         let theirs = sight(values, other, getter, &[]);
         let meets = match &get.whom {
             Whom::Named(whom) => theirs.value(whom)? == number(supplier),
