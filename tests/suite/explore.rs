@@ -4,8 +4,8 @@ use paramcheck_nets::explore::petri::MarkingLayout;
 use std::collections::BTreeSet;
 
 use paramcheck_explore::breadth_first::{End, SearchOptions, explore};
-use paramcheck_explore::legacy::TransitionSystem;
 use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::TransitionSystem;
 use paramcheck_explore::system::{Goal, Wide};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -174,27 +174,28 @@ fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach
         let name = format!("{name}, {}, directed", error.name);
         let target = markings[(number * 7 + *holds as usize % 5) % markings.len()];
         let target = target.iter().map(|&state| StateId::new(state)).collect();
-        let found = find_directed(system, net, &error.formula, &target, usize::MAX, &unlimited);
-        match &found.trace {
+        let found = find_directed(system, net, &error.formula, &target, usize::MAX, &unlimited).unwrap();
+        match &found.path {
             Some(trace) => {
                 let marking = replay(net, trace).expect("a firing sequence");
                 assert_eq!(evaluate(system, net, &error.formula, &marking), Some(true), "{name}");
                 assert!(nearest.is_some_and(|nearest| nearest <= trace.steps.len()), "{name}");
-                assert_eq!(found.end, End::Reached, "{name}");
+                assert_eq!(found.incomplete, None, "{name}");
             }
             None => {
-                assert_eq!((found.end, *nearest), (End::Exhausted, None), "{name}");
+                assert_eq!((found.incomplete, *nearest), (None, None), "{name}");
                 assert_eq!(found.undecided > 0, *undecided > 0, "{name}");
                 assert!(found.states <= markings.len(), "{name}");
             }
         }
         // At a limit there is no answer, or one that replays.
         let few = markings.len() / 2;
-        let cut = find_directed(system, net, &error.formula, &target, few, &unlimited);
+        let cut = find_directed(system, net, &error.formula, &target, few, &unlimited).unwrap();
         let replays = |trace: &Trace| nearest.is_some() && replay(net, trace).is_ok();
-        assert!(cut.trace.as_ref().is_none_or(replays), "{name}");
-        assert!(cut.trace.is_some() || cut.end != End::Reached, "{name}");
-        assert!(cut.end != End::Exhausted || cut.states <= few.max(1), "{name}");
+        assert!(cut.path.as_ref().is_none_or(replays), "{name}");
+        if cut.path.is_none() && cut.incomplete.is_none() {
+            assert!(nearest.is_none() && cut.states <= few.max(1), "{name}");
+        }
     }
 }
 
@@ -289,19 +290,19 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
                 let options = SearchOptions { max_states: 2_000, ..SearchOptions::default() };
                 let nearest = find(&system, &net, &error.formula, plain, &options, &unlimited);
                 let target = net.components().iter().map(|one| StateId::new(one.state_count - 1)).collect();
-                let found = find_directed(&system, &net, &error.formula, &target, 5_000, &unlimited);
+                let found = find_directed(&system, &net, &error.formula, &target, 5_000, &unlimited).unwrap();
                 match nearest.end {
                     // It may have gone another way, and to its limit.
-                    End::Reached if found.end == End::StateLimit => {}
+                    End::Reached if found.incomplete.is_some() => {}
                     End::Reached => {
                         reached += 1;
-                        let trace = found.trace.expect(&name);
+                        let trace = found.path.expect(&name);
                         let end = replay(&net, &trace).expect("a firing sequence");
                         assert_eq!(evaluate(&system, &net, &error.formula, &end), Some(true), "{name}");
                     }
                     End::Exhausted => {
                         unreached += 1;
-                        assert!(found.trace.is_none() && found.end == End::Exhausted, "{name}");
+                        assert!(found.path.is_none() && found.incomplete.is_none(), "{name}");
                         assert!(found.states <= nearest.states, "{name}");
                     }
                     _ => {}

@@ -1,12 +1,13 @@
-//! The search for fair cycles: held against the crate `temporal` and NuSMV on random instances, and at its limits;
+//! The search for fair cycles: compared with a fixpoint and NuSMV on random instances, and at its limits;
 //! lassos that are none; false verdicts, which `crosscheck` must see.
 
 mod nusmv;
 mod twin;
 
+use paramcheck_explore::answer::Incomplete;
 use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{Graph, Lasso, Outcome, Refusal, check, search};
+use paramcheck_nets::explore::fair::{Lasso, Outcome, Refusal, StateSpace, check, search};
 use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
@@ -84,7 +85,7 @@ fn search_and_twin_agree() {
                 assert_eq!(case.holds(form, fairness), holds, "{form:?} under {fairness:?}, {}", case.text);
                 let cut = case.search(form, fairness, 4);
                 assert!(
-                    cut == Outcome::StateLimit || (cut == Outcome::Holds) == holds,
+                    cut == Outcome::Unknown(Incomplete::States) || (cut == Outcome::Holds) == holds,
                     "{form:?}, {}",
                     case.text
                 );
@@ -146,13 +147,13 @@ fn large_instances_are_searched_as_far_as_needed() {
     );
     let net = unfold(&system, &trees(&system, 13).next().unwrap());
     let (lit, fairness, budget) = (&system.lives[0].form, &system.fairness, Budget::unlimited());
-    let mut graph = Graph::new(&net, 1 << 13);
-    let near = graph.search(&Live::Terminates, fairness, &budget);
-    assert!(matches!(near, Outcome::Violated(_)) && !graph.is_complete());
-    assert_eq!(graph.search(lit, fairness, &budget.with_work(3)), Outcome::Stopped(Stop::Work));
-    assert_eq!((graph.search(lit, fairness, &budget), graph.states()), (Outcome::Holds, 1 << 13));
-    assert_eq!(graph.search(&Live::Terminates, fairness, &budget), near);
-    assert_eq!(search(&net, lit, fairness, 100, &budget), Outcome::StateLimit);
+    let mut space = StateSpace::new(&net, 1 << 13);
+    let near = space.search(&Live::Terminates, fairness, &budget);
+    assert!(matches!(near, Outcome::Violated(_)) && space.states() < 1 << 13);
+    assert_eq!(space.search(lit, fairness, &budget.with_work(3)), Outcome::Unknown(Stop::Work.into()));
+    assert_eq!((space.search(lit, fairness, &budget), space.states()), (Outcome::Holds, 1 << 13));
+    assert_eq!(space.search(&Live::Terminates, fairness, &budget), near);
+    assert_eq!(search(&net, lit, fairness, 100, &budget), Outcome::Unknown(Incomplete::States));
 }
 
 #[test]

@@ -214,6 +214,34 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
     assert_eq!(violation(&system, &net, &wanted, Fairness::Weak), None);
 }
 
+/// Checks `G F s1 & … & G F s<count> -> G F s0` on a single component.
+fn recurrences(text: &str, count: usize) -> Option<InstanceRun> {
+    let system = load(text).system.unwrap();
+    let net = unfold(&system, &trees(&system, 1).next().unwrap());
+    let assumptions: Vec<_> = (1..=count).map(|state| format!("(G F A#1.s{state})")).collect();
+    let wanted = property(&system, &format!("f = ({}) -> G F A#1.s0", assumptions.join(" & ")));
+    violation(&system, &net, &wanted, Fairness::None)
+}
+
+#[test]
+fn fifteen_fairness_assumptions_are_decided() {
+    assert_eq!(recurrences(include_str!("../cases/found-3/attack-recurrences.rs"), 15), None);
+}
+
+#[test]
+fn thirty_fairness_assumptions_are_decided() {
+    // From `hub`, a run may visit any of s1 to s30. The way back from s30 leads through s0.
+    let states: String = (0..=30).map(|state| format!(", s{state}")).collect();
+    let visits: String = (1..30).map(|state| format!("hub -> s{state}; s{state} -> hub; ")).collect();
+    let text = format!(
+        "component A {{ states hub{states}; init hub; {visits} hub -> s30; s30 -> s0; s0 -> hub; }}
+         M() <- new x . (A(x));"
+    );
+    assert_eq!(recurrences(&text, 30), None);
+    let run = recurrences(&text, 29).expect("a run can avoid s30");
+    assert!(run.trace.steps.len() - run.loop_start.unwrap() >= 2 * 29);
+}
+
 fn not_violated(why: &str) -> Truth {
     Truth::NotViolated(format!("the run {why}"))
 }

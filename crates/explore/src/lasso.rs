@@ -34,6 +34,9 @@ pub(crate) fn lasso(graph: &mut Graph<'_>, part: &Part) -> Result<Run, Stop> {
     graph.expand(prefix.end)?;
     account.visit(&graph.cursor.edges.enabled);
     account.summary.weak = graph.cursor.edges.label(0).summary.weak;
+    // Likewise, it gets the marks that all these edges have.
+    let first = (0..graph.targets.len()).filter(|edge| is_inside(graph, *edge));
+    account.summary.marks = first.fold(marks, |all, edge| all & graph.cursor.edges.label(edge).summary.marks);
     let (mut cycle, mut at) = (Vec::new(), prefix.end);
     loop {
         let missing = marks & !account.summary.marks;

@@ -7,6 +7,7 @@
 //! | to find | call |
 //! | --- | --- |
 //! | state counts, shortest traces; on several threads or a [`cluster`] | [`breadth_first`](breadth_first::breadth_first) |
+//! | a path to a distant goal, guided by an estimate | [`best_first`](best_first::best_first) |
 //! | a shortest violation of a [`Monitor`](monitor::Monitor), also in bounded runs | [`bad_prefix`](safety::bad_prefix) |
 //! | a fair cycle that a monitor accepts | [`fair_cycle`](fair::fair_cycle) |
 //! | a state from which a goal is unreachable | [`closed_set`](closed::closed_set) |
@@ -16,6 +17,7 @@
 //! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.
 
 pub mod answer;
+pub mod best_first;
 pub mod breadth_first;
 pub mod closed;
 pub mod cluster;

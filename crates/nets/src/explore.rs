@@ -1,23 +1,19 @@
-//! State-space exploration of concrete instances: explicit-state, exhaustive, breadth first.
+//! The state spaces of instances, searched by the crate `explore`.
 //!
-//! [`system`] defines what can be explored: anything with packed states and numbered actions. [`engine`]
-//! explores it, breadth first, by several threads. [`pack`] packs states into words. None of the three knows
-//! nets. With a [`cluster`] the engine explores by several processes.
+//! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
+//! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance, and
+//! [`sweep`] for all instances of given sizes.
 //!
-//! [`petri`] makes a transition system of an instance's net (`redundant` finds those of its transitions that
-//! need not be fired), [`goal`] makes goals of error formulas. [`search`] puts these together with the
-//! reductions that are selected: `stubborn` sets and [`symmetry`], applied by `reduced`. [`sweep`] explores
-//! all instances of given sizes. [`runs`] gives an instance to the crate `temporal`, for properties of runs.
-//! [`trace`] holds firing sequences and replays them by the plain semantics. [`fair`] decides live properties.
-//! Exploration alone never proves anything about all sizes.
+//! [`runs`] adds atoms and units of fairness, for LTL properties ([`atoms`]) and liveness properties ([`fair`]).
+//! [`trace`] replays firing sequences by the plain semantics. Exploration alone proves nothing about all sizes.
 
-mod directed;
+pub mod atoms;
+mod distance;
 pub mod fair;
 pub mod goal;
 #[cfg(test)]
 mod layout_tests;
 pub mod petri;
-mod reduced;
 mod redundant;
 pub mod runs;
 pub mod search;

@@ -9,7 +9,7 @@ use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::{Graph, Outcome};
+use paramcheck_nets::explore::fair::{Outcome, StateSpace};
 use paramcheck_nets::explore::search::{Reduction, find};
 use paramcheck_nets::explore::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};
 use paramcheck_nets::explore::trace::{Trace, replay};
@@ -153,11 +153,11 @@ pub fn compare_liveness(
     let sizes = Selection::Sizes(1..=plan.max_size);
     let mut sweep = Sweep::new(system, &sizes, [], SearchOptions::default()).within(plan.max_states);
     while let Some(ExploredInstance { tree, net, .. }) = sweep.next_within(budget) {
-        let graph = &mut Graph::new(&net, plan.max_states);
-        let smallest = match search_instance(system, &net, graph, live, fairness, budget)? {
+        let space = &mut StateSpace::new(&net, plan.max_states);
+        let smallest = match search_instance(system, &net, space, live, fairness, budget)? {
             Outcome::Holds => continue,
             Outcome::Violated(lasso) => Some((tree.size(), lasso.trace.steps.len())),
-            Outcome::StateLimit | Outcome::Stopped(_) => None,
+            Outcome::Unknown(_) => None,
         };
         return check_claim(&live.name, claim, Seen { holds_up_to: tree.size() - 1, smallest });
     }

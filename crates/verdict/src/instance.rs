@@ -1,25 +1,23 @@
 //! One instance of a rewriting system: its LTL properties, and its errors decided by another verifier.
 
-use std::borrow::Cow;
+use rustc_hash::FxHashSet;
 
 use paramcheck_emulation::instance::{decode, encode};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::Question;
+use paramcheck_explore::answer::{Answer, Incomplete, Limits};
 use paramcheck_interface::{Bug, Fairness, Options, Reason, Truth, Unknown};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::runs::{MAX_STEPS, Runs, TooManySteps};
+use paramcheck_nets::explore::atoms::Atoms;
+use paramcheck_nets::explore::runs::{self, MAX_STEPS, trace_of};
 use paramcheck_nets::explore::trace::{Trace, replay};
-use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::semantics::network::Incomplete;
-use paramcheck_temporal::check::{self, Answer};
-use paramcheck_temporal::replay::{Refusal, violates};
-use paramcheck_temporal::system::{End, RunOf};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
-use crate::process::{not_encoded, unknown};
+use crate::process::not_encoded;
 use crate::verifiers::Verifier;
 use crate::{Finding, Status, recheck, temporal_fairness};
 
@@ -33,30 +31,18 @@ pub struct InstanceRun {
     pub loop_start: Option<usize>,
 }
 
-impl InstanceRun {
-    fn of(run: &RunOf<Runs<'_>>) -> InstanceRun {
-        let steps: Vec<_> = run.positions.iter().filter_map(|(_, step)| step.as_deref().cloned()).collect();
-        let mut markings: Vec<_> = run.positions.iter().map(|(marking, _)| marking.clone()).collect();
-        let loop_start = if let End::Loop(begin) = run.end { Some(begin) } else { None };
-        markings.extend(loop_start.and_then(|begin| markings.get(begin)).cloned());
-        InstanceRun { trace: Trace { steps, markings }, loop_start }
-    }
-
-    /// The same for the crate `temporal`.
-    fn positions(&self, net: &Net) -> RunOf<Runs<'_>> {
-        let Trace { steps, markings } = &self.trace;
-        let taken = markings.iter().cloned().zip(steps.iter().map(|step| Some(Cow::Borrowed(step))));
-        let mut positions: Vec<_> = taken.collect();
-        let end = match (self.loop_start, markings.last()) {
-            (Some(begin), _) => End::Loop(begin),
-            (None, Some(last)) => {
-                positions.push((last.clone(), None));
-                if net.is_dead(last) { End::Stops } else { End::Open }
-            }
-            (None, None) => End::Open,
-        };
-        RunOf::<Runs<'_>> { positions, end }
-    }
+/// Whether repeating the steps of `trace` from `begin` on is fair to every component.
+fn is_fair(net: &Net, trace: &Trace, begin: usize, fairness: Fairness) -> bool {
+    let (steps, markings) = (&trace.steps[begin..], &trace.markings[begin..]);
+    let moved: FxHashSet<_> = steps.iter().flat_map(|step| &step.moves).map(|one| one.component).collect();
+    net.components().indices().filter(|id| !moved.contains(id)).all(|id| {
+        let can_move = |marking: &Marking| net.enables_move(marking, |one| one.component == id);
+        match fairness {
+            Fairness::None => true,
+            Fairness::Weak => !markings.iter().all(can_move),
+            Fairness::Strong => !markings.iter().any(can_move),
+        }
+    })
 }
 
 /// The truth of `property` on a run of `net`. The run is replayed on the reference semantics, and judged by the
@@ -78,16 +64,16 @@ pub fn judge(
     {
         return not_violated(&format!("does not return to the state after step {begin}"));
     }
-    let Ok(mut runs) = Runs::new(system, net, property) else {
+    let Ok(atoms) = Atoms::new(system, net, property) else {
         return not_violated("lacks a component that the property names");
     };
-    let (formula, fairness) = (runs.formula().clone(), temporal_fairness(fairness));
-    match violates(&mut runs, &formula, &run.positions(net), fairness, &Budget::unlimited()) {
-        _ if runs.is_undecided() => Truth::Undecided("the property is too expensive to evaluate".to_owned()),
-        Ok(()) => Truth::Violated,
-        Err(Refusal::NoRun(at)) => not_violated(&format!("does not replay at step {}", at + 1)),
-        Err(Refusal::Unfair) => not_violated("is not fair"),
-        Err(Refusal::Satisfies | Refusal::Stopped(_)) => not_violated("satisfies the property"),
+    if run.loop_start.is_some_and(|begin| !is_fair(net, &run.trace, begin, fairness)) {
+        return not_violated("is not fair");
+    }
+    match atoms.is_violated_by(&run.trace, run.loop_start) {
+        Some(true) => Truth::Violated,
+        Some(false) => not_violated("satisfies the property"),
+        None => Truth::Undecided("the property is too expensive to evaluate".to_owned()),
     }
 }
 
@@ -103,20 +89,20 @@ pub fn check_ltl(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Status<usize, InstanceRun, Unknown>, Bug> {
-    let Ok(mut runs) = Runs::new(system, net, property) else {
+    let Ok(atoms) = Atoms::new(system, net, property) else {
         let text = "the instance lacks a component that the property names";
         return Ok(Status::Unknown(Unknown::new(Reason::Unsupported, text)));
     };
-    let (formula, max_states) = (runs.formula().clone(), options.state_limit());
-    let search = check::Options { fairness: temporal_fairness(fairness), max_states, memory: None };
-    let report = check::check(&mut runs, &formula, &search, budget);
+    let limits = Limits { max_states: options.state_limit(), ..Limits::new(budget) };
+    let report = match runs::check_ltl(&atoms, temporal_fairness(fairness).into(), &limits) {
+        Ok(report) => report,
+        Err(stop) => return Ok(Status::Unknown(stop.into())),
+    };
     Ok(Status::Unknown(match report.answer {
-        _ if runs.is_undecided() => {
-            Unknown::new(Reason::Inconclusive, "an error condition is too hard to evaluate in some states")
-        }
         Answer::Holds => return Ok(Status::Proved(report.states)),
         Answer::Violated(run) => {
-            let run = InstanceRun::of(&run);
+            let (trace, loop_start) = trace_of(net, &run);
+            let run = InstanceRun { trace, loop_start };
             if let Truth::NotViolated(why) | Truth::Undecided(why) =
                 judge(system, net, property, &run, fairness)
             {
@@ -127,10 +113,13 @@ pub fn check_ltl(
             }
             return Ok(Status::Violated(run));
         }
-        Answer::Unknown(check::Reason::States) => Unknown::state_limit(max_states),
-        Answer::Unknown(check::Reason::Formula) => unknown(Incomplete::Formula),
-        Answer::Unknown(check::Reason::Stopped(stop)) => stop.into(),
-        Answer::Fault(TooManySteps, _) => {
+        Answer::Unknown(Incomplete::Stopped(Stop::Work)) if budget.check().is_ok() => {
+            Unknown::new(Reason::Inconclusive, "an error condition is too hard to evaluate in some states")
+        }
+        Answer::Unknown(Incomplete::Stopped(stop)) => stop.into(),
+        Answer::Unknown(Incomplete::States) => Unknown::state_limit(limits.max_states),
+        Answer::Unknown(reason) => Unknown::new(Reason::Unsupported, reason.to_string()),
+        Answer::Fault(_) => {
             let text = format!("in some state, quantified interactions have more than {MAX_STEPS} choices");
             Unknown::new(Reason::Unsupported, text)
         }

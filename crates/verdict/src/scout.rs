@@ -99,14 +99,13 @@ impl<'a> Explorer<'a> {
             return Ok(reach);
         }
         let formula = &self.error.formula;
-        let found = find_directed(self.system, net, formula, target, near, self.budget);
-        if let Some(trace) = found.trace {
+        let found = find_directed(self.system, net, formula, target, near, self.budget)?;
+        if let Some(trace) = found.path {
             self.found(tree, net, trace, false);
             return Ok(Reach::Reached);
         }
-        match found.end {
-            End::Stopped(stop) => Err(stop),
-            End::Exhausted if found.undecided == 0 => Ok(Reach::Unreached),
+        match found.incomplete {
+            None if found.undecided == 0 => Ok(Reach::Unreached),
             _ if max_states > near => self.breadth_first(tree, net, SYMMETRY, max_states),
             _ => Ok(Reach::Undecided),
         }

@@ -4,7 +4,7 @@
 use itertools::Itertools;
 
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
-use paramcheck_nets::explore::fair::strength;
+use paramcheck_nets::explore::runs::strength;
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 

@@ -1,88 +1,12 @@
-//! Live properties as formulas for the crate `temporal`; `possible` by a fixpoint.
-//!
-//! That crate is strongly fair to units. A strong transition is a unit. A weak one is a unit that acts when it
-//! fires, and in every step before which it is disabled: so it can always act, and must do so again and again.
+//! Liveness properties decided by fixpoints over all markings, without packed states, products or monitors.
 
 use std::collections::HashSet;
-use std::convert::Infallible;
 
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
-use paramcheck_nets::explore::fair::strength;
+use paramcheck_nets::explore::runs::strength;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_temporal::check::{Answer, Options, check};
-use paramcheck_temporal::formula::{Atom, Formula, Unary};
-use paramcheck_temporal::letter::set;
-use paramcheck_temporal::system::{self, Kind};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
-
-const WAITS: Atom = Atom(0);
-const SERVED: Atom = Atom(1);
-const ENDED: Atom = Atom(2);
-
-struct Runs<'a> {
-    net: &'a Net,
-    fairness: &'a Fairness,
-    waits: Condition<'a>,
-    served: Condition<'a>,
-}
-
-impl Runs<'_> {
-    fn strength(&self, id: NetTransitionId) -> Strength {
-        strength(self.net, self.fairness, &self.net.transitions()[id])
-    }
-}
-
-impl system::System for Runs<'_> {
-    /// With whether the run has ended.
-    type State = (Marking, bool);
-    /// `None` ends the run.
-    type Step = Option<NetTransitionId>;
-    type Fault = Infallible;
-
-    fn atoms(&self) -> &[Kind] {
-        &[Kind::State; 3]
-    }
-
-    fn initial(&mut self) -> Vec<Self::State> {
-        vec![(self.net.initial(), false)]
-    }
-
-    fn steps(
-        &mut self,
-        state: &Self::State,
-        each: &mut dyn FnMut(Self::Step, Self::State),
-    ) -> Result<(), Infallible> {
-        let (marking, false) = state else { return Ok(()) };
-        self.net.enabled(marking).for_each(|id| each(Some(id), (self.net.fire(id, marking).unwrap(), false)));
-        if self.net.enabled(marking).all(|id| self.strength(id) == Strength::Unfair) {
-            each(None, (marking.clone(), true));
-        }
-        Ok(())
-    }
-
-    fn state_letter(&self, (marking, has_ended): &Self::State, letter: &mut [u64]) {
-        let atoms = [(WAITS, (self.waits)(marking)), (SERVED, (self.served)(marking)), (ENDED, *has_ended)];
-        atoms.into_iter().filter(|atom| atom.1).for_each(|atom| set(letter, atom.0));
-    }
-
-    fn step_letter(&self, _: &Self::State, _: &Self::Step, _: &Self::State, _: &mut [u64]) {}
-
-    fn units(&self) -> usize {
-        self.net.transitions().len()
-    }
-
-    fn actors(&self, (marking, _): &Self::State, step: &Self::Step, units: &mut [u64]) {
-        let acting = self.net.transitions().indices().filter(|&id| match self.strength(id) {
-            Strength::Strong => *step == Some(id),
-            Strength::Weak => *step == Some(id) || !self.net.is_enabled(id, marking),
-            Strength::Progress | Strength::Unfair => false,
-        });
-        acting.for_each(|id| set(units, Atom(id.index() as u32)));
-    }
-}
 
 /// Whether `net`, which has no collectives, has `live`.
 pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
@@ -90,27 +14,19 @@ pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
     let is_in = |marking: &Marking, id, places: &Places| places.contains(&(type_of(id), marking[id]));
     let all = || net.components().indices();
     let has = |marking: &Marking, places| all().any(|id| is_in(marking, id, places));
-    let finally = |atom| Formula::Unary(Unary::Finally, Box::new(Formula::Atom(atom)));
-    let answered = Formula::Implies(Box::new(Formula::Atom(WAITS)), Box::new(finally(SERVED)));
-    let response = Formula::Unary(Unary::Globally, Box::new(answered));
-    let options = Options { fairness: system::Fairness::Strong, ..Options::default() };
-    let ask = |formula: &Formula<Atom>, waits: Condition<'_>, served: Condition<'_>| match check(
-        &mut Runs { net, fairness, waits, served },
-        formula,
-        &options,
-        &Budget::unlimited(),
-    )
-    .answer
-    {
-        Answer::Unknown(reason) => panic!("{reason}"),
-        answer => answer == Answer::Holds,
+    let strength = |id| strength(net, fairness, &net.transitions()[id]);
+    let reachable = closure(net, [net.initial()], &|_| true);
+    let responds = |waits: Condition<'_>, served: Condition<'_>| {
+        let waiting = closure(net, reachable.iter().filter(|at| waits(at)).cloned(), &|at| !served(at));
+        let may_end = |at: &Marking| net.enabled(at).all(|id| strength(id) == Strength::Unfair);
+        !waiting.iter().any(may_end) && !has_fair_cycle(net, waiting, &strength)
     };
     match live {
-        Live::Terminates => ask(&finally(ENDED), &|_| true, &|_| true),
-        Live::Eventually(goal) => ask(&finally(SERVED), &|_| true, &|at| has(at, goal)),
-        Live::Recurs(goal) => ask(&response, &|_| true, &|at| has(at, goal)),
+        Live::Terminates => !has_fair_cycle(net, reachable.clone(), &strength),
+        Live::Eventually(goal) => responds(&|at| *at == net.initial(), &|at| has(at, goal)),
+        Live::Recurs(goal) => responds(&|_| true, &|at| has(at, goal)),
         Live::Response { from, to } => {
-            all().all(|id| ask(&response, &|at| is_in(at, id, from), &|at| is_in(at, id, to)))
+            all().all(|id| responds(&|at| is_in(at, id, from), &|at| is_in(at, id, to)))
         }
         Live::PossibleSome(goal) => stays_possible(net, &|at| has(at, goal)),
         Live::PossibleEach(goal) => all()
@@ -119,14 +35,56 @@ pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
     }
 }
 
-fn stays_possible(net: &Net, goal: Condition<'_>) -> bool {
-    let next = |marking: &Marking| net.steps(marking).map(|step| step.after(marking)).collect::<Vec<_>>();
-    let (mut lost, mut open) = (HashSet::new(), vec![net.initial()]);
+/// The markings that are reachable from `starts` through markings that are `admitted`.
+fn closure(
+    net: &Net,
+    starts: impl IntoIterator<Item = Marking>,
+    admitted: Condition<'_>,
+) -> HashSet<Marking> {
+    let (mut found, mut open) = (HashSet::new(), Vec::from_iter(starts));
     while let Some(marking) = open.pop() {
-        if lost.insert(marking.clone()) {
-            open.extend(next(&marking));
+        if admitted(&marking) && found.insert(marking.clone()) {
+            open.extend(net.steps(&marking).map(|step| step.after(&marking)));
         }
     }
+    found
+}
+
+/// Whether some subset of `region` is strongly connected, has a step, and starves no transition.
+fn has_fair_cycle(
+    net: &Net,
+    mut region: HashSet<Marking>,
+    strength: &dyn Fn(NetTransitionId) -> Strength,
+) -> bool {
+    let Some(pivot) = region.iter().next().cloned() else { return false };
+    let after = |id, at: &Marking| net.fire(id, at).unwrap();
+    // The strongly connected component of the pivot: the markings after it that lead back to it.
+    let later = closure(net, [pivot.clone()], &|at| region.contains(at));
+    let mut part = HashSet::from([pivot]);
+    while let Some(at) =
+        later.iter().find(|at| !part.contains(*at) && net.enabled(at).any(|id| part.contains(&after(id, at))))
+    {
+        part.insert(at.clone());
+    }
+    let stays = |id, at: &Marking| net.fire(id, at).is_some_and(|next| part.contains(&next));
+    let taken: HashSet<_> =
+        net.transitions().indices().filter(|&id| part.iter().any(|at| stays(id, at))).collect();
+    let starves = |id| {
+        !taken.contains(&id)
+            && match strength(id) {
+                Strength::Strong => true,
+                Strength::Weak => part.iter().all(|at| net.is_enabled(id, at)),
+                Strength::Progress | Strength::Unfair => false,
+            }
+    };
+    let lost: Vec<_> = part.iter().filter(|at| taken.is_empty() || net.enabled(at).any(starves)).collect();
+    region.retain(|at| !lost.contains(&at));
+    lost.is_empty() || has_fair_cycle(net, region, strength)
+}
+
+fn stays_possible(net: &Net, goal: Condition<'_>) -> bool {
+    let next = |marking: &Marking| net.steps(marking).map(|step| step.after(marking)).collect::<Vec<_>>();
+    let mut lost = closure(net, [net.initial()], &|_| true);
     loop {
         let before = lost.clone();
         lost.retain(|marking| !goal(marking) && next(marking).iter().all(|next| before.contains(next)));

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::*;
+use crate::system::Hints;
 
 /// Two numbers below `side`; actions add 1 to one of them, or take 1 from it, or exchange the two.
 struct Grid {
@@ -36,7 +37,7 @@ impl Grid {
     }
 }
 
-impl crate::legacy::TransitionSystem for Grid {
+impl TransitionSystem for Grid {
     type State = [u64; 1];
     type Scratch = ();
 
@@ -49,11 +50,11 @@ impl crate::legacy::TransitionSystem for Grid {
         state: &[u64; 1],
         _: Option<u32>,
         (): &mut (),
-        each: &mut impl FnMut(u32, [u64; 1]),
-    ) -> usize {
+        each: &mut impl FnMut(u32, [u64; 1]) -> ControlFlow<()>,
+    ) -> Expanded {
         let neighbours = self.neighbours(*state);
-        neighbours.iter().for_each(|&(action, next)| each(action, next));
-        neighbours.len()
+        let _ = neighbours.iter().try_for_each(|&(action, next)| each(action, next));
+        Expanded::complete(neighbours.len())
     }
 
     fn possible_predecessors(&self, state: &[u64; 1]) -> Option<Vec<[u64; 1]>> {
@@ -63,8 +64,8 @@ impl crate::legacy::TransitionSystem for Grid {
         })
     }
 
-    fn weight(&self) -> usize {
-        self.weight
+    fn hints(&self) -> Hints {
+        Hints { words: 1, spare_bits: 0, weight: self.weight }
     }
 }
 
@@ -205,7 +206,7 @@ impl Burst {
     const END: u64 = 3 << 32;
 }
 
-impl crate::legacy::TransitionSystem for Burst {
+impl TransitionSystem for Burst {
     type State = [u64; 1];
     type Scratch = ();
 
@@ -218,8 +219,8 @@ impl crate::legacy::TransitionSystem for Burst {
         &[state]: &[u64; 1],
         _: Option<u32>,
         (): &mut (),
-        each: &mut impl FnMut(u32, [u64; 1]),
-    ) -> usize {
+        each: &mut impl FnMut(u32, [u64; 1]) -> ControlFlow<()>,
+    ) -> Expanded {
         let (first, count) = match state {
             _ if state + 1 < self.way => (state + 1, 1),
             _ if state < Self::SECOND => (Self::SECOND, self.many),
@@ -227,12 +228,12 @@ impl crate::legacy::TransitionSystem for Burst {
             _ if state < Self::END => (Self::END, 1),
             _ => (0, 0),
         };
-        (0..count).for_each(|number| each(number as u32, [first + number]));
-        count as usize
+        let _ = (0..count).try_for_each(|number| each(number as u32, [first + number]));
+        Expanded::complete(count as usize)
     }
 
-    fn weight(&self) -> usize {
-        self.weight
+    fn hints(&self) -> Hints {
+        Hints { words: 1, spare_bits: 0, weight: self.weight }
     }
 }
 
@@ -414,7 +415,7 @@ fn a_goal_among_the_last_states_found_is_reached() {
 /// A state of many words, of which one is a counter.
 struct Long(usize);
 
-impl crate::legacy::TransitionSystem for Long {
+impl TransitionSystem for Long {
     type State = crate::system::Wide;
     type Scratch = ();
 
@@ -427,8 +428,8 @@ impl crate::legacy::TransitionSystem for Long {
         state: &Self::State,
         last: Option<u32>,
         (): &mut (),
-        each: &mut impl FnMut(u32, Self::State),
-    ) -> usize {
+        each: &mut impl FnMut(u32, Self::State) -> ControlFlow<()>,
+    ) -> Expanded {
         let words = 0..self.0;
         let enabled = words.filter(|&word| state.words()[word] < 3);
         // The words are independent.
@@ -437,9 +438,15 @@ impl crate::legacy::TransitionSystem for Long {
         for word in fired {
             let mut next = state.clone();
             next.words_mut()[word] += 1;
-            each(word as u32, next);
+            if each(word as u32, next).is_break() {
+                break;
+            }
         }
-        enabled.count()
+        Expanded::complete(enabled.count())
+    }
+
+    fn hints(&self) -> Hints {
+        Hints { words: self.0, spare_bits: 0, weight: 1 }
     }
 }
 

@@ -22,7 +22,7 @@ use paramcheck_interface::{
 };
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::runs::{NoComponent, Runs};
+use paramcheck_nets::explore::atoms::{Atoms, NoComponent};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
@@ -194,7 +194,7 @@ impl Model for InstanceModel {
 /// The error for the first component that an LTL property names and the instance lacks. Its label refers to the
 /// property's declaration.
 fn missing_component(system: &System, net: &Net, property: &LtlProperty) -> Option<Diagnostic> {
-    let NoComponent { component, .. } = Runs::new(system, net, property).err()?;
+    let NoComponent { component, .. } = Atoms::new(system, net, property).err()?;
     let name = &system.types[component.component_type].name;
     let message = format!(
         "the instance with {} has no component `{name}#{}`",

@@ -1,26 +1,32 @@
-//! Live properties of one instance, decided by a search for fair cycles.
+//! Liveness properties of one instance, decided by the searches for fair cycles and closed sets.
 //!
-//! A net, a property and a fairness come in; an [`Outcome`] goes out, with a [`Lasso`] where the property is
-//! violated. `graph` keeps the reachable markings with all their steps. Here the markings are found in which
-//! somebody waits, and `cycle` looks among them for a fair cycle. [`check()`] judges a lasso by the plain semantics,
-//! with nothing of the search. Proofs for all sizes are not here.
-//!
-//! The unit of fairness is the net transition; of a collective, each choice. The crate `temporal` is fair to
-//! components, and in one way to all: it can't answer this. No reduction is used, as none of ours keeps fair cycles.
+//! A property is a list of obligations: one for each component, or one for the whole instance. Most violations are
+//! near the initial marking, so the search looks at a growing number of markings. Once it knows all reachable
+//! markings, it decides an obligation in one depth-first pass over those in which the obligation is pending.
+//! [`check()`] replays a lasso by the plain semantics, and shares nothing with the search.
 
 mod check;
-mod cycle;
-mod graph;
 
+use crate::explore::petri::{MarkingLayout, NetSystem};
+use crate::explore::runs::{
+    FIRES, IS_SERVED, Labels, Obligation, REQUESTS, Runs, SERVES, Strengths, trace_of,
+};
 use crate::explore::trace::Trace;
-use crate::instance::net::{ComponentId, Net, NetTransition};
-use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use crate::instance::net::{ComponentId, Net};
+use paramcheck_explore::answer::{Answer, Incomplete, Limits, Order, Run};
+use paramcheck_explore::breadth_first::{Reached, breadth_first};
+use paramcheck_explore::closed::closed_set;
+use paramcheck_explore::fair::fair_cycle;
+use paramcheck_explore::monitor::{Avoids, Marks, Monitor};
+use paramcheck_explore::pack::{Cubes, Layout, Value};
+use paramcheck_explore::product::Product;
+use paramcheck_explore::system::Packed;
+use paramcheck_model::live::{Fairness, Live, Places};
+use paramcheck_temporal::letter::holds;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use self::check::{Refusal, check};
-use self::cycle::Cycles;
-pub use self::graph::Graph;
-use self::graph::{Edge, Ways};
 
 /// A run that violates a live property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,166 +42,239 @@ pub struct Lasso {
     pub waits_from: usize,
 }
 
-/// What a search says of a live property in one instance.
+/// The verdict on a liveness property in one instance.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It holds: all reachable markings were seen.
+    /// It holds, and all reachable markings were found.
     Holds,
-    /// This run violates it.
+    /// A counterexample.
     Violated(Lasso),
-    /// There are more markings than allowed, or one has too many steps. Those seen have no violation.
-    StateLimit,
-    /// The budget ended.
-    Stopped(Stop),
+    /// There is no verdict.
+    Unknown(Incomplete),
 }
 
-/// So many markings are searched first, and then each time [`GROWTH`] times as many: most violations are near.
+/// The number of markings in the first round, and its growth from round to round.
 const FIRST_HORIZON: usize = 1 << 12;
 const GROWTH: usize = 8;
 
 /// Decides `live` on the runs of `net` that `fairness` allows, among about `max_states` markings at most. For
-/// several questions about one net, keep a [`Graph`].
+/// several properties of one net, keep a [`StateSpace`].
 pub fn search(net: &Net, live: &Live, fairness: &Fairness, max_states: usize, budget: &Budget) -> Outcome {
-    Graph::new(net, max_states).search(live, fairness, budget)
+    StateSpace::new(net, max_states).search(live, fairness, budget)
 }
 
-/// What `fairness` owes to `step`, a transition of `net`.
-pub fn strength(net: &Net, fairness: &Fairness, step: &NetTransition) -> Strength {
-    fairness.of(step.moves.iter().map(|one| (net.components()[one.component].component_type, one.transition)))
+/// The reachable markings of a net, as far as properties have needed them.
+pub struct StateSpace<'a> {
+    net: &'a Net,
+    max_states: usize,
+    reached: Option<Reached>,
 }
 
-impl Graph<'_> {
-    /// Decides `live` on the runs that `fairness` allows. The answer does not depend on what was asked before.
+impl<'a> StateSpace<'a> {
+    /// The state space of `net`, of which at most `max_states` markings will be found.
+    pub fn new(net: &'a Net, max_states: usize) -> Self {
+        StateSpace { net, max_states, reached: None }
+    }
+
+    /// The number of markings found so far.
+    pub fn states(&self) -> usize {
+        self.reached.as_ref().map_or(0, |reached| reached.states)
+    }
+
+    /// The number of steps found so far.
+    pub fn steps(&self) -> usize {
+        self.reached.as_ref().map_or(0, |reached| reached.transitions as usize)
+    }
+
+    /// Decides `live` on the runs that `fairness` allows. The verdict does not depend on earlier calls.
     pub fn search(&mut self, live: &Live, fairness: &Fairness, budget: &Budget) -> Outcome {
-        self.deepen(live, fairness, budget).unwrap_or_else(Outcome::Stopped)
+        self.deepen(live, fairness, budget).unwrap_or_else(|stop| Outcome::Unknown(stop.into()))
     }
 
     fn deepen(&mut self, live: &Live, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
-        let mut wanted = FIRST_HORIZON;
+        let (net, max_states, layout) = (self.net, self.max_states, Layout::of_net(self.net));
+        let system = &NetSystem::new(net, &layout, budget)?.within(max_states);
+        let search = Search { system, live, strengths: &Strengths::new(net, fairness), budget };
+        let obligations = obligations(net, &layout, live, budget)?;
+        let mut horizon = FIRST_HORIZON.min(max_states);
         loop {
-            let horizon = self.expand(wanted, budget)?;
-            let strengths: Vec<_> =
-                self.transitions().map(|step| strength(self.net, fairness, step)).collect();
-            match (Search { graph: self, horizon, strengths: &strengths, budget }).violation(live)? {
+            let reached = self.explore(system, horizon, budget)?;
+            let incomplete =
+                if reached.states > horizon { Some(Incomplete::States) } else { reached.incomplete };
+            let Some(incomplete) = incomplete else { return search.decide(&obligations, reached) };
+            let is_last = horizon == max_states || incomplete != Incomplete::States;
+            // A marking occurs in at most two pairs. Pairs cost far more than markings, so other rounds only probe.
+            let pairs = if is_last { max_states.saturating_mul(2) } else { horizon / GROWTH };
+            match search.shortest(&obligations, pairs)? {
                 Some(lasso) => return Ok(Outcome::Violated(lasso)),
-                None if horizon == self.states() => return Ok(Outcome::Holds),
-                None if horizon < wanted => return Ok(Outcome::StateLimit),
-                None => wanted = wanted.saturating_mul(GROWTH),
+                None if is_last => return Ok(Outcome::Unknown(incomplete)),
+                None => horizon = horizon.saturating_mul(GROWTH).min(max_states),
             }
+        }
+    }
+
+    /// Finds at least the `horizon` nearest markings, if there are that many.
+    fn explore(
+        &mut self,
+        system: &NetSystem<'_, Packed>,
+        horizon: usize,
+        budget: &Budget,
+    ) -> Result<&Reached, Stop> {
+        let suffices =
+            |known: &Reached| known.states > horizon || known.incomplete != Some(Incomplete::States);
+        let reached = self.reached.take().filter(suffices).unwrap_or_else(|| {
+            breadth_first(system, &[], &Limits { max_states: horizon, ..Limits::new(budget) })
+        });
+        match reached.incomplete {
+            Some(Incomplete::Stopped(stop)) => Err(stop),
+            _ => Ok(self.reached.insert(reached)),
         }
     }
 }
 
-/// A search among the first markings of a graph.
+/// The obligations that `live` consists of.
+fn obligations(net: &Net, layout: &Layout, live: &Live, budget: &Budget) -> Result<Vec<Obligation>, Stop> {
+    let own = |id: ComponentId, places: &Places| -> Vec<_> {
+        let states = places.iter().filter(|place| place.0 == net.components()[id].component_type);
+        states.map(|place| vec![(id.into(), Value::new(place.1.index()))]).collect()
+    };
+    let cubes = |conditions: Vec<_>| Cubes::of_values(layout, &conditions, budget);
+    let whole = |request, goal: &Places| {
+        let goal = cubes(net.components().indices().flat_map(|id| own(id, goal)).collect())?;
+        Ok(vec![Obligation { component: None, request, goal }])
+    };
+    let each = |request: Option<&Places>, goal: &Places| {
+        let concerned = net.components().indices().filter(|&id| !own(id, request.unwrap_or(goal)).is_empty());
+        let obligations = concerned.map(|id| {
+            let request = request.map(|places| cubes(own(id, places))).transpose()?;
+            Ok(Obligation { component: Some(id), request, goal: cubes(own(id, goal))? })
+        });
+        obligations.collect()
+    };
+    match live {
+        Live::Terminates => whole(None, &Places::new()),
+        Live::Eventually(goal) | Live::PossibleSome(goal) => whole(None, goal),
+        // The empty condition holds in every marking.
+        Live::Recurs(goal) => whole(Some(cubes(vec![Vec::new()])?), goal),
+        Live::Response { from, to } => each(Some(from), to),
+        Live::PossibleEach(goal) => each(None, goal),
+    }
+}
+
+/// The search for a violation of one property.
 struct Search<'a> {
-    graph: &'a Graph<'a>,
-    /// How many these are. All their steps are known, also those that lead beyond.
-    horizon: usize,
-    /// Per transition of the graph.
-    strengths: &'a [Strength],
+    system: &'a NetSystem<'a, Packed>,
+    live: &'a Live,
+    strengths: &'a Strengths<'a>,
     budget: &'a Budget,
 }
 
 impl Search<'_> {
-    fn violation(&self, live: &Live) -> Result<Option<Lasso>, Stop> {
-        let graph = self.graph;
-        let has =
-            |node, places| graph.net.components().enumerate().any(|(id, _)| graph.is_in(node, id, places));
-        match live {
-            Live::Terminates => self.unserved(&|_| true, &|_| false, false),
-            Live::Recurs(goal) => self.unserved(&|_| true, &|node| has(node, goal), true),
-            Live::Eventually(goal) => self.unserved(&|node| node == 0, &|node| has(node, goal), true),
-            Live::Response { from, to } => self.of_any(from, |id| {
-                self.unserved(&|node| graph.is_in(node, id, from), &|node| graph.is_in(node, id, to), true)
-            }),
-            Live::PossibleSome(goal) => self.lost(&self.predecessors()?, &|node| has(node, goal)),
-            Live::PossibleEach(goal) => {
-                let predecessors = self.predecessors()?;
-                self.of_any(goal, |id| self.lost(&predecessors, &|node| graph.is_in(node, id, goal)))
+    /// Decides the obligations, given all reachable markings.
+    fn decide(&self, obligations: &[Obligation], reached: &Reached) -> Result<Outcome, Stop> {
+        for (position, obligation) in obligations.iter().enumerate() {
+            if self.run(obligation, Some(reached), &Limits::new(self.budget))? != Answer::Holds {
+                let lasso = self.shortest(&obligations[position..], usize::MAX)?;
+                return Ok(lasso.map_or(Outcome::Unknown(Incomplete::Steps), Outcome::Violated));
             }
         }
+        Ok(Outcome::Holds)
     }
 
-    /// The shortest of the lassos of the components whose type has one of `places`.
-    fn of_any(
-        &self,
-        places: &Places,
-        lasso_of: impl Fn(ComponentId) -> Result<Option<Lasso>, Stop>,
-    ) -> Result<Option<Lasso>, Stop> {
-        let mut best = None;
-        for (id, component) in self.graph.net.components().enumerate() {
-            if places.iter().any(|&(own, _)| own == component.component_type) {
-                let found = match lasso_of(id) {
-                    Err(_) if best.is_some() => break,
-                    found => found?.map(|lasso| Lasso { component: Some(id), ..lasso }),
-                };
-                best = best.into_iter().chain(found).min_by_key(|lasso| lasso.trace.steps.len());
+    /// The shortest of the obligations' counterexamples among the `max_states` nearest pairs.
+    fn shortest(&self, obligations: &[Obligation], max_states: usize) -> Result<Option<Lasso>, Stop> {
+        let limits = Limits { max_states, order: Order::NearestFirst, ..Limits::new(self.budget) };
+        let mut best: Option<Lasso> = None;
+        for obligation in obligations {
+            let answer = match self.run(obligation, None, &limits) {
+                Err(_) if best.is_some() => break,
+                answer => answer?,
+            };
+            if let Answer::Violated(run) = answer {
+                let both = best.into_iter().chain([self.lasso(obligation, &run)]);
+                best = both.min_by_key(|lasso| lasso.trace.steps.len());
             }
         }
         Ok(best)
     }
 
-    /// A fair run with a marking where waiting `begins`, from which on none `serves`; a finite one only if it
-    /// `may_end`. Its way to the loop or the end is a shortest one.
-    fn unserved(
+    /// Searches for a violation of one obligation. If the `reached` markings are given, a counterexample may start in
+    /// any of them, which spares the search the markings in which the obligation is not pending.
+    fn run(
         &self,
-        begins: &dyn Fn(usize) -> bool,
-        serves: &dyn Fn(usize) -> bool,
-        may_end: bool,
-    ) -> Result<Option<Lasso>, Stop> {
-        // Each marking twice: the odd one is that in which somebody waits.
-        let enter = |node, waits: bool| 2 * node + usize::from((waits || begins(node)) && !serves(node));
-        let next = |at: usize| self.inner(at / 2).map(move |edge| (edge, enter(edge.target(), at % 2 == 1)));
-        if self.horizon == 0 {
-            return Ok(None);
-        }
-        let ways = Ways::from(enter(0, false), 2 * self.horizon, next, |_| false, self.budget)?;
-        let waiting: Vec<usize> = ways.order.iter().filter(|&at| at % 2 == 1).map(|at| at / 2).collect();
-        let cycles = Cycles::among(self, waiting.clone())?;
-        let is_unfair = |edge: &Edge| self.strengths[edge.transition()] == Strength::Unfair;
-        let ends = |node| may_end && self.graph.edges(node).iter().all(is_unfair);
-        let Some(last) = waiting.into_iter().find(|&node| ends(node) || cycles.pass(node)) else {
-            return Ok(None);
+        obligation: &Obligation,
+        reached: Option<&Reached>,
+        limits: &Limits<'_>,
+    ) -> Result<Answer, Stop> {
+        let system = self.system;
+        let report = if self.live.is_possibility() {
+            let runs = Runs { system, labels: Labels::Possibility(obligation), starts: None };
+            closed_set(&Product::new(&runs, &Avoids(None)), IS_SERVED, limits).report
+        } else {
+            let has_request = obligation.request.is_some();
+            let starts = reached.filter(|_| has_request).map(|reached| (reached, obligation));
+            let mut initial = Vec::from_iter((has_request && starts.is_none()).then_some(WATCHING));
+            if starts.is_some() || obligation.begins_in(&system.layout().pack(&system.net().initial())) {
+                initial.push(PENDING);
+            }
+            let runs = Runs { system, labels: Labels::Response(obligation, self.strengths), starts };
+            let monitor = Starvation { initial, may_end: *self.live != Live::Terminates };
+            fair_cycle(&Product::new(&runs, &monitor), limits)
         };
-        let stem = ways.to(2 * last + 1);
-        let waits_from = stem.iter().rposition(|(before, _)| before % 2 == 0).map_or(0, |step| step + 1);
-        let (loop_from, cycle) =
-            if ends(last) { (None, Vec::new()) } else { (Some(stem.len()), cycles.through(last)?) };
-        let trace = self.graph.trace(stem.into_iter().map(|(_, edge)| edge).chain(cycle));
-        Ok(Some(Lasso { trace, loop_from, component: None, waits_from }))
-    }
-
-    /// A shortest way to a marking from which none that `serves` is reached.
-    fn lost(&self, predecessors: &[Vec<u32>], serves: &dyn Fn(usize) -> bool) -> Result<Option<Lasso>, Stop> {
-        let mut pace = self.budget.pace();
-        // Beyond the horizon everything may be possible.
-        let leaves = |node| self.graph.edges(node).iter().any(|edge| edge.target() >= self.horizon);
-        let mut has_hope: Vec<bool> = (0..self.horizon).map(|node| serves(node) || leaves(node)).collect();
-        let mut open: Vec<usize> = (0..self.horizon).filter(|&node| has_hope[node]).collect();
-        while let Some(node) = open.pop() {
-            pace()?;
-            let before = predecessors[node].iter().map(|&before| before as usize);
-            open.extend(before.filter(|&before| !std::mem::replace(&mut has_hope[before], true)));
+        match report.answer {
+            Answer::Unknown(Incomplete::Stopped(stop)) => Err(stop),
+            answer => Ok(answer),
         }
-        let Some(last) = has_hope.iter().position(|has_hope| !has_hope) else { return Ok(None) };
-        let next = |node| self.inner(node).map(|edge| (edge, edge.target()));
-        let way = Ways::from(0, self.horizon, next, |node| node == last, self.budget)?.to(last);
-        let trace = self.graph.trace(way.iter().map(|&(_, edge)| edge));
-        Ok(Some(Lasso { trace, loop_from: None, component: None, waits_from: way.len() }))
     }
 
-    fn predecessors(&self) -> Result<Vec<Vec<u32>>, Stop> {
-        let mut pace = self.budget.pace();
-        let mut predecessors = vec![Vec::new(); self.horizon];
-        for node in 0..self.horizon {
-            pace()?;
-            self.inner(node).for_each(|edge| predecessors[edge.target()].push(node as u32));
+    fn lasso(&self, obligation: &Obligation, run: &Run) -> Lasso {
+        let (trace, loop_from) = trace_of(self.system.net(), run);
+        let waits_from = if self.live.is_possibility() {
+            trace.steps.len()
+        } else {
+            let states =
+                run.positions[..trace.markings.len().min(run.positions.len())].iter().enumerate().rev();
+            let unserved = states.take_while(|(_, (state, _))| !obligation.goal.any_holds(state));
+            let first = unserved.filter(|(_, (state, _))| obligation.begins_in(state)).last();
+            first.unwrap_or_else(|| unreachable!("the obligation is pending at the end")).0
+        };
+        Lasso { trace, loop_from, component: obligation.component, waits_from }
+    }
+}
+
+/// The state of [`Starvation`] before it has guessed where waiting begins.
+const WATCHING: u32 = 0;
+/// Its state while the obligation is pending.
+const PENDING: u32 = 1;
+
+/// The monitor that accepts the runs in which an obligation stays pending forever.
+struct Starvation {
+    initial: Vec<u32>,
+    /// Whether it accepts runs that end.
+    may_end: bool,
+}
+
+impl Monitor for Starvation {
+    fn states(&self) -> u32 {
+        2
+    }
+
+    fn initial(&self) -> &[u32] {
+        &self.initial
+    }
+
+    fn marks(&self) -> Marks {
+        1
+    }
+
+    fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
+        if at == WATCHING {
+            each(WATCHING, 0);
+            if holds(letter, REQUESTS) {
+                each(PENDING, 0);
+            }
+        } else if !holds(letter, SERVES) && (self.may_end || holds(letter, FIRES)) {
+            each(PENDING, 1);
         }
-        Ok(predecessors)
-    }
-
-    /// The steps of a marking that stay within the horizon.
-    fn inner(&self, node: usize) -> impl Iterator<Item = Edge> {
-        self.graph.edges(node).iter().copied().filter(|edge| edge.target() < self.horizon)
     }
 }

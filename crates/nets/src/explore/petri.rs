@@ -4,18 +4,22 @@
 //! the field's value.
 //!
 //! A collective is one action with many outcomes: the choices that are enabled, which are made in each state.
+//!
+//! With stubborn sets or symmetry, the system is the reduced state space. Its paths go through representatives, and
+//! [`NetSystem::lift`] turns them into firing sequences.
 
+use std::ops::ControlFlow;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::explore::redundant::After;
-use crate::instance::choices::{Choices, Roles};
+use crate::explore::stubborn::{self, Stubborn};
+use crate::explore::symmetry::Symmetry;
+use crate::instance::choices::Choices;
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
-use paramcheck_explore::breadth_first::WORTH_SHARING;
-use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::breadth_first::{Step, WORTH_SHARING};
 use paramcheck_explore::pack::{Cubes, FieldId, Layout, Value};
-use paramcheck_explore::system::State;
+use paramcheck_explore::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_model::component::StateId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -71,16 +75,29 @@ pub struct NetSystem<'a, S: State> {
     after: After,
     /// The same, but fewer: for a large search.
     refined: OnceLock<After>,
-    collectives: &'a [Roles],
-    /// How many choices of one collective are made in one state, and whether some had more.
+    stubborn: Option<Stubborn<'a>>,
+    symmetry: Option<Symmetry>,
+    /// Whether `stubborn` or `symmetry` is present.
+    is_reduced: bool,
+    has_collectives: bool,
+    /// The maximum number of choices of one collective in one state.
     max_choices: usize,
-    is_cut: AtomicBool,
     weight: usize,
     budget: Budget,
 }
 
+/// Buffers that are reused from one state to the next.
+#[derive(Default)]
+pub struct Scratch {
+    /// The actions to fire.
+    actions: Vec<Action>,
+    search: stubborn::Search,
+    keys: Vec<u64>,
+    choices: Choices,
+}
+
 /// No more choices of one collective are made in one state.
-pub const MAX_CHOICES: usize = 1 << 20;
+const MAX_CHOICES: usize = 1 << 20;
 /// So many are made however few states may be found: several choices may lead to one state.
 const MIN_CHOICES: usize = 1 << 14;
 
@@ -123,9 +140,11 @@ impl<'a, S: State> NetSystem<'a, S> {
             deltas,
             after,
             refined: OnceLock::new(),
-            collectives: net.roles(),
+            stubborn: None,
+            symmetry: None,
+            is_reduced: false,
+            has_collectives: !net.roles().is_empty(),
             max_choices: MAX_CHOICES,
-            is_cut: AtomicBool::new(false),
             weight,
             budget: budget.clone(),
         })
@@ -136,66 +155,123 @@ impl<'a, S: State> NetSystem<'a, S> {
         NetSystem { max_choices: max_states.clamp(MIN_CHOICES, MAX_CHOICES), ..self }
     }
 
-    /// How its markings are packed.
-    pub(crate) fn layout(&self) -> &'a Layout {
+    /// Applies reductions.
+    pub(super) fn reduced(self, stubborn: Option<Stubborn<'a>>, symmetry: Option<Symmetry>) -> Self {
+        let weight = match (&stubborn, &symmetry) {
+            // A stubborn set may look at every transition several times.
+            (Some(_), _) => self.weight * 64,
+            (None, Some(_)) => self.weight * 4,
+            (None, None) => return self,
+        };
+        NetSystem { stubborn, symmetry, is_reduced: true, weight, ..self }
+    }
+
+    pub(super) fn net(&self) -> &'a Net {
+        self.net
+    }
+
+    pub(super) fn layout(&self) -> &'a Layout {
         self.layout
     }
 
-    /// Calls `each` with the number of every enabled action, ascending.
-    pub(super) fn enabled(&self, state: &S, choices: &mut Choices, mut each: impl FnMut(usize)) {
-        self.enabled.holding(state, &mut each);
-        self.collective_actions().filter(|&action| self.outcomes(state, action, choices) > 0).for_each(each);
-    }
-
-    fn collective_actions(&self) -> std::ops::Range<usize> {
-        self.deltas.len()..self.deltas.len() + self.collectives.len()
-    }
-
-    /// How many outcomes an action has that is enabled or a collective; those of a collective are in `choices`.
-    #[inline]
-    pub(super) fn outcomes(&self, state: &S, action: usize, choices: &mut Choices) -> usize {
-        let Some(collective) = action.checked_sub(self.deltas.len()) else { return 1 };
-        choices.select_enabled(&self.collectives[collective], |id| self.layout.state_of(state, id));
-        if choices.count() > self.max_choices {
-            self.is_cut.store(true, Ordering::Relaxed);
+    /// The representative of `state`; the state itself without symmetry.
+    pub(super) fn normalize(&self, mut state: S, keys: &mut Vec<u64>) -> S {
+        if let Some(symmetry) = &self.symmetry {
+            symmetry.normalize(self.layout, &mut state, keys);
         }
-        choices.count().min(self.max_choices)
+        state
     }
 
-    /// Calls `each` with the outcomes of `actions`, which are enabled or collectives, as long as it returns true.
-    /// Gives their number.
-    pub(super) fn fire(
+    /// A path of the net through the same representatives as `path`, each step by the first transition that fits.
+    /// Returns `None` if a state has too many successors to find it.
+    pub(super) fn lift(&self, path: Vec<Step<S>>) -> Option<Vec<Step<S>>> {
+        if !self.is_reduced {
+            return Some(path);
+        }
+        let (mut keys, mut choices) = Default::default();
+        let mut lifted: Vec<Step<S>> = vec![(None, self.layout.pack(&self.net.initial()))];
+        for (at, (_, wanted)) in path.iter().skip(1).enumerate() {
+            let mut next = None;
+            self.unreduced(&lifted[at].1, None, &mut choices, &mut |action, reached| {
+                if self.normalize(reached.clone(), &mut keys) != *wanted {
+                    return ControlFlow::Continue(());
+                }
+                next = Some((Some(action), reached));
+                ControlFlow::Break(())
+            });
+            lifted.push(next?);
+        }
+        Some(lifted)
+    }
+
+    fn collective_actions(&self) -> std::ops::Range<Action> {
+        self.deltas.len() as Action..(self.deltas.len() + self.net.roles().len()) as Action
+    }
+
+    /// Sets `scratch.actions` to the actions that the reduced state space fires in `state`.
+    fn select(&self, state: &S, Scratch { actions, search, choices, .. }: &mut Scratch) {
+        actions.clear();
+        self.enabled.holding(state, |transition| actions.push(transition as Action));
+        let is_enabled =
+            |&action: &Action| self.outcomes(state, action, choices, &mut Expanded::default()) > 0;
+        actions.extend(self.collective_actions().filter(is_enabled));
+        if let Some(stubborn) = &self.stubborn {
+            stubborn.reduce(self.layout, state, actions, search);
+        }
+    }
+
+    /// The number of outcomes of an action that is enabled or a collective, which is also added to `expanded`. Those of
+    /// a collective are left in `choices`.
+    fn outcomes(&self, state: &S, action: Action, choices: &mut Choices, expanded: &mut Expanded) -> usize {
+        let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |collective| {
+            choices.select_enabled(&self.net.roles()[collective], |id| self.layout.state_of(state, id));
+            choices.count()
+        });
+        if count > self.max_choices {
+            expanded.halt = Some(Halt::TooManySteps);
+        }
+        expanded.enabled += count.min(self.max_choices);
+        count.min(self.max_choices)
+    }
+
+    /// Calls `each` with the outcomes of `actions`, which are enabled or collectives.
+    fn fire(
         &self,
         state: &S,
-        actions: impl Iterator<Item = usize>,
+        actions: impl Iterator<Item = Action>,
         choices: &mut Choices,
-        each: &mut impl FnMut(u32, S) -> bool,
-    ) -> usize {
-        let mut count = 0;
+        each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
+    ) -> Expanded {
+        let mut expanded = Expanded::default();
         for action in actions {
-            for number in 0..self.outcomes(state, action, choices) {
-                let next = match self.deltas.get(action) {
+            for number in 0..self.outcomes(state, action, choices, &mut expanded) {
+                let next = match self.deltas.get(action as usize) {
                     Some(delta) => state.changed(delta),
                     None => choices.moves(number).fold(state.clone(), |mut next, (_, one)| {
                         self.layout.set(&mut next, one.component, one.to);
                         next
                     }),
                 };
-                count += 1;
-                if !each(action as u32, next) {
-                    return count;
+                if each(action, next).is_break() {
+                    return expanded;
                 }
             }
         }
-        count
+        expanded
     }
 
-    /// The successors by transitions that are listed.
+    /// Calls `each` with the successors by listed transitions, and returns the number of those that are enabled.
     #[inline]
-    fn listed(&self, state: &S, last: Option<u32>, each: &mut impl FnMut(u32, S)) -> usize {
+    pub(super) fn listed(
+        &self,
+        state: &S,
+        last: Option<Action>,
+        each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
+    ) -> ControlFlow<(), usize> {
         let groups = self.enabled.groups();
         let after = self.refined.get().unwrap_or(&self.after);
-        let fired = last.and_then(|last| after.row(last)).unwrap_or_default();
+        // Without a row, all transitions are fired.
+        let fired = last.and_then(|last| after.row(last)).unwrap_or(&[]);
         let mut count = 0;
         for group in 0..groups {
             let enabled = self.enabled.holding_in(group, state);
@@ -204,72 +280,98 @@ impl<'a, S: State> NetSystem<'a, S> {
             while left != 0 {
                 let transition = group * 64 + left.trailing_zeros() as usize;
                 left &= left - 1;
-                each(transition as u32, state.changed(&self.deltas[transition]));
+                each(transition as Action, state.changed(&self.deltas[transition]))?;
             }
         }
-        count
+        ControlFlow::Continue(count)
+    }
+
+    /// The successors in the net itself.
+    #[inline]
+    fn unreduced(
+        &self,
+        state: &S,
+        last: Option<Action>,
+        choices: &mut Choices,
+        each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
+    ) -> Expanded {
+        let ControlFlow::Continue(count) = self.listed(state, last, each) else { return Expanded::default() };
+        if !self.has_collectives {
+            return Expanded::complete(count);
+        }
+        let expanded = self.fire(state, self.collective_actions(), choices, each);
+        Expanded { enabled: count + expanded.enabled, ..expanded }
+    }
+
+    /// The successors in the reduced state space. They are kept out of the hot loop of plain nets.
+    #[inline(never)]
+    fn representatives(
+        &self,
+        state: &S,
+        scratch: &mut Scratch,
+        each: &mut dyn FnMut(Action, S) -> ControlFlow<()>,
+    ) -> Expanded {
+        self.select(state, scratch);
+        let Scratch { actions, keys, choices, .. } = scratch;
+        self.fire(state, actions.iter().copied(), choices, &mut |action, next| {
+            each(action, self.normalize(next, keys))
+        })
     }
 }
 
 impl<S: State> TransitionSystem for NetSystem<'_, S> {
     type State = S;
-    type Scratch = Choices;
+    type Scratch = Scratch;
 
     fn initial(&self) -> Vec<S> {
-        vec![self.layout.pack(&self.net.initial())]
+        vec![self.normalize(self.layout.pack(&self.net.initial()), &mut Vec::new())]
     }
 
     #[inline]
     fn successors(
         &self,
-        state: &S,
-        last: Option<u32>,
-        choices: &mut Choices,
-        each: &mut impl FnMut(u32, S),
-    ) -> usize {
-        self.successors_while(state, last, choices, &mut |action, next| {
-            each(action, next);
-            true
-        })
-    }
-
-    #[inline]
-    fn successors_while(
-        &self,
-        state: &S,
-        last: Option<u32>,
-        choices: &mut Choices,
-        each: &mut impl FnMut(u32, S) -> bool,
-    ) -> usize {
-        let mut goes_on = true;
-        let count = self.listed(state, last, &mut |action, next| goes_on = goes_on && each(action, next));
-        if self.collectives.is_empty() || !goes_on {
-            return count;
+        from: &S,
+        last: Option<Action>,
+        scratch: &mut Scratch,
+        each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
+    ) -> Expanded {
+        if self.is_reduced {
+            return self.representatives(from, scratch, each);
         }
-        count + self.fire(state, self.collective_actions(), choices, each)
+        self.unreduced(from, last, &mut scratch.choices, each)
     }
 
-    fn is_cut(&self) -> bool {
-        self.is_cut.load(Ordering::Relaxed)
+    fn hints(&self) -> Hints {
+        Hints { words: self.layout.words(), spare_bits: self.layout.spare_bits(), weight: self.weight }
     }
 
-    fn successor_count(&self, state: &S, choices: &mut Choices) -> usize {
-        let enabled = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, state));
-        let outcomes = self.collective_actions().map(|action| self.outcomes(state, action, choices));
-        enabled.map(|enabled| enabled.count_ones() as usize).chain(outcomes).sum()
+    fn count(&self, from: &S, scratch: &mut Scratch) -> Expanded {
+        let mut expanded = Expanded::default();
+        if self.is_reduced {
+            self.select(from, scratch);
+        } else {
+            let groups = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, from));
+            expanded.enabled = groups.map(|enabled| enabled.count_ones() as usize).sum();
+            scratch.actions.clear();
+            scratch.actions.extend(self.collective_actions());
+        }
+        for &action in &scratch.actions {
+            self.outcomes(from, action, &mut scratch.choices, &mut expanded);
+        }
+        expanded
     }
 
     fn expect_more(&self, found: usize) {
-        if found >= MIN_LARGE_SEARCH && self.refined.get().is_none() {
-            // Where the budget ends, the search does so too.
+        if found >= MIN_LARGE_SEARCH && !self.is_reduced && self.refined.get().is_none() {
+            // If the budget is exhausted, the search ends too.
             let refined = self.after.refined(self.net, &self.budget);
             let _ = self.refined.set(refined.unwrap_or_else(|_| self.after.clone()));
         }
     }
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {
-        // A broadcast may have come from exponentially many.
-        if !self.collectives.is_empty() {
+        // A broadcast may have exponentially many.
+        if self.has_collectives || self.is_reduced {
             return None;
         }
         let marking = self.layout.unpack(state);
@@ -280,9 +382,5 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
             .filter(|(_, transition)| transition.moves.iter().all(|m| marking[m.component] == m.to));
         // The same bits change back.
         Some(entered.map(|(id, _)| state.changed(&self.deltas[id.index()])).collect())
-    }
-
-    fn weight(&self) -> usize {
-        self.weight
     }
 }

@@ -1,250 +1,284 @@
-//! The runs of an instance as a system of the crate `temporal`: markings and transitions, with the atoms of a
-//! property.
+//! The runs of an instance: its net with atoms and units of fairness, for LTL and liveness properties.
 //!
-//! A marking is a state, a transition a step; a component acts in the transitions that move it. A run that has
-//! ended keeps its last step. Formulas over components may be too much work to decide in some marking: then
-//! [`Runs::is_undecided`], and what was found counts for nothing.
+//! LTL properties are fair to components. Liveness properties are fair to net transitions, and to each choice of a
+//! collective. No reduction is used, because none of ours preserves fair cycles.
 
-use std::borrow::Cow;
-use std::cell::Cell;
-use std::convert::Infallible;
+use std::ops::ControlFlow;
 
-use crate::instance::marking::{ErrorCheck, Marking};
-use crate::instance::net::{ComponentId, Move, Net, NetTransition};
-use paramcheck_model::component::{StateId, TransitionId};
-use paramcheck_model::property::{Atom, Component, Owner, Port, Property};
-use paramcheck_model::system::System;
-use paramcheck_temporal::formula::{Atom as Bit, Formula};
-use paramcheck_temporal::letter::set;
-use paramcheck_temporal::system as temporal;
-use paramcheck_temporal::system::Kind;
+use crate::explore::atoms::Atoms;
+use crate::explore::petri::{self, MarkingLayout, NetSystem};
+use crate::explore::trace::Trace;
+use crate::instance::choices::Choices;
+use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
+use paramcheck_explore::answer::{Limits, Report, Run};
+use paramcheck_explore::breadth_first::Reached;
+use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::pack::{Cubes, Layout};
+use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
+use paramcheck_model::live::{self, Fairness};
+use paramcheck_temporal::formula::Atom;
+use paramcheck_temporal::letter::{Letter, set, words};
+use paramcheck_temporal::system::End;
 use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::Stop;
 
-/// The instance has no component with this number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NoComponent {
-    /// The component.
-    pub component: Component,
-    /// How many of its type there are.
-    pub count: usize,
-}
-
-/// The most choices of collectives that one marking may enable: all its steps are kept at once.
+/// The maximum number of choices of collectives that one marking may enable: all its steps are stored at once.
 pub const MAX_STEPS: usize = 1 << 16;
 
-/// A marking enables more than [`MAX_STEPS`] choices.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TooManySteps;
+/// The only fault: a marking enables more than [`MAX_STEPS`] choices. Searches go on in the other markings.
+const TOO_MANY_CHOICES: Halt = Halt::Fault(None, FaultId(0));
 
-/// The runs of an instance. See the module's text.
-#[derive(Debug)]
-pub struct Runs<'a> {
-    net: &'a Net,
-    kinds: Vec<Kind>,
-    atoms: Vec<Prepared>,
-    formula: Formula<Bit>,
-    is_undecided: Cell<bool>,
+/// The action by which a run stays in a marking that enables only unfair transitions.
+const IDLE: Action = Action::MAX - 1;
+
+/// The atom of a liveness property that holds in markings that serve the obligation.
+pub(super) const IS_SERVED: Atom = Atom(0);
+/// The atom of steps into such a marking.
+pub(super) const SERVES: Atom = Atom(1);
+/// The atom of steps into a marking that requests the obligation.
+pub(super) const REQUESTS: Atom = Atom(2);
+/// The atom of steps that fire a transition.
+pub(super) const FIRES: Atom = Atom(3);
+
+/// A liveness property for one component, or for the whole instance.
+pub(super) struct Obligation {
+    pub component: Option<ComponentId>,
+    /// The markings in which waiting begins; `None` if it begins only at the start of a run.
+    pub request: Option<Cubes>,
+    /// The markings in which waiting ends.
+    pub goal: Cubes,
 }
 
-/// An atom, prepared for the net.
-#[derive(Debug)]
-enum Prepared {
-    Error(Box<ErrorCheck>),
-    State(ComponentId, StateId),
-    /// One of these transitions is enabled.
-    Can(TransitionSet),
-    /// The last transition, or the one that fires now, is one of these.
-    Fires(TransitionSet),
-    FiresAny,
-}
-
-/// The transitions with one of some moves: per component and transition of its type, whether it is one.
-#[derive(Debug)]
-struct TransitionSet(IndexVec<ComponentId, IndexVec<TransitionId, bool>>);
-
-impl TransitionSet {
-    fn has_move(&self, one: &Move) -> bool {
-        self.0[one.component][one.transition]
-    }
-
-    fn contains(&self, transition: &NetTransition) -> bool {
-        transition.moves.iter().any(|one| self.has_move(one))
-    }
-
-    /// Whether one of them is enabled.
-    fn is_enabled(&self, net: &Net, marking: &Marking) -> bool {
-        let is_ready = |one: &Move| marking[one.component] == one.from;
-        net.enabled(marking).any(|id| self.contains(&net.transitions()[id]))
-            || net.roles().iter().any(|roles| {
-                let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
-                moves.filter(|one| self.has_move(one) && is_ready(one)).any(|wanted| {
-                    let with_it = roles.such_that(|id, one| {
-                        if id == wanted.component { one == Some(wanted) } else { one.is_none_or(is_ready) }
-                    });
-                    with_it.count() > 0
-                })
-            })
+impl Obligation {
+    /// Whether waiting begins in `state` and does not end there. Without a request, `state` must be the initial one.
+    pub(super) fn begins_in(&self, state: &Packed) -> bool {
+        self.request.as_ref().is_none_or(|request| request.any_holds(state)) && !self.goal.any_holds(state)
     }
 }
 
-impl<'a> Runs<'a> {
-    /// The runs of `net`, an instance of `system`, with the atoms of `property`.
-    ///
-    /// # Errors
-    /// The first component that the property names and the instance does not have.
-    pub fn new(system: &System, net: &'a Net, property: &Property) -> Result<Self, NoComponent> {
-        let mut known: Vec<&Atom> = Vec::new();
-        for atom in property.formula.atoms() {
-            if !known.contains(&atom) {
-                known.push(atom);
-            }
+/// A fairness, with the strengths of the listed transitions looked up in advance.
+pub(super) struct Strengths<'a> {
+    fairness: &'a Fairness,
+    listed: IndexVec<NetTransitionId, live::Strength>,
+}
+
+impl<'a> Strengths<'a> {
+    pub(super) fn new(net: &Net, fairness: &'a Fairness) -> Self {
+        let listed = net.transitions().iter().map(|step| strength(net, fairness, step)).collect();
+        Strengths { fairness, listed }
+    }
+}
+
+/// The strength that `fairness` gives to `step`, a transition of `net`.
+pub fn strength(net: &Net, fairness: &Fairness, step: &NetTransition) -> live::Strength {
+    fairness.of(step.moves.iter().map(|one| (net.components()[one.component].component_type, one.transition)))
+}
+
+/// The atoms and units of a property.
+#[derive(Clone, Copy)]
+pub(super) enum Labels<'a> {
+    /// An LTL property, and the strength of every component.
+    Ltl(&'a Atoms<'a>, Strength),
+    /// A liveness property about fair runs.
+    Response(&'a Obligation, &'a Strengths<'a>),
+    /// A liveness property of the form `possible`.
+    Possibility(&'a Obligation),
+}
+
+/// A net with labels. A listed transition's action is its number; the enabled choices of a marking follow.
+#[derive(Clone, Copy)]
+pub(super) struct Runs<'a> {
+    pub system: &'a NetSystem<'a, Packed>,
+    pub labels: Labels<'a>,
+    /// If present, runs start in those of these markings in which the obligation begins.
+    pub starts: Option<(&'a Reached, &'a Obligation)>,
+}
+
+/// A unit of fairness.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Unit {
+    Component(ComponentId),
+    Listed(NetTransitionId),
+    Choice(Box<NetTransition>),
+}
+
+/// Buffers that are reused from one marking to the next.
+#[derive(Default)]
+pub(super) struct Scratch {
+    net: petri::Scratch,
+    /// For each collective, its enabled choices.
+    choices: Vec<Choices>,
+    letter: Letter,
+    units: Vec<Unit>,
+}
+
+impl TransitionSystem for Runs<'_> {
+    type State = Packed;
+    type Scratch = Scratch;
+
+    fn initial(&self) -> Vec<Packed> {
+        let Some((reached, obligation)) = self.starts else { return self.system.initial() };
+        reached.own_states().map(Packed::from_words).filter(|state| obligation.begins_in(state)).collect()
+    }
+
+    fn successors(
+        &self,
+        from: &Packed,
+        last: Option<Action>,
+        scratch: &mut Scratch,
+        each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
+    ) -> Expanded {
+        self.system.successors(from, last, &mut scratch.net, each)
+    }
+
+    fn hints(&self) -> Hints {
+        self.system.hints()
+    }
+}
+
+impl Labelled for Runs<'_> {
+    type Unit = Unit;
+
+    fn atoms(&self) -> &[AtomKind] {
+        match self.labels {
+            Labels::Ltl(atoms, _) => atoms.kinds(),
+            Labels::Response(..) => &[AtomKind::State, AtomKind::Step, AtomKind::Step, AtomKind::Step],
+            Labels::Possibility(_) => &[AtomKind::State],
         }
-        let resolver = Resolver { system, net };
-        let atoms = known.iter().map(|atom| resolver.prepare(atom)).collect::<Result<Vec<_>, _>>()?;
-        let kind = |atom: &&Atom| match atom {
-            Atom::Error(_) | Atom::State(..) | Atom::Can(_) => Kind::State,
-            Atom::Did(_) => Kind::Last,
-            Atom::Fires(_) | Atom::FiresAny => Kind::Step,
-        };
-        // All atoms are among them.
-        let bit = |atom: &Atom| Bit(known.iter().position(|other| *other == atom).unwrap_or(0) as u32);
-        let formula = property
-            .formula
-            .try_map(&mut |atom| Ok::<_, Infallible>(Formula::Atom(bit(atom))), &mut |atom| Ok(bit(atom)));
-        let Ok(formula) = formula;
-        let kinds = known.iter().map(kind).collect();
-        Ok(Runs { net, kinds, atoms, formula, is_undecided: Cell::new(false) })
     }
 
-    /// The formula of the property, over the bits of letters.
-    pub fn formula(&self) -> &Formula<Bit> {
-        &self.formula
-    }
-
-    /// Whether some atom of some marking was too much work to decide.
-    pub fn is_undecided(&self) -> bool {
-        self.is_undecided.get()
-    }
-
-    /// Sets the bits of the atoms of which `holds` says so.
-    fn each(&self, letter: &mut [u64], holds: impl Fn(&Prepared) -> bool) {
-        for (bit, atom) in self.atoms.iter().enumerate() {
-            if holds(atom) {
-                set(letter, Bit(bit as u32));
-            }
+    fn strength(&self, unit: &Unit) -> Strength {
+        match self.labels {
+            Labels::Ltl(_, strength) => strength,
+            _ => match self.declared_strength(unit) {
+                live::Strength::Unfair | live::Strength::Progress => Strength::Unfair,
+                live::Strength::Weak => Strength::Weak,
+                live::Strength::Strong => Strength::Strong,
+            },
         }
     }
-}
 
-struct Resolver<'a> {
-    system: &'a System,
-    net: &'a Net,
-}
-
-impl Resolver<'_> {
-    fn prepare(&self, atom: &Atom) -> Result<Prepared, NoComponent> {
-        Ok(match atom {
-            Atom::Error(formula) => {
-                Prepared::Error(Box::new(ErrorCheck::new(self.system, self.net, formula)))
+    fn state_atoms(&self, state: &Packed, _: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
+        match self.labels {
+            Labels::Ltl(atoms, _) => {
+                let marking = self.system.layout().unpack(state);
+                atoms.of_marking(&marking, letter).ok_or(Halt::Stopped(Stop::Work))?;
             }
-            Atom::State(component, state) => Prepared::State(self.component(*component)?, *state),
-            Atom::Can(port) => Prepared::Can(self.transitions(port)?),
-            Atom::Did(port) | Atom::Fires(port) => Prepared::Fires(self.transitions(port)?),
-            Atom::FiresAny => Prepared::FiresAny,
-        })
-    }
-
-    /// The components of a type are numbered from 1, in preorder of the tree.
-    fn component(&self, component: Component) -> Result<ComponentId, NoComponent> {
-        let all = self.net.components().enumerate();
-        let of_type: Vec<ComponentId> =
-            all.filter(|(_, one)| one.component_type == component.component_type).map(|(id, _)| id).collect();
-        let number = usize::try_from(component.number).ok().and_then(|number| number.checked_sub(1));
-        let found = number.and_then(|number| of_type.get(number));
-        found.copied().ok_or(NoComponent { component, count: of_type.len() })
-    }
-
-    /// The transitions that move a component by a port.
-    fn transitions(&self, port: &Port) -> Result<TransitionSet, NoComponent> {
-        let owner = match port.owner {
-            Owner::Component(component) => Some(self.component(component)?),
-            Owner::Any | Owner::Type(_) => None,
-        };
-        let components = self.net.components();
-        let types = &self.system.types;
-        let is_meant = |id: ComponentId| match port.owner {
-            Owner::Any => true,
-            Owner::Type(wanted) => components[id].component_type == wanted,
-            Owner::Component(_) => owner == Some(id),
-        };
-        let moves = components.enumerate().map(|(id, component)| {
-            let transitions = types[component.component_type].transitions.iter();
-            transitions.map(|one| one.port == Some(port.port) && is_meant(id)).collect()
-        });
-        Ok(TransitionSet(moves.collect()))
-    }
-}
-
-impl<'a> temporal::System for Runs<'a> {
-    type State = Marking;
-    type Step = Cow<'a, NetTransition>;
-    type Fault = TooManySteps;
-
-    fn atoms(&self) -> &[Kind] {
-        &self.kinds
-    }
-
-    fn initial(&mut self) -> Vec<Marking> {
-        vec![self.net.initial()]
-    }
-
-    fn steps(
-        &mut self,
-        marking: &Marking,
-        each: &mut dyn FnMut(Self::Step, Marking),
-    ) -> Result<(), TooManySteps> {
-        let choices = self.net.roles().iter().map(|roles| roles.enabled(marking).count());
-        if choices.fold(0, usize::saturating_add) > MAX_STEPS {
-            return Err(TooManySteps);
-        }
-        for step in self.net.steps(marking) {
-            let next = step.after(marking);
-            each(step, next);
+            Labels::Possibility(obligation) if obligation.goal.any_holds(state) => set(letter, IS_SERVED),
+            Labels::Possibility(_) | Labels::Response(..) => {}
         }
         Ok(())
     }
 
-    fn state_letter(&self, marking: &Marking, letter: &mut [u64]) {
-        self.each(letter, |atom| match atom {
-            Prepared::Error(check) => check.holds(self.net, marking).unwrap_or_else(|| {
-                self.is_undecided.set(true);
-                false
-            }),
-            Prepared::State(component, state) => marking[*component] == *state,
-            Prepared::Can(wanted) => wanted.is_enabled(self.net, marking),
-            Prepared::Fires(_) | Prepared::FiresAny => false,
+    fn steps(
+        &self,
+        from: &Packed,
+        scratch: &mut Scratch,
+        each: &mut dyn FnMut(Step<'_, Packed, Unit>),
+    ) -> Expanded {
+        let Scratch { choices, letter, units, .. } = scratch;
+        let (net, layout) = (self.system.net(), self.system.layout());
+        choices.resize_with(net.roles().len(), Choices::default);
+        for (roles, choices) in net.roles().iter().zip(&mut *choices) {
+            choices.select_enabled(roles, |id| layout.state_of(from, id));
+        }
+        if choices.iter().map(Choices::count).fold(0, usize::saturating_add) > MAX_STEPS {
+            return Expanded::halted(TOO_MANY_CHOICES);
+        }
+        letter.resize(words(self.atoms().len()), 0);
+        let (mut enabled, mut may_end) = (0, matches!(self.labels, Labels::Response(..)));
+        let mut give = |action: usize, step: &NetTransition, unit: Unit, target: Packed| {
+            enabled += 1;
+            may_end = may_end && self.declared_strength(&unit) == live::Strength::Unfair;
+            letter.fill(0);
+            units.clear();
+            match self.labels {
+                Labels::Ltl(atoms, _) => {
+                    atoms.of_step(step, letter);
+                    units.extend(step.moves.iter().map(|one| Unit::Component(one.component)));
+                }
+                Labels::Response(obligation, _) => {
+                    set(letter, FIRES);
+                    if obligation.goal.any_holds(&target) {
+                        set(letter, SERVES);
+                    } else if obligation.request.as_ref().is_some_and(|request| request.any_holds(&target)) {
+                        set(letter, REQUESTS);
+                    }
+                    units.push(unit);
+                }
+                Labels::Possibility(_) => {}
+            }
+            each(Step { action: action as Action, target: Some(&target), atoms: letter, units });
+        };
+        let _ = self.system.listed(from, None, &mut |action, target| {
+            let id = NetTransitionId::new(action as usize);
+            give(id.index(), &net.transitions()[id], Unit::Listed(id), target);
+            ControlFlow::Continue(())
         });
-    }
-
-    fn step_letter(&self, _: &Marking, step: &Self::Step, _: &Marking, letter: &mut [u64]) {
-        self.each(letter, |atom| match atom {
-            Prepared::Fires(wanted) => wanted.contains(step),
-            Prepared::FiresAny => true,
-            Prepared::Error(_) | Prepared::State(..) | Prepared::Can(_) => false,
+        let enabled_choices = net.roles().iter().zip(&*choices).flat_map(|(roles, choices)| {
+            (0..choices.count()).map(move |number| roles.transition(choices, number))
         });
+        for (action, step) in (net.transitions().len()..).zip(enabled_choices) {
+            let mut target = from.clone();
+            for one in &step.moves {
+                layout.set(&mut target, one.component, one.to);
+            }
+            give(action, &step, Unit::Choice(Box::new(step.clone())), target);
+        }
+        if may_end && enabled > 0 {
+            each(Step { action: IDLE, target: Some(from), atoms: &[], units: &[] });
+        }
+        Expanded::complete(enabled)
     }
 
     fn keeps_last(&self) -> bool {
         true
     }
+}
 
-    fn units(&self) -> usize {
-        self.net.components().len()
-    }
-
-    fn actors(&self, _: &Marking, step: &Self::Step, units: &mut [u64]) {
-        for one in &step.moves {
-            set(units, Bit(one.component.index() as u32));
+impl Runs<'_> {
+    /// The strength of a transition, as a liveness property's fairness declares it.
+    fn declared_strength(&self, unit: &Unit) -> live::Strength {
+        match (self.labels, unit) {
+            (Labels::Response(_, strengths), Unit::Listed(id)) => strengths.listed[*id],
+            (Labels::Response(_, strengths), Unit::Choice(step)) => {
+                strength(self.system.net(), strengths.fairness, step)
+            }
+            _ => unreachable!("only responses are fair to transitions"),
         }
     }
+}
+
+/// Decides whether all runs of an instance satisfy an LTL property, if each component has this `strength`. A
+/// [`Fault`](paramcheck_explore::answer::Answer::Fault) is a marking with more than [`MAX_STEPS`] choices. An atom
+/// that is too expensive to evaluate ends the search with [`Stop::Work`], although the budget is not exhausted.
+///
+/// # Errors
+/// The budget was exhausted before the net was prepared.
+pub fn check_ltl(atoms: &Atoms<'_>, strength: Strength, limits: &Limits<'_>) -> Result<Report, Stop> {
+    let layout = Layout::of_net(atoms.net());
+    let system = &NetSystem::new(atoms.net(), &layout, limits.budget)?;
+    Ok(ltl(&Runs { system, labels: Labels::Ltl(atoms, strength), starts: None }, atoms.formula(), limits))
+}
+
+/// A counterexample of a search in the runs of `net` as a trace, with the number of steps before its cycle if it has
+/// one. It ends where it would begin to idle.
+pub fn trace_of(net: &Net, run: &Run) -> (Trace, Option<usize>) {
+    let layout = Layout::of_net(net);
+    let mut trace = Trace { steps: Vec::new(), markings: Vec::new() };
+    for (state, action) in &run.positions {
+        let marking = layout.unpack(state);
+        trace.markings.push(marking.clone());
+        let Some(action) = action.filter(|&action| action != IDLE) else { return (trace, None) };
+        trace.steps.push(match (action as usize).checked_sub(net.transitions().len()) {
+            None => net.transitions()[NetTransitionId::new(action as usize)].clone(),
+            Some(choice) => net
+                .step(&marking, net.enabled(&marking).count() + choice)
+                .unwrap_or_else(|| unreachable!("the choice was enabled in the search")),
+        });
+    }
+    let End::Loop(begin) = run.end else { unreachable!("a finite run has no last action") };
+    trace.markings.push(trace.markings[begin].clone());
+    (trace, Some(begin))
 }

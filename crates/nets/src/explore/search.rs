@@ -5,20 +5,20 @@
 //! lists the markings.
 
 use crate::explore::Reach;
-use crate::explore::directed::{Distances, search};
+use crate::explore::distance::Distances;
 use crate::explore::goal::{depends_on_order, goal, implies_dead, termination};
-use crate::explore::petri::MarkingLayout;
-use crate::explore::petri::NetSystem;
-use crate::explore::reduced::ReducedNet;
+use crate::explore::petri::{MarkingLayout, NetSystem};
 use crate::explore::stubborn::Stubborn;
 use crate::explore::symmetry::{Family, Symmetry};
 use crate::explore::trace::Trace;
 use crate::instance::marking::Marking;
 use crate::instance::net::{Net, NetTransitionId};
-use paramcheck_explore::breadth_first::{End, Exploration, SearchOptions, Step, explore, explore_on};
+use paramcheck_explore::answer::{Incomplete, Limits};
+use paramcheck_explore::best_first::{Directed, best_first};
+use paramcheck_explore::breadth_first::{End, Exploration, SearchOptions, Step, breadth_first, explore_on};
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::pack::Layout;
-use paramcheck_explore::system::{Goal, State, Wide};
+use paramcheck_explore::system::{Goal, Packed, State};
 use paramcheck_explore::with_width;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
@@ -209,19 +209,10 @@ impl Task<'_> {
         if !self.options.stops_at_goals {
             goals.push(termination(self.system, self.net, self.layout));
         }
-        let (options, count) = (&self.options, self.errors.len());
-        if self.reduction == Reduction::default() {
-            let found = explore_on(self.job, &net, &goals, options, self.budget);
-            let trace = |goal| found.trace_to_goal(&net, goal, options.threads);
-            return Ok(of_net(self.net, self.layout, &found, count, trace));
-        }
         let stubborn = self.reduction.stubborn.then(|| Stubborn::new(self.net, self.budget)).transpose()?;
-        let reduced = ReducedNet { net, stubborn, symmetry: self.symmetry.clone() };
-        let found = explore_on(self.job, &reduced, &goals, options, self.budget);
-        let found = of_net(self.net, self.layout, &found, count, |goal| {
-            let path = found.trace_to_goal(&reduced, goal, options.threads)?;
-            reduced.lift(&path)
-        });
+        let net = net.reduced(stubborn, self.symmetry.clone());
+        let found = explore_on(self.job, &net, &goals, &self.options, self.budget);
+        let found = of_net(&net, &found, self.errors.len(), self.options.threads);
         let families = self.symmetry.as_ref().map_or_else(Vec::new, |found| found.families().to_vec());
         Ok(NetExploration { reduction: self.reduction, families, ..found })
     }
@@ -230,15 +221,14 @@ impl Task<'_> {
 /// What was found, in terms of the net. The first `errors` goals are errors; one that may follow is
 /// termination.
 fn of_net<S: State>(
-    net: &Net,
-    layout: &Layout,
+    system: &NetSystem<'_, S>,
     found: &Exploration<S>,
     errors: usize,
-    trace: impl Fn(usize) -> Option<Vec<Step<S>>>,
+    threads: usize,
 ) -> NetExploration {
     let reach = (0..errors).map(|number| {
         let goal = &found.goals[number];
-        let trace = trace(number).and_then(|steps| trace_of(net, layout, &steps));
+        let trace = found.trace_to_goal(system, number, threads).and_then(|path| trace_of(system, path));
         ErrorReach { count: goal.count, undecided: goal.undecided, trace }
     });
     NetExploration {
@@ -249,15 +239,16 @@ fn of_net<S: State>(
         terminated: found.goals.get(errors).map_or(0, |goal| goal.count),
         depth: found.depth(),
         errors: reach.collect(),
-        bits: layout.bits(),
+        bits: system.layout().bits(),
         peak_bytes: found.peak_bytes,
         reduction: Reduction::default(),
         families: Vec::new(),
     }
 }
 
-/// Packed steps as a trace of the net. Which choice of a collective was made is read off the markings.
-fn trace_of<S: State>(net: &Net, layout: &Layout, steps: &[Step<S>]) -> Option<Trace> {
+/// A path of `system` as a trace of its net. The markings determine the choice that a collective has made.
+fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<Trace> {
+    let (net, layout, steps) = (system.net(), system.layout(), system.lift(path)?);
     let markings: Vec<Marking> = steps.iter().map(|(_, state)| layout.unpack(state)).collect();
     let actions = steps.iter().filter_map(|step| step.0).map(|action| action as usize);
     let steps = actions.zip(markings.windows(2)).map(|(action, pair)| {
@@ -316,31 +307,16 @@ fn to_marking<S: State>(
     let job = job.map(|job| job.part(("marking", target.words())));
     let goals = [Goal::new(move |state: &S, _| Some(*state == target))];
     let found = explore_on(job, &system, &goals, options, budget);
-    let steps = found.trace_to_goal(&system, 0, options.threads);
-    let trace = steps.and_then(|steps| trace_of(net, layout, &steps));
-    Ok(match (&trace, found.end) {
-        (Some(_), _) => (Reach::Reached, trace),
-        (None, End::Exhausted) => (Reach::Unreached, None),
-        (None, _) => (Reach::Undecided, None),
-    })
-}
-
-/// What a directed search came to; see [`find_directed`].
-#[derive(Clone, Debug)]
-pub struct DirectedSearch {
-    /// Why it ended: [`End::Exhausted`] where all markings, up to symmetry, were seen.
-    pub end: End,
-    /// How many markings were seen.
-    pub states: usize,
-    /// In how many of them the error could not be decided.
-    pub undecided: u64,
-    /// A way to the error, not always a shortest one.
-    pub trace: Option<Trace>,
+    let mut found = of_net(&system, &found, 1, options.threads);
+    Ok((found.reach(0), found.errors[0].trace.take()))
 }
 
 /// Searches the reachable markings of `net`, an instance of `system`, for one in `error`: those first that look
-/// nearer to `target`, a marking of `net` (see `directed`). Of markings that differ in an exchange of
+/// nearer to `target`, a marking of `net` (see `distance`). Of markings that differ in an exchange of
 /// interchangeable components one is seen.
+///
+/// # Errors
+/// The budget is exhausted.
 pub fn find_directed(
     system: &System,
     net: &Net,
@@ -348,50 +324,37 @@ pub fn find_directed(
     target: &Marking,
     max_states: usize,
     budget: &Budget,
-) -> DirectedSearch {
-    let layout = Layout::of_net(net);
-    let found = with_width!(layout.words(), S => {
-        directed::<S>(system, net, &layout, error, target, max_states, budget)
-    });
-    let nothing = |stop| DirectedSearch { end: End::Stopped(stop), states: 0, undecided: 0, trace: None };
-    found.unwrap_or_else(nothing)
-}
-
-fn directed<S: State>(
-    system: &System,
-    net: &Net,
-    layout: &Layout,
-    error: &ErrorFormula,
-    target: &Marking,
-    max_states: usize,
-    budget: &Budget,
-) -> Result<DirectedSearch, Stop> {
-    let symmetry = Symmetry::new(system, net, layout, &[error], budget)?;
-    let reduced = ReducedNet {
-        net: NetSystem::<S>::new(net, layout, budget)?.within(max_states),
-        stubborn: None,
-        symmetry: Some(symmetry).filter(|symmetry| !symmetry.families().is_empty()),
-    };
+) -> Result<Directed<Trace>, Stop> {
+    let layout = &Layout::of_net(net);
+    let symmetry = Some(Symmetry::new(system, net, layout, &[error], budget)?);
+    let symmetry = symmetry.filter(|symmetry| !symmetry.families().is_empty());
+    let reduced = NetSystem::new(net, layout, budget)?.within(max_states).reduced(None, symmetry);
     let distances = Distances::new(system);
-    // Markings are seen as their representatives, so that the target is one as well.
-    let target = reduced.normalize(layout.pack(target), &mut Vec::new());
-    let goal = goal(system, net, layout, error);
-    let estimate = |state: &S| distances.between(net, layout, state, &target);
-    let found = search(&reduced, &goal, estimate, max_states, budget);
-    let trace = found.path.and_then(|path| trace_of(net, layout, &reduced.lift(&path)?));
-    Ok(DirectedSearch { end: found.end, states: found.states, undecided: found.undecided, trace })
+    // The search sees representatives, so the target must be one too.
+    let target: Packed = reduced.normalize(layout.pack(target), &mut Vec::new());
+    let estimate = |state: &Packed| distances.between(net, layout, state, &target);
+    let limits = Limits { max_states, ..Limits::new(budget) };
+    let Directed { incomplete, states, undecided, path } =
+        best_first(&reduced, &goal(system, net, layout, error), estimate, &limits);
+    let (incomplete, path) = match (incomplete, path.map(|path| trace_of(&reduced, path))) {
+        (Some(Incomplete::Stopped(stop)), _) => return Err(stop),
+        (_, Some(None)) => (Some(Incomplete::Steps), None),
+        (_, path) => (incomplete, path.flatten()),
+    };
+    Ok(Directed { incomplete, states, undecided, path })
 }
 
 /// Calls `each` with the reachable markings of `net`, the nearest first, at most `max_states` of them; true
 /// if those were all. Nothing is called where the budget ends before.
 pub fn reachable(net: &Net, max_states: usize, budget: &Budget, mut each: impl FnMut(&Marking)) -> bool {
     let layout = Layout::of_net(net);
-    let options = SearchOptions { max_states, ..SearchOptions::default() };
-    let Ok(system) = NetSystem::<Wide>::new(net, &layout, budget) else { return false };
-    let found = explore(&system.within(max_states), &[], &options, budget);
-    if let End::Stopped(_) = found.end {
+    let Ok(system) = NetSystem::<Packed>::new(net, &layout, budget) else { return false };
+    let found = breadth_first(&system.within(max_states), &[], &Limits { max_states, ..Limits::new(budget) });
+    if let Some(Incomplete::Stopped(_)) = found.incomplete {
         return false;
     }
-    found.own_states().for_each(|state| each(&layout.unpack(state)));
-    found.end == End::Exhausted
+    for words in found.own_states() {
+        each(&layout.unpack(&Packed::from_words(words)));
+    }
+    found.incomplete.is_none()
 }

@@ -120,7 +120,7 @@ impl Roles {
     }
 
     /// The one of `choices` with this number, which is below their count.
-    pub(super) fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
+    pub(crate) fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
         let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, one)| one).collect();
         NetTransition { node: self.node, rule: self.rule, interaction: Some(self.interaction), moves }
     }

@@ -271,7 +271,7 @@ impl Net {
 
     /// The number of places: states over all components.
     pub fn place_count(&self) -> usize {
-        self.first_place.last().copied().unwrap_or(0)
+        self.first_place[self.components.len()]
     }
 
     /// The number of the place "`component` is in `state`": component by component, ascending.
@@ -342,6 +342,21 @@ impl Net {
     pub fn is_dead(&self, marking: &Marking) -> bool {
         self.enabled(marking).next().is_none()
             && self.roles().iter().all(|roles| roles.enabled(marking).count() == 0)
+    }
+
+    /// Whether some [step](Net::steps) has a move that is `wanted`. Choices are not listed for this.
+    pub fn enables_move(&self, marking: &Marking, wanted: impl Fn(&Move) -> bool) -> bool {
+        let is_ready = |one: &Move| marking[one.component] == one.from;
+        self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted))
+            || self.roles().iter().any(|roles| {
+                let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
+                moves.filter(|one| wanted(one) && is_ready(one)).any(|own| {
+                    let with_it = roles.such_that(|id, one| {
+                        if id == own.component { one == Some(own) } else { one.is_none_or(is_ready) }
+                    });
+                    with_it.count() > 0
+                })
+            })
     }
 
     /// The marking after `transition`, or `None` where that is not enabled.

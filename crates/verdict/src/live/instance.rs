@@ -5,25 +5,26 @@
 use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{self, Graph, Lasso, Outcome, Refusal};
+use paramcheck_nets::explore::fair::{self, Lasso, Outcome, Refusal, StateSpace};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Decides whether `net`, an instance of `system` with the state graph `graph`, has `live` under `fairness`.
+/// Decides whether `net`, an instance of `system` with the state space `space`, has `live` under `fairness`.
 ///
 /// # Errors
 /// A lasso fails its recheck.
 pub fn search_instance(
     system: &System,
     net: &Net,
-    graph: &mut Graph<'_>,
+    space: &mut StateSpace<'_>,
     live: &NamedLive,
     fairness: &Fairness,
     budget: &Budget,
 ) -> Result<Outcome, Bug> {
-    let outcome = graph.search(&live.form, fairness, budget);
+    let outcome = space.search(&live.form, fairness, budget);
     let Outcome::Violated(lasso) = &outcome else { return Ok(outcome) };
-    Ok(recheck(system, net, live, fairness, lasso, budget)?.map_or_else(Outcome::Stopped, |()| outcome))
+    Ok(recheck(system, net, live, fairness, lasso, budget)?
+        .map_or_else(|stop| Outcome::Unknown(stop.into()), |()| outcome))
 }
 
 /// Checks a lasso that the search found, also a moment after the budget has ended.

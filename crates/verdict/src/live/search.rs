@@ -9,7 +9,7 @@ use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::{Graph, Outcome};
+use paramcheck_nets::explore::fair::{Outcome, StateSpace};
 use paramcheck_nets::instance::enumerate::{Trees, trees_within};
 use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::unfold::try_unfold;
@@ -127,17 +127,17 @@ impl<'a> Search<'a> {
             return None;
         }
         let net = try_unfold(self.system, tree, MAX_TRANSITIONS, &self.options.budget).ok()?;
-        let mut graph = Graph::new(&net, max_states);
-        match graph.search(&self.live.form, &self.fairness, &self.options.budget) {
+        let mut space = StateSpace::new(&net, max_states);
+        match space.search(&self.live.form, &self.fairness, &self.options.budget) {
             Outcome::Holds => {
                 // Each component may be searched for by itself.
-                let work = graph.states().max(graph.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
-                return Some((graph.states(), work + STATES_PER_INSTANCE + net.member_count()));
+                let work = space.states().max(space.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
+                return Some((space.states(), work + STATES_PER_INSTANCE + net.member_count()));
             }
             Outcome::Violated(lasso) => {
                 self.found = Some(LiveViolated { tree: tree.clone(), net, lasso, more: None })
             }
-            Outcome::StateLimit | Outcome::Stopped(_) => {}
+            Outcome::Unknown(_) => {}
         }
         None
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::ops::ControlFlow;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
@@ -9,7 +10,7 @@ use itertools::{Itertools, iproduct};
 
 use super::*;
 use crate::cluster::{self, Cluster, Parcel, Shape, simulate};
-use crate::system::Wide;
+use crate::system::{Expanded, Halt, Hints, Wide};
 use crate::with_width;
 
 /// A random graph beside some bits that can be set in any order, of which the sleep-set rule leaves one. The node
@@ -22,22 +23,12 @@ struct Graph<S> {
     /// A state whose successors are left out.
     cut_at: Option<S>,
     max_depth: Option<usize>,
-    is_cut: AtomicBool,
     made: AtomicUsize,
 }
 
 impl<S: State> Graph<S> {
     fn new(seed: u64, nodes: u64, bits: u32, width: usize) -> Self {
-        Graph {
-            seed,
-            nodes,
-            bits,
-            width,
-            cut_at: None,
-            max_depth: None,
-            is_cut: false.into(),
-            made: 0.into(),
-        }
+        Graph { seed, nodes, bits, width, cut_at: None, max_depth: None, made: 0.into() }
     }
 
     fn state(&self, node: u64, bits: u64) -> S {
@@ -48,7 +39,7 @@ impl<S: State> Graph<S> {
     }
 }
 
-impl<S: State> crate::legacy::TransitionSystem for Graph<S> {
+impl<S: State> TransitionSystem for Graph<S> {
     type State = S;
     type Scratch = ();
 
@@ -56,28 +47,36 @@ impl<S: State> crate::legacy::TransitionSystem for Graph<S> {
         [0, 1, 2, 0].map(|node| self.state(node, 0)).into()
     }
 
-    fn successors(&self, state: &S, last: Option<u32>, (): &mut (), each: &mut impl FnMut(u32, S)) -> usize {
+    fn successors(
+        &self,
+        state: &S,
+        last: Option<u32>,
+        (): &mut (),
+        each: &mut impl FnMut(u32, S) -> ControlFlow<()>,
+    ) -> Expanded {
         if self.cut_at.as_ref() == Some(state) {
-            self.is_cut.store(true, Relaxed);
-            return 1;
+            return Expanded { enabled: 1, halt: Some(Halt::TooManySteps) };
         }
         let (node, bits) = (state.words()[self.width - 1] >> 32, state.words()[0] & 0xffff_ffff);
         for bit in (last.unwrap_or(0)..self.bits).filter(|bit| bits >> bit & 1 == 0) {
             self.made.fetch_add(1, Relaxed);
-            each(bit, self.state(node, bits | 1 << bit));
+            if each(bit, self.state(node, bits | 1 << bit)).is_break() {
+                return Expanded::default();
+            }
         }
         let edges = if self.nodes == 1 { 0 } else { ([self.seed, node].hash() % 5) as u32 };
-        (0..edges)
-            .for_each(|edge| each(self.bits + edge, self.state([self.seed, node, edge.into()].hash(), bits)));
-        (self.bits - bits.count_ones() + edges) as usize
+        let _ = (0..edges).try_for_each(|edge| {
+            each(self.bits + edge, self.state([self.seed, node, edge.into()].hash(), bits))
+        });
+        Expanded::complete((self.bits - bits.count_ones() + edges) as usize)
     }
 
     fn max_depth(&self) -> Option<usize> {
         self.max_depth
     }
 
-    fn is_cut(&self) -> bool {
-        self.is_cut.load(Relaxed)
+    fn hints(&self) -> Hints {
+        Hints { words: self.width, spare_bits: 0, weight: 1 }
     }
 }
 

@@ -1,10 +1,11 @@
 //! The engine `explicit`: an exhaustive search of each selected instance, the smallest first.
 //!
 //! One pass decides all properties, and ends when none is open. Error conditions share one search per instance,
-//! which can be reduced and distributed. Liveness properties share the instance's state graph. Every counterexample
+//! which can be reduced and distributed. Liveness properties share the instance's state space. Every counterexample
 //! is rechecked; a proof is the explorer's word.
 
 use paramcheck_driver::text::plural;
+use paramcheck_explore::answer::Incomplete;
 use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_interface::{
     Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
@@ -14,7 +15,7 @@ use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::property::{Atom, Property as LtlProperty};
 use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::fair::{Graph, Outcome};
+use paramcheck_nets::explore::fair::{Outcome, StateSpace};
 use paramcheck_nets::explore::search::{explore_net_on, find_marking};
 use paramcheck_nets::explore::trace::replay;
 use paramcheck_nets::instance::structure::Signature;
@@ -30,7 +31,7 @@ use super::{Instance, InstanceModel, Target, missing_component, starvation};
 use crate::concrete::Engine;
 use crate::rewriting::loaded::Goal;
 
-/// The default limit for liveness and LTL properties, whose searches store every state with its transitions.
+/// The default limit for liveness and LTL properties, whose searches need more time and memory per state.
 const DEFAULT_GRAPH_STATES: usize = 5_000_000;
 
 /// The progress on one property.
@@ -114,13 +115,14 @@ impl<'a> Engine<'a, InstanceModel> {
             }
         }
         let system = &self.model.core.system;
-        let mut graph = None;
+        let mut space = None;
         for task in tasks.iter_mut().filter(|task| task.is_open()) {
             let finding = match task.goal {
                 Goal::Error(_) | Goal::Marking(_) => continue,
                 Goal::Live(live) => {
-                    let graph = graph.get_or_insert_with(|| Graph::new(&instance.net, self.graph_limit()));
-                    self.check_liveness(task, live, instance, graph, budget)
+                    let space =
+                        space.get_or_insert_with(|| StateSpace::new(&instance.net, self.graph_limit()));
+                    self.check_liveness(task, live, instance, space, budget)
                 }
                 Goal::Ltl(ltl) => match missing_component(system, &instance.net, ltl) {
                     Some(missing) => return Err(Diagnostic { labels: Vec::new(), ..missing }.into()),
@@ -205,21 +207,21 @@ impl<'a> Engine<'a, InstanceModel> {
         task: &mut Task<'_>,
         live: &NamedLive,
         instance: &Instance,
-        graph: &mut Graph<'_>,
+        space: &mut StateSpace<'_>,
         budget: &Budget,
     ) -> Result<Finding, Bug> {
         let (core, granted) = (&self.model.core, self.model.core.fairness());
         loop {
             let fairness = task.weaker.first().unwrap_or(&granted);
-            match search_instance(&core.system, &instance.net, graph, live, fairness, budget)? {
+            match search_instance(&core.system, &instance.net, space, live, fairness, budget)? {
                 Outcome::Violated(lasso) if task.weaker.is_empty() => {
                     task.remarks.push(starvation(live, &instance.net, &lasso));
                     return instance.recorder(core).lasso(task.property, &lasso).map(violated);
                 }
                 Outcome::Violated(_) => drop(task.weaker.remove(0)),
-                Outcome::Holds => return Ok(Finding::Proved(graph.states())),
-                Outcome::StateLimit => return Ok(Finding::Unknown(Unknown::state_limit(self.graph_limit()))),
-                Outcome::Stopped(stop) => return Ok(Finding::Unknown(stop.into())),
+                Outcome::Holds => return Ok(Finding::Proved(space.states())),
+                Outcome::Unknown(Incomplete::Stopped(stop)) => return Ok(Finding::Unknown(stop.into())),
+                Outcome::Unknown(_) => return Ok(Finding::Unknown(Unknown::state_limit(self.graph_limit()))),
             }
         }
     }

@@ -8,8 +8,8 @@ use itertools::Itertools;
 use rustc_hash::FxHashSet;
 use thiserror::Error;
 
-use super::{Lasso, strength};
-use crate::explore::runs::MAX_STEPS;
+use super::Lasso;
+use crate::explore::runs::{MAX_STEPS, strength};
 use crate::explore::trace::{ReplayError, replay};
 use crate::instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
@@ -115,7 +115,7 @@ impl Judge<'_> {
 
     fn steps(&self, marking: &Marking) -> Result<impl Iterator<Item = Cow<'_, NetTransition>>, Refusal> {
         self.budget.check().map_err(Refusal::Stopped)?;
-        (self.net.step_count(marking) <= MAX_STEPS)
+        (self.net.step_count(marking) - self.net.enabled(marking).count() <= MAX_STEPS)
             .then(|| self.net.steps(marking))
             .ok_or(Refusal::StateLimit)
     }

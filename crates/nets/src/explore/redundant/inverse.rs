@@ -14,6 +14,8 @@
 //! marked together. It is over-approximated by what transitions do to pairs (Kovalyov, *Concurrency relations
 //! and the safety problem for Petri nets*, 1992), which is sound here.
 
+use fixedbitset::FixedBitSet;
+
 use crate::instance::net::{ComponentId, Move, Net, NetTransition, NetTransitionId};
 use paramcheck_model::component::StateId;
 use paramcheck_text::index::Idx;
@@ -122,20 +124,18 @@ fn stays(
 
 /// The concurrency relation: pairs of places that may be marked together.
 struct Concurrency {
-    words: usize,
-    /// Per place a bit for each place.
-    rows: Vec<u64>,
+    /// For each place, a set of places.
+    rows: Vec<FixedBitSet>,
 }
 
 impl Concurrency {
     fn new(net: &Net, budget: &Budget) -> Result<Concurrency, Stop> {
         let places = net.place_count();
-        let words = places.div_ceil(64);
-        let mut together = Concurrency { words, rows: vec![0; places * words] };
+        let mut together = Concurrency { rows: vec![FixedBitSet::with_capacity(places); places] };
         let initial = net.components().enumerate().map(|(id, component)| net.place(id, component.initial));
         let initial: Vec<usize> = initial.collect();
         for &one in &initial {
-            initial.iter().for_each(|&other| together.add(one, other));
+            together.rows[one].extend(initial.iter().copied());
         }
         let mut step = budget.pace();
         loop {
@@ -151,11 +151,7 @@ impl Concurrency {
     }
 
     fn has(&self, one: usize, other: usize) -> bool {
-        self.rows[one * self.words + other / 64] >> (other % 64) & 1 == 1
-    }
-
-    fn add(&mut self, one: usize, other: usize) {
-        self.rows[one * self.words + other / 64] |= 1 << (other % 64);
+        self.rows[one].contains(other)
     }
 
     /// What is marked together after the transition, if it may happen; whether there is anything new.
@@ -165,30 +161,25 @@ impl Concurrency {
             return false;
         }
         // What may be marked with all of them, and stays.
-        let mut others = vec![u64::MAX; self.words];
+        let mut others = FixedBitSet::with_capacity(self.rows.len());
+        others.insert_range(..);
         for place in before() {
-            let row = &self.rows[place * self.words..][..self.words];
-            others.iter_mut().zip(row).for_each(|(word, row)| *word &= row);
+            others.intersect_with(&self.rows[place]);
         }
         for m in &transition.moves {
-            for state in (0..net.components()[m.component].state_count).map(StateId::new) {
-                let place = net.place(m.component, state);
-                others[place / 64] &= !(1 << (place % 64));
-            }
+            let first = net.place(m.component, StateId::new(0));
+            others.remove_range(first..first + net.components()[m.component].state_count);
         }
         let after = transition.moves.iter().map(|m| net.place(m.component, m.to));
-        after.clone().for_each(|place| others[place / 64] |= 1 << (place % 64));
+        others.extend(after.clone());
         let mut has_changed = false;
         for place in after {
-            for (word, others) in others.iter().enumerate() {
-                let row = &mut self.rows[place * self.words + word];
-                let mut new = others & !*row;
-                *row |= new;
-                has_changed |= new != 0;
-                while new != 0 {
-                    self.add(word * 64 + new.trailing_zeros() as usize, place);
-                    new &= new - 1;
-                }
+            let mut new = others.clone();
+            new.difference_with(&self.rows[place]);
+            for other in new.ones() {
+                has_changed = true;
+                self.rows[place].insert(other);
+                self.rows[other].insert(place);
             }
         }
         has_changed

@@ -5,6 +5,8 @@ use crate::explore::trace::replay;
 use crate::instance::enumerate::trees;
 use crate::instance::tests::{RuleParts, component, system, token_ring};
 use crate::instance::unfold::unfold;
+use paramcheck_explore::breadth_first::explore;
+use paramcheck_explore::system::Wide;
 use paramcheck_text::limits::StopSwitch;
 
 fn ring(size: usize) -> Net {
@@ -38,7 +40,7 @@ fn search(
         return NetExploration::nothing(End::Stopped(budget.check().unwrap_err()), 1);
     };
     let found = explore(&system, &goals, &options, budget);
-    of_net(net, &layout, &found, 1, |goal| found.trace_to_goal(&system, goal, 1))
+    of_net(&system, &found, 1, 1)
 }
 
 /// The trace to the goal of [`search`].

@@ -103,13 +103,11 @@ impl Graph {
         };
         for (kind, ends) in raw {
             let position = graph.edges.len() as u32;
-            let number = |label: Vec<u32>| known.get(&(kind, label)).copied().unwrap_or_default();
+            let number = |label: Vec<u32>| known[&(kind, label)];
             let ends: Vec<(u32, u32)> =
                 ends.into_iter().map(|(vertex, label)| (vertex as u32, number(label))).collect();
             for &(vertex, label) in &ends {
-                if let Some(incident) = graph.incident.get_mut(vertex as usize) {
-                    incident.push((position, label));
-                }
+                graph.incident[vertex as usize].push((position, label));
             }
             graph.edges.push(Edge { kind, ends });
         }
@@ -178,13 +176,13 @@ impl Graph {
             .edges
             .iter()
             .map(|edge| {
-                let position = |vertex: u32| positions.get(vertex as usize).copied().unwrap_or_default();
+                let position = |vertex: u32| positions[vertex as usize];
                 let mut ends: Vec<(u32, u32)> =
                     edge.ends.iter().map(|&(vertex, label)| (position(vertex), label)).collect();
                 ends.sort_unstable();
                 let mut words = vec![edge.kind, ends.len() as u32];
                 for (position, label) in ends {
-                    let label = self.labels.get(label as usize).map_or(&[][..], Vec::as_slice);
+                    let label = &self.labels[label as usize];
                     words.extend([position, label.len() as u32]);
                     words.extend(label);
                 }
@@ -200,9 +198,10 @@ impl Graph {
 
     /// The hash of an edge by the colours of its ends, whatever their order.
     pub(crate) fn edge_hash(&self, edge: &Edge, colors: &[u32]) -> u64 {
-        let ends = edge.ends.iter().map(|&(vertex, label)| {
-            mix(u64::from(label) << 32 | u64::from(colors.get(vertex as usize).copied().unwrap_or_default()))
-        });
+        let ends = edge
+            .ends
+            .iter()
+            .map(|&(vertex, label)| mix(u64::from(label) << 32 | u64::from(colors[vertex as usize])));
         mix(ends.fold(u64::from(edge.kind), u64::wrapping_add))
     }
 }

@@ -22,9 +22,8 @@ pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u
             .incident
             .iter()
             .map(|incident| {
-                let parts = incident.iter().map(|&(edge, label)| {
-                    mix(edges.get(edge as usize).copied().unwrap_or_default() ^ mix(label.into()))
-                });
+                let parts =
+                    incident.iter().map(|&(edge, label)| mix(edges[edge as usize] ^ mix(label.into())));
                 parts.fold(0, u64::wrapping_add)
             })
             .collect();

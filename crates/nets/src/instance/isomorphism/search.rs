@@ -68,7 +68,7 @@ impl Search<'_> {
             if self.work > limit || budget.check().is_err() {
                 return None;
             }
-            let earlier = level.cell.get(..level.next - 1).unwrap_or_default();
+            let earlier = &level.cell[..level.next - 1];
             if is_known(&self.automorphisms, &path, earlier, vertex, &mut self.work) {
                 continue;
             }
@@ -103,8 +103,7 @@ impl Search<'_> {
                 std::cmp::Ordering::Greater => return None,
                 std::cmp::Ordering::Equal => {
                     if self.automorphisms.len() < MAX_AUTOMORPHISMS {
-                        let image =
-                            |&position: &u32| best.order.get(position as usize).copied().unwrap_or_default();
+                        let image = |&position: &u32| best.order[position as usize];
                         self.automorphisms.push(colors.iter().map(image).collect());
                     }
                     return Some(path.iter().zip(&best.path).take_while(|(one, other)| one == other).count());

@@ -312,9 +312,9 @@ fn divide(sums: &[Sums], total: usize) -> Vec<usize> {
     let mut sizes = Vec::new();
     let mut left = total;
     for sums in sums.iter().skip(1).rev() {
-        let size = sums.get(left).map_or(0, |(_, size)| size);
+        let Some((_, size)) = sums.get(left) else { unreachable!("the total is a sum of sizes") };
         sizes.push(size);
-        left = left.saturating_sub(size);
+        left -= size;
     }
     sizes.reverse();
     sizes

@@ -1,0 +1,213 @@
+//! The atoms of an LTL property in one instance, and the property's value on a trace.
+//!
+//! Everything here works on plain markings, so that it can check the counterexamples of a search. A run that has
+//! ended keeps its last step.
+
+use std::convert::Infallible;
+
+use indexmap::IndexSet;
+
+use crate::explore::trace::Trace;
+use crate::instance::marking::{ErrorCheck, Marking};
+use crate::instance::net::{ComponentId, Move, Net, NetTransition};
+use paramcheck_model::component::{StateId, TransitionId};
+use paramcheck_model::property::{Atom, Component, Owner, Port, Property};
+use paramcheck_model::system::System;
+use paramcheck_temporal::evaluate::{Prefix, Word};
+use paramcheck_temporal::formula::{Atom as Bit, Formula};
+use paramcheck_temporal::letter::{Letter, holds, set, words};
+use paramcheck_temporal::system::Kind;
+use paramcheck_text::index::IndexVec;
+
+/// The instance has no component with this number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NoComponent {
+    /// The component.
+    pub component: Component,
+    /// How many of its type there are.
+    pub count: usize,
+}
+
+/// An LTL property, prepared for one instance.
+#[derive(Debug)]
+pub struct Atoms<'a> {
+    net: &'a Net,
+    kinds: Vec<Kind>,
+    atoms: Vec<Prepared>,
+    formula: Formula<Bit>,
+}
+
+/// An atom, prepared for the net.
+#[derive(Debug)]
+enum Prepared {
+    Error(Box<ErrorCheck>),
+    State(ComponentId, StateId),
+    /// One of these transitions is enabled.
+    Can(TransitionSet),
+    /// The last transition, or the one that fires now, is one of these.
+    Fires(TransitionSet),
+    FiresAny,
+}
+
+/// The transitions with one of some moves: per component and transition of its type, whether it is one.
+#[derive(Debug)]
+struct TransitionSet(IndexVec<ComponentId, IndexVec<TransitionId, bool>>);
+
+impl TransitionSet {
+    fn has_move(&self, one: &Move) -> bool {
+        self.0[one.component][one.transition]
+    }
+}
+
+impl<'a> Atoms<'a> {
+    /// The atoms of `property` in `net`, an instance of `system`.
+    ///
+    /// # Errors
+    /// The first component that the property names and the instance does not have.
+    pub fn new(system: &System, net: &'a Net, property: &Property) -> Result<Self, NoComponent> {
+        let known: IndexSet<&Atom> = property.formula.atoms().into_iter().collect();
+        let resolver = Resolver { system, net };
+        let atoms = known.iter().map(|atom| resolver.prepare(atom)).collect::<Result<Vec<_>, _>>()?;
+        let kind = |atom: &&Atom| match atom {
+            Atom::Error(_) | Atom::State(..) | Atom::Can(_) => Kind::State,
+            Atom::Did(_) => Kind::Last,
+            Atom::Fires(_) | Atom::FiresAny => Kind::Step,
+        };
+        let bit = |atom: &Atom| {
+            Bit(known.get_index_of(&atom).unwrap_or_else(|| unreachable!("all atoms are known")) as u32)
+        };
+        let Ok(formula) = property
+            .formula
+            .try_map(&mut |atom| Ok::<_, Infallible>(Formula::Atom(bit(atom))), &mut |atom| Ok(bit(atom)));
+        Ok(Atoms { net, kinds: known.iter().map(kind).collect(), atoms, formula })
+    }
+
+    pub(super) fn net(&self) -> &'a Net {
+        self.net
+    }
+
+    pub(super) fn kinds(&self) -> &[Kind] {
+        &self.kinds
+    }
+
+    /// The property's formula, over the bits of letters.
+    pub(super) fn formula(&self) -> &Formula<Bit> {
+        &self.formula
+    }
+
+    /// Sets the atoms that hold in `marking`. Returns `None` if one is too expensive to evaluate.
+    pub(super) fn of_marking(&self, marking: &Marking, letter: &mut [u64]) -> Option<()> {
+        for (bit, atom) in (0..).map(Bit).zip(&self.atoms) {
+            let is_true = match atom {
+                Prepared::Error(check) => check.holds(self.net, marking)?,
+                Prepared::State(component, state) => marking[*component] == *state,
+                Prepared::Can(wanted) => self.net.enables_move(marking, |one| wanted.has_move(one)),
+                Prepared::Fires(_) | Prepared::FiresAny => false,
+            };
+            if is_true {
+                set(letter, bit);
+            }
+        }
+        Some(())
+    }
+
+    /// Sets the atoms that `step` makes true, as the next step or as the last one.
+    pub(super) fn of_step(&self, step: &NetTransition, letter: &mut [u64]) {
+        for (bit, atom) in (0..).map(Bit).zip(&self.atoms) {
+            let is_true = match atom {
+                Prepared::Fires(wanted) => step.moves.iter().any(|one| wanted.has_move(one)),
+                Prepared::FiresAny => true,
+                Prepared::Error(_) | Prepared::State(..) | Prepared::Can(_) => false,
+            };
+            if is_true {
+                set(letter, bit);
+            }
+        }
+    }
+
+    /// Whether the formula is false on `trace`, which has been replayed. The trace repeats from `loop_start`, or ends
+    /// in a dead marking, or is a prefix that must be bad however it continues. Returns `None` if an atom is too
+    /// expensive to evaluate.
+    pub fn is_violated_by(&self, trace: &Trace, loop_start: Option<usize>) -> Option<bool> {
+        let count = trace.steps.len();
+        // The first round of a cycle is entered by another step than the later rounds, so it is unrolled.
+        let repeated = loop_start.map_or(count..count + 1, |begin| begin..count);
+        let (mut letters, mut is_step, mut last) = (Vec::new(), Vec::new(), self.letter(|_, _| false));
+        for at in (0..count).chain(repeated) {
+            let mut next = self.letter(|_, _| false);
+            if let Some(step) = trace.steps.get(at) {
+                self.of_step(step, &mut next);
+            }
+            let mut letter =
+                self.letter(|bit, kind| holds(if kind == Kind::Last { &last } else { &next }, bit));
+            self.of_marking(&trace.markings[at], &mut letter)?;
+            letters.push(letter);
+            is_step.push(at < count);
+            last = next;
+        }
+        Some(if loop_start.is_some() || self.net.is_dead(&trace.markings[count]) {
+            !Word { letters, back: count, is_step }.satisfies(&self.formula)
+        } else {
+            let step_atoms = self.letter(|_, kind| kind == Kind::Step);
+            Prefix { letters, step_atoms }.value(&self.formula) == Some(false)
+        })
+    }
+
+    /// The letter of the atoms that are `wanted`.
+    fn letter(&self, wanted: impl Fn(Bit, Kind) -> bool) -> Letter {
+        let mut letter = vec![0; words(self.kinds.len())];
+        for (bit, _) in (0..).map(Bit).zip(&self.kinds).filter(|(bit, kind)| wanted(*bit, **kind)) {
+            set(&mut letter, bit);
+        }
+        letter
+    }
+}
+
+struct Resolver<'a> {
+    system: &'a System,
+    net: &'a Net,
+}
+
+impl Resolver<'_> {
+    fn prepare(&self, atom: &Atom) -> Result<Prepared, NoComponent> {
+        Ok(match atom {
+            Atom::Error(formula) => {
+                Prepared::Error(Box::new(ErrorCheck::new(self.system, self.net, formula)))
+            }
+            Atom::State(component, state) => Prepared::State(self.component(*component)?, *state),
+            Atom::Can(port) => Prepared::Can(self.transitions(port)?),
+            Atom::Did(port) | Atom::Fires(port) => Prepared::Fires(self.transitions(port)?),
+            Atom::FiresAny => Prepared::FiresAny,
+        })
+    }
+
+    /// The components of a type are numbered from 1, in preorder of the tree.
+    fn component(&self, component: Component) -> Result<ComponentId, NoComponent> {
+        let all = self.net.components().enumerate();
+        let of_type: Vec<ComponentId> =
+            all.filter(|(_, one)| one.component_type == component.component_type).map(|(id, _)| id).collect();
+        let number = usize::try_from(component.number).ok().and_then(|number| number.checked_sub(1));
+        let found = number.and_then(|number| of_type.get(number));
+        found.copied().ok_or(NoComponent { component, count: of_type.len() })
+    }
+
+    /// The transitions that move a component by a port.
+    fn transitions(&self, port: &Port) -> Result<TransitionSet, NoComponent> {
+        let owner = match port.owner {
+            Owner::Component(component) => Some(self.component(component)?),
+            Owner::Any | Owner::Type(_) => None,
+        };
+        let components = self.net.components();
+        let types = &self.system.types;
+        let is_meant = |id: ComponentId| match port.owner {
+            Owner::Any => true,
+            Owner::Type(wanted) => components[id].component_type == wanted,
+            Owner::Component(_) => owner == Some(id),
+        };
+        let moves = components.enumerate().map(|(id, component)| {
+            let transitions = types[component.component_type].transitions.iter();
+            transitions.map(|one| one.port == Some(port.port) && is_meant(id)).collect()
+        });
+        Ok(TransitionSet(moves.collect()))
+    }
+}

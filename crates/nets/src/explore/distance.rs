@@ -1,0 +1,55 @@
+//! The estimate that guides a best-first search toward one marking.
+//!
+//! Where many components move independently, exponentially many markings are nearer than the target. The estimate is
+//! the sum of what each component still has to do alone: the least number of transitions in its own automaton,
+//! regardless of the other participants.
+
+use std::collections::VecDeque;
+
+use crate::instance::net::Net;
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::State;
+use paramcheck_model::component::{ComponentType, TypeId};
+use paramcheck_model::system::System;
+use paramcheck_text::index::{Idx, IndexVec};
+
+/// Per component type and pair of states the least number of transitions from the one to the other.
+pub(super) struct Distances(IndexVec<TypeId, Vec<u32>>);
+
+/// The distance of states that no transition connects: far, and yet sums of it fit.
+const UNCONNECTED: u32 = 1 << 10;
+
+impl Distances {
+    pub(super) fn new(system: &System) -> Distances {
+        Distances(system.types.iter().map(distances).collect())
+    }
+
+    /// What the components of `net` still have to do, each alone, from `state` to `target`.
+    pub(super) fn between<S: State>(&self, net: &Net, layout: &Layout, state: &S, target: &S) -> u64 {
+        let away = net.components().enumerate().map(|(id, component)| {
+            let (from, to) = (layout.get(state, id).index(), layout.get(target, id).index());
+            u64::from(self.0[component.component_type][from * component.state_count + to])
+        });
+        away.sum()
+    }
+}
+
+fn distances(component: &ComponentType) -> Vec<u32> {
+    let count = component.states.len();
+    let mut distances = vec![UNCONNECTED; count * count];
+    for from in 0..count {
+        let row = &mut distances[from * count..(from + 1) * count];
+        row[from] = 0;
+        let mut queue = VecDeque::from([from]);
+        while let Some(state) = queue.pop_front() {
+            for transition in component.transitions.iter().filter(|one| one.from.index() == state) {
+                let to = transition.to.index();
+                if row[to] == UNCONNECTED {
+                    row[to] = row[state] + 1;
+                    queue.push_back(to);
+                }
+            }
+        }
+    }
+    distances
+}
