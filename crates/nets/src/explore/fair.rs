@@ -9,7 +9,7 @@ mod check;
 
 use crate::explore::petri::{MarkingLayout, NetSystem};
 use crate::explore::runs::{
-    FIRES, IS_SERVED, Labels, Obligation, REQUESTS, Runs, SERVES, Strengths, trace_of,
+    FIRES, IS_SERVED, Labels, MAX_STEPS, Obligation, REQUESTS, Runs, SERVES, Strengths, trace_of,
 };
 use crate::explore::trace::Trace;
 use crate::instance::net::{ComponentId, Net};
@@ -93,7 +93,7 @@ impl<'a> StateSpace<'a> {
 
     fn deepen(&mut self, live: &Live, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
         let (net, max_states, layout) = (self.net, self.max_states, Layout::of_net(self.net));
-        let system = &NetSystem::new(net, &layout, budget)?.within(max_states);
+        let system = &NetSystem::new(net, &layout, budget)?.within(MAX_STEPS);
         let search = Search { system, live, strengths: &Strengths::new(net, fairness), budget };
         let obligations = obligations(net, &layout, live, budget)?;
         let mut horizon = FIRST_HORIZON.min(max_states);

@@ -342,7 +342,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
     }
 
     fn hints(&self) -> Hints {
-        Hints { words: self.layout.words(), spare_bits: self.layout.spare_bits(), weight: self.weight }
+        Hints { words: self.layout.words(), spare_bits: 0, weight: self.weight }
     }
 
     fn count(&self, from: &S, scratch: &mut Scratch) -> Expanded {
