@@ -6,7 +6,6 @@ use std::collections::{BTreeSet, HashMap};
 use itertools::Itertools;
 
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::instance::encode;
 use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::collective::{Region, Side};
 use paramcheck_model::rule::Atom;
@@ -18,6 +17,7 @@ use paramcheck_nets::instance::isomorphism::canonical_form;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_nets_export::instance::encode;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

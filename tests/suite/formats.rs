@@ -8,7 +8,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::backend::{esbmc, z3};
-use paramcheck_emulation::emit::Instance;
 use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -17,6 +16,7 @@ use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets_export::emit::Instance;
 use paramcheck_text::limits::Budget;
 
 use super::backends::instances as triples;

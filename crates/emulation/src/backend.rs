@@ -22,9 +22,6 @@ pub mod spin;
 pub(crate) mod untested;
 pub mod z3;
 
-#[cfg(test)]
-mod tests;
-
 /// All back ends, in the order in which they are listed.
 pub const ALL: &[&dyn Backend] = &[
     &spin::Spin,
@@ -208,10 +205,10 @@ impl From<NotWritable> for Next {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Counterexample {
     /// The steps.
-    pub(crate) steps: Vec<TripleId>,
+    pub steps: Vec<TripleId>,
     /// For an infinite run, the number of steps before the loop (fewer than there are); all others repeat for
     /// ever.
-    pub(crate) loop_start: Option<usize>,
+    pub loop_start: Option<usize>,
 }
 
 impl Counterexample {

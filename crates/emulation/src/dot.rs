@@ -260,19 +260,3 @@ fn title(name: &str, counters: &[usize]) -> String {
         _ => name.to_owned(),
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use std::time::Duration;
-
-    use super::*;
-
-    #[test]
-    fn drawing_ends_with_the_budget() {
-        let text = "system a.b.0 | 'a.0;";
-        let system = paramcheck_process::load(text, paramcheck_process::Language::Ccs).system.unwrap();
-        let structure = crate::process::encode(&system, &Budget::unlimited()).unwrap();
-        assert_eq!(dot(&structure, "p", &Budget::for_duration(Duration::ZERO)), Err(Stop::Time));
-        assert!(dot(&structure, "p", &Budget::unlimited()).is_ok());
-    }
-}

@@ -14,7 +14,7 @@ use super::triple::{CounterId, Location, LocationId, Structure, Triple, TripleId
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
     /// Where each counter is.
-    pub(crate) counters: Vec<LocationId>,
+    pub counters: Vec<LocationId>,
     /// The value of each variable.
     pub values: Vec<i64>,
 }

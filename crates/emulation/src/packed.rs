@@ -13,7 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use paramcheck_explore::legacy::TransitionSystem;
 use paramcheck_explore::pack::{Condition as Cube, Cubes, FieldId, Value};
 use paramcheck_explore::system::State;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -338,7 +338,7 @@ fn split(structure: &Structure, cube: Cube) -> Option<Vec<Cube>> {
 }
 
 /// Which start and join triples may be enabled by others.
-struct Linked<'a> {
+pub struct Linked<'a> {
     structure: &'a Structure,
     silent: Vec<&'a Triple>,
     /// The positions of those with this offer in their entry condition.
@@ -349,7 +349,8 @@ struct Linked<'a> {
 }
 
 impl<'a> Linked<'a> {
-    fn new(structure: &'a Structure, silent: Vec<&'a Triple>) -> Self {
+    /// Indexes the start and join triples `silent`.
+    pub fn new(structure: &'a Structure, silent: Vec<&'a Triple>) -> Self {
         let mut waiting: FxHashMap<OfferId, Vec<usize>> = FxHashMap::default();
         for (position, triple) in silent.iter().enumerate() {
             triple.entry.iter().for_each(|(_, offer)| waiting.entry(*offer).or_default().push(position));
@@ -359,7 +360,10 @@ impl<'a> Linked<'a> {
 
     /// The positions of the start and join triples that may be enabled by a triple or by each other after it,
     /// ascending.
-    fn enabled_by(
+    ///
+    /// # Errors
+    /// `pace` reports that the budget is exhausted.
+    pub fn enabled_by(
         &mut self,
         triple: &'a Triple,
         pace: &mut impl FnMut() -> Result<(), Stop>,
@@ -395,6 +399,3 @@ impl<'a> Linked<'a> {
         Rc::clone(known)
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,6 +1,6 @@
 //! A sequential program: a triple structure, one question, one scheduler. What targets write.
 
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 
 use super::question::Question;
 use super::triple::Structure;

@@ -1,23 +1,14 @@
 //! Questions about a program: conditions on one moment of a run, and what is demanded of runs.
 //!
-//! Checks of processes and errors of instances (`error`) become the same few conditions, so that every
-//! language is written from one kind, and the explorer and [`replay`](super::replay) evaluate it.
+//! Every language translates its properties to these few conditions. The writers print them, and the searches and
+//! [`replay`](super::replay) evaluate them.
 
-use paramcheck_model::error::{Comparison, NamedError};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_process::model::{Check, Formula, Goal, LabelId};
+use paramcheck_reference::LabelId;
+use paramcheck_text::comparison::Comparison;
 
 use super::evolution::State;
 use super::expression::Expression;
 use super::triple::{CounterId, LocationId, Structure};
-
-mod error;
-
-#[cfg(test)]
-mod tests;
-
-pub(crate) use error::NoCondition;
 
 /// A condition on a state and the step before it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -183,46 +174,5 @@ impl Demand {
             | Demand::Eventually(condition)
             | Demand::Recoverable { condition, .. } => condition.each_expression(each),
         }
-    }
-}
-
-impl Question {
-    /// A check of a process; none, if it is a formula of temporal logic.
-    pub fn of_check(check: &Check) -> Option<Question> {
-        Some(Question { name: check.name.clone(), demand: Question::demand_of(&check.goal)? })
-    }
-
-    /// What a goal demands; none, if it is a formula of temporal logic.
-    pub fn demand_of(goal: &Goal) -> Option<Demand> {
-        let not = |condition| Condition::Not(Box::new(condition));
-        Some(match goal {
-            Goal::Ltl(_) => return None,
-            Goal::NoDeadlock => {
-                Demand::Never(Condition::And(vec![Condition::Stuck, not(Condition::Terminated)]))
-            }
-            Goal::Always(formula) => Demand::Never(not(of_formula(formula))),
-            Goal::Eventually(formula) => Demand::Eventually(of_formula(formula)),
-        })
-    }
-
-    /// That an instance never reaches an error. Counters and locations are the components and their states,
-    /// as [`encode`](super::instance::encode) makes them.
-    ///
-    /// # Errors
-    /// An error that is no combination of counts, or counts too far.
-    pub fn of_error(system: &System, net: &Net, error: &NamedError) -> Result<Question, NoCondition> {
-        let demand = Demand::Never(Condition::of_error(system, net, &error.formula)?);
-        Ok(Question { name: error.name.clone(), demand })
-    }
-}
-
-fn of_formula(formula: &Formula) -> Condition {
-    match formula {
-        Formula::Did(labels) => Condition::Did(labels.clone()),
-        Formula::Can(labels) => Condition::Can(labels.clone()),
-        Formula::Terminated => Condition::Terminated,
-        Formula::Not(inside) => Condition::Not(Box::new(of_formula(inside))),
-        Formula::And(parts) => Condition::And(parts.iter().map(of_formula).collect()),
-        Formula::Or(parts) => Condition::Or(parts.iter().map(of_formula).collect()),
     }
 }

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_process::model::LabelId;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::LabelId;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::backend::Counterexample;

@@ -7,8 +7,8 @@ use std::ops::ControlFlow;
 
 use rustc_hash::FxHashMap;
 
-use paramcheck_process::semantics::lts::{Lts, Transition};
-use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_reference::Incomplete;
+use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::evolution::{Evolution, State};

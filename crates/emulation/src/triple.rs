@@ -8,8 +8,9 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::Stop;
 
 use super::expression::{Array, Assignment, Definition, DefinitionId, Expression, Variable, VariableId};
 
@@ -20,6 +21,38 @@ paramcheck_text::define_index! {
     pub struct LocationId;
     /// A triple.
     pub struct TripleId;
+}
+
+/// The maximum number of triples that an encoder builds.
+pub const MAX_TRIPLES: usize = 1_000_000;
+
+/// The maximum number of ids in all entry and exit conditions.
+pub const MAX_CONDITIONS: usize = 16_000_000;
+
+/// The reason why a model has no triples.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotEncoded {
+    /// The budget ended.
+    #[error("{0}")]
+    Stopped(Stop),
+    /// There would be too many triples.
+    #[error("more than {MAX_TRIPLES} triples would be needed")]
+    Triples,
+    /// Their conditions would be too long.
+    #[error("conditions of triples would be made of more than {MAX_CONDITIONS} ids")]
+    Conditions,
+}
+
+impl From<Stop> for NotEncoded {
+    fn from(stop: Stop) -> Self {
+        NotEncoded::Stopped(stop)
+    }
+}
+
+/// The name of an operand's counter: the agent's and a number.
+pub fn counter_name(agent: &str, number: usize) -> String {
+    let is_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '#');
+    if agent.chars().all(is_word) { format!("{agent}.{number}") } else { format!("({agent}).{number}") }
 }
 
 /// An id that a location may offer: unique in the structure, at least 1. (The paper's 0, "terminated", is

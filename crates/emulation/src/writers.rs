@@ -10,7 +10,7 @@
 //! ([`bounds`]), where offers are made (`offers`), and descriptions for comments; by Spin and NuSMV, what is
 //! evaluated when (`plan`), and their names with the conditions over them (`terms`).
 
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 use paramcheck_text::names::Names;
@@ -98,17 +98,17 @@ impl Needs {
 /// What the text of an instance has for people, who run Spin or NuSMV themselves: the model's names of
 /// states, and where everything comes from.
 #[derive(Clone, Debug)]
-pub(crate) struct Legend {
+pub struct Legend {
     /// What the text begins with, without marks of comments.
-    pub(crate) heading: String,
+    pub heading: String,
     /// The names of the types of components, whether they occur or not.
-    pub(crate) types: Vec<String>,
+    pub types: Vec<String>,
     /// Per counter the position of its type. Counters of one type have locations of the same names.
-    pub(crate) type_of: IndexVec<CounterId, usize>,
+    pub type_of: IndexVec<CounterId, usize>,
     /// Per counter where the component comes from.
-    pub(crate) counters: IndexVec<CounterId, String>,
+    pub counters: IndexVec<CounterId, String>,
     /// Per triple where the transition comes from.
-    pub(crate) triples: IndexVec<TripleId, String>,
+    pub triples: IndexVec<TripleId, String>,
 }
 
 /// Numbers up to some number, as intervals: ascending, neither overlapping nor adjacent.

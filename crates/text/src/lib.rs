@@ -30,6 +30,7 @@
 
 pub mod columns;
 pub mod comment;
+pub mod comparison;
 pub mod diagnostic;
 pub mod document;
 pub mod dot;

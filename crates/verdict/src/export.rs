@@ -2,9 +2,9 @@
 
 use std::fmt::Display;
 
-use paramcheck_emulation::process::NotEncoded;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
 use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};

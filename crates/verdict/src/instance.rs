@@ -2,9 +2,7 @@
 
 use std::borrow::Cow;
 
-use paramcheck_emulation::instance::{decode, encode};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_interface::{Bug, Fairness, Options, Reason, Truth, Unknown};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
@@ -12,6 +10,8 @@ use paramcheck_model::system::System;
 use paramcheck_nets::explore::runs::{MAX_STEPS, Runs, TooManySteps};
 use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets_export::instance::{decode, encode};
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_temporal::check::{self, Answer};
@@ -146,7 +146,7 @@ pub fn ask(
     error: &NamedError,
     budget: &Budget,
 ) -> Finding<Trace> {
-    let (structure, question) = &match (encode(system, net), Question::of_error(system, net, error)) {
+    let (structure, question) = &match (encode(system, net), question_of_error(system, net, error)) {
         (Ok(structure), Ok(question)) => (structure, question),
         (Err(why), _) => return Finding::unknown(not_encoded(why)),
         (_, Err(why)) => return Finding::unsupported(why),

@@ -11,7 +11,7 @@
 //!   its proofs need no recheck.
 //! - *Proved* by another verifier: its word, and reported as that.
 
-use paramcheck_emulation::process::NotEncoded;
+use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_interface::{Fairness, Reason, Settings, Unknown};
 use paramcheck_process::semantics::check::{Execution, Schedule};
 use paramcheck_process::semantics::network::Incomplete;

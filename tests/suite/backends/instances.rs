@@ -4,8 +4,6 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
-use paramcheck_emulation::instance::encode;
-use paramcheck_emulation::question::Question;
 use paramcheck_explore::breadth_first::{End, SearchOptions};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -13,6 +11,8 @@ use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets_export::instance::encode;
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
@@ -39,7 +39,7 @@ pub(crate) fn check(
 ) {
     let structure = encode(system, net).unwrap();
     for (error, reached) in errors.iter().zip(reached) {
-        let question = Question::of_error(system, net, error).unwrap();
+        let question = question_of_error(system, net, error).unwrap();
         let answer = holds(backend, name, &structure, &question, Schedule::Any);
         assert_eq!(answer, !reached, "{backend:?}, {name}, {}", error.name);
     }

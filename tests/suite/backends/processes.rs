@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Answer, Backend, nusmv, spin, z3};
-use paramcheck_emulation::process::encode;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_emulation::replay::replay;
 use paramcheck_process::Language::{Ccs, Chor};
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::check::{Outcome, RunStep, Schedule, decide, retrace};
 use paramcheck_process::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode;
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::holds;
@@ -34,7 +34,7 @@ fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Sche
         let space = explore_with(interpreter, system, 20_000, &budget);
         assert_eq!(space.lts.incomplete, None, "{name}");
         // Temporal logic is not asked of others.
-        for check in system.checks.iter().filter(|check| Question::of_check(check).is_some()) {
+        for check in system.checks.iter().filter(|check| question_of_check(check).is_some()) {
             for &schedule in schedules {
                 let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
                 if is_fair && !matches!(check.goal, Goal::Eventually(_)) {
@@ -63,7 +63,7 @@ fn ask(
     states: usize,
     context: &str,
 ) -> Option<(Vec<RunStep>, Option<usize>)> {
-    let question = Question::of_check(check).unwrap();
+    let question = question_of_check(check).unwrap();
     let program = Program { model: name, structure, question: &question, schedule };
     let (answer, outputs) = said(backend, &program);
     match answer {
@@ -139,7 +139,7 @@ fn each_fairness_level_proves_more_than_the_one_below() {
     for (text, expected) in cases {
         let system = load(&format!("{text} check ends = eventually did done;"), Ccs).system.unwrap();
         let structure = encode(&system, &Budget::unlimited()).unwrap();
-        let question = Question::of_check(&system.checks[0]).unwrap();
+        let question = question_of_check(&system.checks[0]).unwrap();
         for backend in backends {
             let found = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair]
                 .map(|schedule| holds(backend, "fairness", &structure, &question, schedule));

@@ -1,13 +1,13 @@
 //! The programs for Spin and NuSMV as texts.
 
-use paramcheck_emulation::process::encode;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_emulation::writers::NotWritable;
 use paramcheck_emulation::writers::promela::promela;
 use paramcheck_emulation::writers::smv::smv;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode;
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::limits::Budget;
 
 const SCHEDULES: [Schedule; 4] =
@@ -17,7 +17,7 @@ const SCHEDULES: [Schedule; 4] =
 fn texts(model: &str, check: &str, schedule: Schedule) -> [String; 2] {
     let system = load(model, Language::Ccs).system.unwrap();
     let structure = encode(&system, &Budget::unlimited()).unwrap();
-    let question = Question::of_check(system.check_named(check).unwrap()).unwrap();
+    let question = question_of_check(system.check_named(check).unwrap()).unwrap();
     let program = Program { model: "model.ccs", structure: &structure, question: &question, schedule };
     let refused = Err(NotWritable::OneProcess);
     let promela = promela(&program, &Budget::unlimited());

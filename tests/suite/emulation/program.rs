@@ -6,16 +6,18 @@ use std::path::Path;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::instance::encode;
-use paramcheck_emulation::process::encode as encode_process;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets_export::instance::encode;
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::model::LabelId;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode as encode_process;
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -51,7 +53,7 @@ fn instances(file: &str, sizes: std::ops::RangeInclusive<usize>) -> Vec<Subject>
         let Some(tree) = trees(&model, size).next() else { continue };
         let Some(net) = unfold_within(&model, &tree, 20_000) else { continue };
         let errors = errors(&model);
-        let questions = errors.iter().filter_map(|error| Question::of_error(&model, &net, error).ok());
+        let questions = errors.iter().filter_map(|error| question_of_error(&model, &net, error).ok());
         subjects.push(Subject {
             name: format!("{file}, size {size}"),
             structure: encode(&model, &net).unwrap(),
@@ -69,7 +71,7 @@ fn process(file: &str) -> Subject {
     Subject {
         name: file.to_owned(),
         structure: encode_process(&model, &Budget::unlimited()).unwrap(),
-        questions: model.checks.iter().filter_map(Question::of_check).collect(),
+        questions: model.checks.iter().filter_map(question_of_check).collect(),
     }
 }
 

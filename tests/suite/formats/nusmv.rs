@@ -1,6 +1,6 @@
 //! NuSMV on emitted instances.
 
-use paramcheck_emulation::emit::smv;
+use paramcheck_nets_export::emit::smv;
 
 use crate::suite::support::tools::Session;
 

@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use paramcheck_emulation::emit::promela;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_nets::instance::term::parse_term;
+use paramcheck_nets_export::emit::promela;
 
 use crate::suite::support::scale::is_long;
 use crate::suite::support::tools::{Scratch, Session, output, program};

@@ -2,8 +2,8 @@
 
 use paramcheck::Settings;
 use paramcheck::interface::About;
-use paramcheck_emulation::process::encode;
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode;
 use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 

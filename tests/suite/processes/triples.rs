@@ -3,8 +3,8 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::process::{NotEncoded, encode};
 use paramcheck_emulation::states;
+use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::triple::{Action, Triple};
 use paramcheck_interface::{Options, Unknown};
 use paramcheck_process::model::{Check, Goal, LabelId, System, Term, TermId};
@@ -13,6 +13,7 @@ use paramcheck_process::semantics::check::{Execution, Finding, Schedule, find};
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::semantics::lts::{Lts, Transition};
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks, StateSpace};

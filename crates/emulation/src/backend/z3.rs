@@ -11,7 +11,7 @@ use crate::replay::{Mismatch, replay};
 use crate::triple::{LocationId, TripleId};
 use crate::writers::NotWritable;
 use crate::writers::chc::{Encoding, Options, chc, facts};
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, Tool, Unknown};

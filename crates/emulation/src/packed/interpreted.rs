@@ -9,7 +9,7 @@ use std::marker::PhantomData;
 
 use paramcheck_explore::legacy::TransitionSystem;
 use paramcheck_explore::system::{Goal, State};
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 

@@ -9,8 +9,8 @@ use rustc_hash::FxHashMap;
 
 use paramcheck_explore::pack::{Cubes, FieldId, Value};
 use paramcheck_explore::system::{Goal, State};
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
+use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 

@@ -3,8 +3,8 @@
 use crate::expression::Expression;
 use crate::question::{Condition, Term};
 use crate::triple::{CounterId, LocationId};
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
+use paramcheck_text::comparison::Comparison;
 
 use super::NotWritable;
 

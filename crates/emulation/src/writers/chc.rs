@@ -20,7 +20,7 @@ use crate::expression::VariableId;
 use crate::program::Program;
 use crate::question::Demand;
 use crate::triple::{CounterId, LocationId, Triple, TripleId};
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

@@ -6,8 +6,8 @@ use crate::evolution::Evolution;
 use crate::program::Program;
 use crate::question::{Demand, Question, Term};
 use crate::triple::{CounterId, LocationId, OfferId, Structure, Triple, TripleId};
-use paramcheck_process::model::LabelId;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::LabelId;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::IndexVec;
 
 use super::bounds::{Bounds, bounds, values};

@@ -27,8 +27,8 @@ use itertools::Itertools;
 
 use crate::program::Program;
 use crate::question::Question;
-use crate::triple::{Counter, CounterId, Triple, TripleId};
-use paramcheck_process::semantics::check::Schedule;
+use crate::triple::{Counter, CounterId, Structure, Triple, TripleId};
+use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -39,7 +39,7 @@ use super::atom::Words;
 use super::infix::Syntax;
 use super::plan::Plan;
 use super::terms::{Membership, Terms};
-use super::{NotWritable, Ranges};
+use super::{Legend, NotWritable, Ranges};
 
 mod change;
 mod declare;
@@ -95,11 +95,19 @@ pub fn smv(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable
     write(Plan::of_program(program)?, budget)
 }
 
-/// A program or an instance.
+/// A structure with any number of safety properties, annotated for human readers.
 ///
 /// # Errors
-/// As of programs.
-pub(crate) fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
+/// NuSMV cannot express it.
+pub fn with_legend(
+    structure: &Structure,
+    questions: &[Question],
+    legend: &Legend,
+) -> Result<String, NotWritable> {
+    write(Plan::of_instance(structure, questions, legend)?, &Budget::unlimited())
+}
+
+fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
     let writer = Writer::new(plan);
     let mut text = writer.heading();
     budget.check()?;

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use crate::expression::{DefinitionId, VariableId};
 use crate::triple::{Counter, CounterId, LocationId, OfferId, Structure, Triple, TripleId};
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::names::Names;
 

@@ -16,8 +16,8 @@ use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use super::{ComponentId, LocationId, Structure, Triple, TripleId};
-use paramcheck_emulation::process::counter_name;
 use paramcheck_emulation::table::{Entries, Row, Section, write};
+use paramcheck_emulation::triple::counter_name;
 
 /// What the conditions of all triples have in common is said once, above them.
 const KEY: &str = "\

@@ -1,14 +1,14 @@
 //! The output formats of processes and choreographies.
 
-use paramcheck_emulation::process::{encode, paper};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::{dot, table};
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_process::model::System;
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::{Language, show};
+use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::{encode, paper};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::process::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
 use paramcheck_text::index::Idx;
@@ -67,7 +67,7 @@ pub(super) fn emit(
         _ if export::is_program(format) => {
             let question = &match export::property(format, about, &model.properties)? {
                 None => export::no_question(),
-                Some(id) => Question::of_check(&system.checks[id.index()]).ok_or_else(|| {
+                Some(id) => question_of_check(&system.checks[id.index()]).ok_or_else(|| {
                     export::not_writable("LTL properties are not written for other verifiers")
                 })?,
             };

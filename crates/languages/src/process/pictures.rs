@@ -9,7 +9,7 @@ mod atlas;
 use std::collections::VecDeque;
 
 use itertools::Itertools;
-use paramcheck_emulation::process::counter_name;
+use paramcheck_emulation::triple::counter_name;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_picture::automata::{self, Automaton, INTERNAL, JOIN, State, Transition, parallel_name};
 use paramcheck_picture::{MAX_STATES, undrawable};

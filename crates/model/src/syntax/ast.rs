@@ -2,6 +2,7 @@
 //!
 //! Equality of trees with spans is rarely what is wanted: see [`same_tree`](super::same_tree()).
 
+pub use paramcheck_text::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -263,49 +264,6 @@ pub struct CountTerm {
     pub state: Ident,
     /// The term with its `#`.
     pub span: Span,
-}
-
-/// How a count is compared with its bound.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Comparison {
-    /// `>=`
-    AtLeast,
-    /// `<=`
-    AtMost,
-    /// `>`
-    Greater,
-    /// `<`
-    Less,
-    /// `==`
-    Equal,
-    /// `!=`
-    NotEqual,
-}
-
-impl Comparison {
-    /// Its spelling.
-    pub fn symbol(self) -> &'static str {
-        match self {
-            Comparison::AtLeast => ">=",
-            Comparison::AtMost => "<=",
-            Comparison::Greater => ">",
-            Comparison::Less => "<",
-            Comparison::Equal => "==",
-            Comparison::NotEqual => "!=",
-        }
-    }
-
-    /// Whether `value` compares so with `bound`.
-    pub fn holds(self, value: u64, bound: u64) -> bool {
-        match self {
-            Comparison::AtLeast => value >= bound,
-            Comparison::AtMost => value <= bound,
-            Comparison::Greater => value > bound,
-            Comparison::Less => value < bound,
-            Comparison::Equal => value == bound,
-            Comparison::NotEqual => value != bound,
-        }
-    }
 }
 
 /// `critical s, Type.t;`

@@ -6,8 +6,8 @@
 //! checking as safety checking*, FMICS 2002). So verifiers that know neither LTL nor fairness decide both.
 
 use itertools::Itertools;
-use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::Spec;
+use paramcheck_reference::Schedule;
 use paramcheck_temporal::automaton::{Automaton, Refused};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::Cube;

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::time::{Duration, Instant};
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::process::{NotEncoded, encode};
+use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Bug, Options, Unknown};
 use paramcheck_process::model::Goal;
@@ -14,6 +14,7 @@ use paramcheck_process::semantics::check::{
 use paramcheck_process::semantics::explore::{explore, explore_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_process_engine::encode;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::inductive::{self, Fault};

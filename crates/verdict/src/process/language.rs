@@ -1,15 +1,15 @@
 //! The checks of a process on its reference semantics, and their translation for other verifiers.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::process::encode;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_interface::Bug;
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::check::{Execution, Mismatch, RunStep, Schedule, retrace};
 use paramcheck_process::semantics::explore::{explore_turns_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
+use paramcheck_process_engine::encode;
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::faithful::is_faithful;
@@ -43,7 +43,7 @@ impl ProcessChecks<'_> {
                 Ok(structure) => structure,
                 Err(why) => return Finding::unknown(not_encoded(*why)),
             };
-            let Some(question) = &Question::of_check(check) else {
+            let Some(question) = &question_of_check(check) else {
                 return Finding::unsupported("LTL properties are not written for other verifiers");
             };
             let program = Program { model: self.name, structure, question, schedule };

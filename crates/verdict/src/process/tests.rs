@@ -3,8 +3,7 @@
 
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::packed::{Packed, PackedSystem};
-use paramcheck_emulation::process::encode;
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::question::{Condition, Demand};
 use paramcheck_emulation::triple::{Action, TripleId};
 use paramcheck_emulation::{Structure, states};
 use paramcheck_explore::cluster::{self, Cluster, Job, simulate};
@@ -12,6 +11,8 @@ use paramcheck_explore::legacy::TransitionSystem;
 use paramcheck_interface::Options;
 use paramcheck_process::Language::Ccs;
 use paramcheck_process::model::System;
+use paramcheck_process_engine::encode;
+use paramcheck_process_engine::question::demand_of;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -145,9 +146,7 @@ fn a_dropped_state_is_found() {
     let budget = Budget::unlimited();
     let system = load(&(scheduler(4) + "check one = always !(did a1 & can a1);"));
     let structure = encode(&system, &budget).unwrap();
-    let Some(Demand::Never(condition)) = Question::demand_of(&system.checks[0].goal) else {
-        panic!("it is one")
-    };
+    let Some(Demand::Never(condition)) = demand_of(&system.checks[0].goal) else { panic!("it is one") };
     let never: Condition = condition;
 
     let space = StateSpace::new(&structure, usize::MAX, &budget);

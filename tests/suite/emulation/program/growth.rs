@@ -1,12 +1,12 @@
 //! Texts grow with the structure, not faster.
 
 use itertools::iproduct;
-use paramcheck_emulation::process::encode;
-use paramcheck_emulation::question::Question;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_emulation::writers::chc::{Encoding, Options as ClauseOptions, chc};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::encode;
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::{Subject, instances};
@@ -39,7 +39,7 @@ fn scheduler(cells: usize) -> Subject {
     Subject {
         name: format!("scheduler of {cells} cells"),
         structure: encode(&model, &Budget::unlimited()).unwrap(),
-        questions: model.checks.iter().filter_map(Question::of_check).collect(),
+        questions: model.checks.iter().filter_map(question_of_check).collect(),
     }
 }
 

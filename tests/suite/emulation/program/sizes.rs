@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use paramcheck_emulation::instance::encode;
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_explore::breadth_first::{End, SearchOptions};
@@ -14,6 +13,8 @@ use paramcheck_nets::explore::search::{ErrorReach, NetExploration, Reduction, ex
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets_export::instance::encode;
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -87,7 +88,7 @@ impl Explored {
         let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
         let found = explore(&name, model, net, &formulas);
         let distance = |error: &ErrorReach| error.trace.as_ref().map(|trace| trace.steps.len() as u32);
-        let questions = errors.iter().map(|error| Question::of_error(model, net, error).unwrap());
+        let questions = errors.iter().map(|error| question_of_error(model, net, error).unwrap());
         Explored {
             distances: found.errors.iter().map(distance).collect(),
             depth: found.depth as u32,

@@ -3,10 +3,11 @@
 use std::fs;
 use std::process::Command;
 
-use paramcheck_emulation::question::{Demand, Question};
+use paramcheck_emulation::question::Demand;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, c};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
+use paramcheck_process_engine::question::question_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, encode_process, examples, instances, nothing, process, triple};
@@ -145,7 +146,7 @@ fn what_has_no_choice_runs_too() {
         Subject {
             name: system.to_owned(),
             structure: encode_process(&model, &Budget::unlimited()).unwrap(),
-            questions: model.checks.iter().filter_map(Question::of_check).collect(),
+            questions: model.checks.iter().filter_map(question_of_check).collect(),
         }
     };
     let subjects: Vec<Subject> = BARREN.into_iter().step_by(count(4, 1) as usize).map(subject).collect();

@@ -1,10 +1,11 @@
 //! What several processes search without tables, against one machine, on random systems.
 
 use paramcheck_emulation::packed::{Interpreted, Packed, PackedSystem, Violation};
-use paramcheck_emulation::question::{Demand, Question};
+use paramcheck_emulation::question::Demand;
 use paramcheck_explore::breadth_first::{self, SearchOptions};
 use paramcheck_explore::cluster::{Cluster, simulate};
 use paramcheck_explore::system::Wide;
+use paramcheck_process_engine::question::demand_of;
 
 use super::*;
 
@@ -57,7 +58,7 @@ fn interpreted_triples_do_what_tables_do() {
         let packed = Packed::new(&structure, &budget).unwrap().unwrap();
         let triples = Interpreted::new(&structure, false).unwrap();
         for check in &system.checks {
-            let Some(Demand::Never(never)) = Question::demand_of(&check.goal) else { continue };
+            let Some(Demand::Never(never)) = demand_of(&check.goal) else { continue };
             let violation = Violation::new(&packed, &never, &budget).unwrap().unwrap();
             let [one, other] = [
                 breadth_first::explore(

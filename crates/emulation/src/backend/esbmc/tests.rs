@@ -5,8 +5,8 @@ use crate::expression::Expression;
 use crate::program::Program;
 use crate::question::{Condition, Demand, Question};
 use crate::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple, TripleId};
-use paramcheck_process::model::LabelId;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::LabelId;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -4,7 +4,7 @@ use crate::backend::{Answer, Backend, Counterexample, Next, Output, Unknown};
 use crate::program::Program;
 use crate::question::Question;
 use crate::triple::TripleId;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -9,10 +9,10 @@ use crate::question::Term;
 use crate::triple::{CounterId, LocationId};
 use crate::writers::NotWritable;
 use crate::writers::atom::{Atoms, Words};
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::LabelId;
+use paramcheck_reference::Schedule;
 use paramcheck_text::comment::remark;
+use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 const WORDS: Words = Words { constants: ["0", "1"], connectives: [" && ", " || "] };

@@ -9,7 +9,7 @@ use super::{NotWritable, Options, Writer, all_of, any_of};
 use crate::question::Demand;
 use crate::triple::{Triple, TripleId};
 use crate::writers::bounds;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 
 /// The triples by number, and what each makes of something.

@@ -6,8 +6,8 @@ use crate::question::{Condition, Term};
 use crate::triple::{CounterId, LocationId, TripleId};
 use crate::writers::atom::Atoms;
 use crate::writers::{NotWritable, Ranges};
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
+use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 impl Writer<'_> {

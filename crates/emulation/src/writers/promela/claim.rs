@@ -9,9 +9,9 @@ use crate::triple::{CounterId, LocationId};
 use crate::writers::NotWritable;
 use crate::writers::atom::Atoms;
 use crate::writers::plan::counted;
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::comment::remark;
+use paramcheck_text::comparison::Comparison;
 
 impl Writer<'_> {
     pub(super) fn claims(&self, text: &mut String) -> Result<(), NotWritable> {

@@ -11,9 +11,9 @@ use crate::triple::{CounterId, LocationId};
 use crate::writers::atom::Atoms;
 use crate::writers::plan::counted;
 use crate::writers::{NotWritable, Ranges};
-use paramcheck_model::error::Comparison;
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::comment::one_line;
+use paramcheck_text::comparison::Comparison;
 
 impl Writer<'_> {
     pub(super) fn questions(&self, text: &mut String) -> Result<(), NotWritable> {

@@ -1,16 +1,16 @@
 //! An instance in the formats of other programs.
 
 use paramcheck_driver::text::plural;
-use paramcheck_emulation::emit::{self, MAX_EXPANDED, NotEmitted};
 use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::instance::encode;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::{dot, states, table};
 use paramcheck_interface::{About, Bug, Failure, Output};
 use paramcheck_model::collective::print::print_interaction;
 use paramcheck_model::error::NamedError;
+use paramcheck_nets_export::emit::{self, MAX_EXPANDED, NotEmitted};
+use paramcheck_nets_export::instance::encode;
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::limits::Budget;
@@ -78,7 +78,7 @@ pub(super) fn emit(
                 _ if format == export::C_STANDALONE.name && about.properties.is_empty() => {
                     export::no_question()
                 }
-                [error] => Question::of_error(system, net, error).map_err(export::not_writable)?,
+                [error] => question_of_error(system, net, error).map_err(export::not_writable)?,
                 _ => {
                     let names = itertools::join(errors.iter().map(|error| format!("`{}`", error.name)), ", ");
                     let message = format!("`--as {format}` needs exactly one property");

@@ -2,12 +2,13 @@
 //! can share. All such checks are searched for at once, before anything that a process does alone.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::question::{Condition, Demand};
 use paramcheck_explore::breadth_first::SearchOptions;
 use paramcheck_explore::cluster::Job;
 use paramcheck_process::model::Goal;
 use paramcheck_process::semantics::check::{Finding, Schedule, find};
 use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_process_engine::question::demand_of;
 use paramcheck_text::limits::Stop;
 
 use super::{Explored, Fault, Known, ProcessChecker, Space, Unseen};
@@ -25,7 +26,7 @@ impl ProcessChecker<'_> {
         let (max_states, threads) = (options.state_limit(), options.threads);
         // On one machine, the caller watches the memory of the whole process.
         let memory = options.cluster.and(options.memory).and_then(|bytes| usize::try_from(bytes).ok());
-        let never = |(check, goal)| match Question::demand_of(goal) {
+        let never = |(check, goal)| match demand_of(goal) {
             Some(Demand::Never(condition)) => Some((check, condition)),
             _ => None,
         };

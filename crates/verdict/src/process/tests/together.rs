@@ -39,7 +39,7 @@ fn turns_do_not_count_where_only_they_are_too_many() {
 #[test]
 fn a_dropped_turn_is_found() {
     let budget = Budget::unlimited();
-    let structure = paramcheck_emulation::process::encode(&load(TWO_TURNS_EACH), &budget).unwrap();
+    let structure = paramcheck_process_engine::encode(&load(TWO_TURNS_EACH), &budget).unwrap();
     let triples = Interpreted::new(&structure, true).unwrap();
     let found = explore(&triples.system::<[u64; 1]>(), &[], &SearchOptions::default(), &budget);
     let all: Vec<_> = found.own_states().collect();

@@ -5,13 +5,16 @@
 //! (But a `some` is written once for each candidate, and Petri nets need every choice of a collective.)
 //! Nothing is decided here, and nothing left out: each text has the markings of the net as its states, and
 //! what it calls an error is what [`ErrorCheck`](paramcheck_nets::instance::marking::ErrorCheck) does. Spin
-//! and NuSMV get the net as a [`Structure`](crate::Structure), by the [`writers`] that back
+//! and NuSMV get the net as a [`Structure`](paramcheck_emulation::Structure), by the [`writers`] that back
 //! ends use too; here is what only people need: names of states, and comments on where everything comes from.
 //! What is about all instances at once (formulas of WSκS) is in the crate `paramcheck-wsks`.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
+use paramcheck_emulation::question::Question;
+use paramcheck_emulation::triple::NotEncoded;
+use paramcheck_emulation::writers::{self, Legend};
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::rule::{InteractionId, RuleId};
@@ -20,14 +23,10 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::{Component, Net, NetTransitionId};
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 
 use crate::instance::collective::parties;
 use crate::instance::encode;
-use crate::process::NotEncoded;
-use crate::question::{NoCondition, Question};
-use crate::writers::plan::Plan;
-use crate::writers::{self, Legend};
+use crate::question::{NoCondition, question_of_error};
 
 mod dot;
 mod pnml;
@@ -62,8 +61,7 @@ pub enum NotEmitted {
 pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let questions = instance.questions(|formula| *formula != ErrorFormula::Deadlock)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
-    let plan = Plan::of_instance(&structure, &questions, &legend)?;
-    Ok(writers::promela::write(plan, &Budget::unlimited())?)
+    Ok(writers::promela::with_legend(&structure, &questions, &legend)?)
 }
 
 /// The instance for NuSMV.
@@ -73,8 +71,7 @@ pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let questions = instance.questions(|_| true)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
-    let plan = Plan::of_instance(&structure, &questions, &legend)?;
-    Ok(writers::smv::write(plan, &Budget::unlimited())?)
+    Ok(writers::smv::with_legend(&structure, &questions, &legend)?)
 }
 
 /// What is written.
@@ -104,7 +101,7 @@ impl Instance<'_> {
     fn questions(&self, is_written: impl Fn(&ErrorFormula) -> bool) -> Result<Vec<Question>, NotEmitted> {
         let errors = self.errors.iter().enumerate().filter(|(_, error)| is_written(&error.formula));
         let question = |(position, error): (usize, &NamedError)| {
-            let question = Question::of_error(self.system, self.net, error);
+            let question = question_of_error(self.system, self.net, error);
             question.map_err(|reason| NotEmitted::Error(position, reason))
         };
         errors.map(question).collect()

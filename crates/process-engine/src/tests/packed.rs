@@ -3,15 +3,14 @@
 
 use std::time::Duration;
 
-use super::*;
-use crate::process::encode;
-use crate::question::Condition;
-use paramcheck_process::Language::Ccs;
+use paramcheck_emulation::Structure;
+use paramcheck_emulation::packed::{Linked, Packed, Violation};
+use paramcheck_emulation::question::Condition;
+use paramcheck_process::model::LabelId;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 
-fn structure(text: &str) -> Structure {
-    let system = paramcheck_process::load(text, Ccs).system.unwrap();
-    encode(&system, &Budget::unlimited()).unwrap()
-}
+use super::structure;
 
 /// How often links are looked at for all steps of a structure.
 fn looks(structure: &Structure) -> usize {

@@ -8,17 +8,20 @@
 
 use std::sync::Arc;
 
+use paramcheck_emulation::question::{Condition, Demand, Question, Term};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::wsks::ComponentFormula;
 use paramcheck_model::error::wsks::counting::NotCounting;
-use paramcheck_model::error::{Comparison, Count, ErrorFormula};
+use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Component, ComponentId, Net};
 use paramcheck_nets::instance::structure::ground::{Ground, ground};
 use paramcheck_text::join::joined;
 
-use super::{Condition, Term};
 use crate::instance::{counter, locations};
+
+#[cfg(test)]
+mod tests;
 
 /// Why an error is no condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,39 +44,38 @@ const MAX_WORK: u64 = 20_000_000;
 /// The largest number of the languages.
 const MAX_COUNTED: u64 = i32::MAX as u64;
 
-impl Condition {
-    /// The markings of `net`, an instance of `system`, that are in `formula`.
-    ///
-    /// # Errors
-    /// What no language here can express.
-    pub(super) fn of_error(
-        system: &System,
-        net: &Net,
-        formula: &ErrorFormula,
-    ) -> Result<Condition, NoCondition> {
-        let all = |parts: &[ErrorFormula]| -> Result<Vec<_>, _> {
-            parts.iter().map(|part| Condition::of_error(system, net, part)).collect()
-        };
-        Ok(match formula {
-            ErrorFormula::Deadlock => and(vec![Condition::Stuck, not(all_final(system, net))]),
-            ErrorFormula::Count(count) => of_count(net, count)?,
-            ErrorFormula::Pattern(group) => or(net
-                .patterns()
-                .iter()
-                .filter(|pattern| pattern.group == *group)
-                .map(|pattern| {
-                    and(pattern.conditions.iter().map(|(at, states)| is_in(net, *at, states)).collect())
-                })
-                .collect()),
-            ErrorFormula::Components(formula) => of_components(system, net, formula)?,
-            ErrorFormula::Structure(formula) => {
-                of_ground(&ground(system, net, formula).ok_or(NoCondition::Structure)?)
-            }
-            ErrorFormula::Not(inner) => not(Condition::of_error(system, net, inner)?),
-            ErrorFormula::And(parts) => and(all(parts)?),
-            ErrorFormula::Or(parts) => or(all(parts)?),
-        })
-    }
+/// The property that the instance `net` never reaches `error`.
+///
+/// # Errors
+/// The error condition is no combination of counts, or its sums are too large.
+pub fn question_of_error(system: &System, net: &Net, error: &NamedError) -> Result<Question, NoCondition> {
+    Ok(Question { name: error.name.clone(), demand: Demand::Never(of_error(system, net, &error.formula)?) })
+}
+
+/// The markings of `net`, an instance of `system`, that are in `formula`.
+fn of_error(system: &System, net: &Net, formula: &ErrorFormula) -> Result<Condition, NoCondition> {
+    let all = |parts: &[ErrorFormula]| -> Result<Vec<_>, _> {
+        parts.iter().map(|part| of_error(system, net, part)).collect()
+    };
+    Ok(match formula {
+        ErrorFormula::Deadlock => and(vec![Condition::Stuck, not(all_final(system, net))]),
+        ErrorFormula::Count(count) => of_count(net, count)?,
+        ErrorFormula::Pattern(group) => or(net
+            .patterns()
+            .iter()
+            .filter(|pattern| pattern.group == *group)
+            .map(|pattern| {
+                and(pattern.conditions.iter().map(|(at, states)| is_in(net, *at, states)).collect())
+            })
+            .collect()),
+        ErrorFormula::Components(formula) => of_components(system, net, formula)?,
+        ErrorFormula::Structure(formula) => {
+            of_ground(&ground(system, net, formula).ok_or(NoCondition::Structure)?)
+        }
+        ErrorFormula::Not(inner) => not(of_error(system, net, inner)?),
+        ErrorFormula::And(parts) => and(all(parts)?),
+        ErrorFormula::Or(parts) => or(all(parts)?),
+    })
 }
 
 fn of_ground(formula: &Ground) -> Condition {
@@ -200,7 +202,7 @@ fn of_components(
 ) -> Result<Condition, NoCondition> {
     let counting = ErrorFormula::Components(Arc::clone(formula));
     let refused = match counting.counting() {
-        Ok(counts) => return Condition::of_error(system, net, &counts),
+        Ok(counts) => return of_error(system, net, &counts),
         Err(refused) => refused,
     };
     // How many components can be of each colour.

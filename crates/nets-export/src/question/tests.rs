@@ -1,5 +1,6 @@
-use super::{Condition, NoCondition};
-use crate::triple::{CounterId, LocationId};
+use super::{NoCondition, of_error};
+use paramcheck_emulation::question::Condition;
+use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::load;
@@ -43,7 +44,7 @@ fn compare(system: &System, formula: &ErrorFormula, sizes: std::ops::RangeInclus
     let mut count = 0;
     for tree in sizes.flat_map(|size| trees(system, size)) {
         let net = unfold(system, &tree);
-        let condition = Condition::of_error(system, &net, formula).unwrap();
+        let condition = of_error(system, &net, formula).unwrap();
         let check = ErrorCheck::new(system, &net, formula);
         let places = net.components().iter().map(|component| (0..component.state_count).map(StateId::new));
         for marking in itertools::Itertools::multi_cartesian_product(places) {
@@ -98,7 +99,7 @@ fn formulas_over_components_are_counted_in_the_instance_where_need_be() {
     assert!(formula.counting().is_err());
     assert!(compare(&system, formula, 2..=4) > 0);
     let large = unfold(&system, &trees(&system, 12).next().unwrap());
-    let refused = Condition::of_error(&system, &large, formula).unwrap_err();
+    let refused = of_error(&system, &large, formula).unwrap_err();
     assert!(matches!(refused, NoCondition::Components(_)), "{refused}");
 }
 
@@ -111,6 +112,6 @@ fn sums_that_no_program_can_add_are_refused() {
         let tree = parse_term(&system, &format!("A.1(B.3^{chain}(B.1))")).unwrap();
         unfold(&system, &tree)
     };
-    assert!(matches!(Condition::of_error(&system, &net(50_000), formula), Ok(Condition::Count(..))));
-    assert_eq!(Condition::of_error(&system, &net(110_000), formula), Err(NoCondition::Sum));
+    assert!(matches!(of_error(&system, &net(50_000), formula), Ok(Condition::Count(..))));
+    assert_eq!(of_error(&system, &net(110_000), formula), Err(NoCondition::Sum));
 }

@@ -1,5 +1,5 @@
 use super::{Algebra, Arity};
-use crate::triple::Action;
+use paramcheck_emulation::triple::Action;
 use paramcheck_process::model::{LabelId, Synchronisation, System, tau};
 use paramcheck_process::{Language, load, show};
 

@@ -4,9 +4,11 @@ use rustc_hash::FxHashMap;
 
 use super::agents::Drafts;
 use super::position::{ContinuationId, PositionId, Positions};
-use super::{NotEncoded, Work};
-use crate::expression::Expression;
-use crate::triple::{Agent, Counter, CounterId, Location, LocationId, OfferId, Structure, Triple};
+use crate::work::Work;
+use paramcheck_emulation::expression::Expression;
+use paramcheck_emulation::triple::{
+    Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple, counter_name,
+};
 use paramcheck_process::Language;
 use paramcheck_process::model::{System, TermId};
 use paramcheck_process::show::{self, Level, Todo};
@@ -105,12 +107,6 @@ pub(crate) fn agent_names(system: &System, agents: &[TermId]) -> Vec<String> {
         names.push(if is_only { name.clone() } else { format!("{name}#{number}") });
     }
     names
-}
-
-/// The name of an operand's counter: the agent's and a number.
-pub fn counter_name(agent: &str, number: usize) -> String {
-    let is_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '#');
-    if agent.chars().all(is_word) { format!("{agent}.{number}") } else { format!("({agent}).{number}") }
 }
 
 /// The locations made so far.

@@ -5,8 +5,8 @@
 
 use super::joint::{Draft, Operators, of_agent};
 use super::position::{PositionId, Positions};
-use super::{NotEncoded, Work};
-use crate::triple::{Action, OfferId};
+use crate::work::Work;
+use paramcheck_emulation::triple::{Action, NotEncoded, OfferId};
 use paramcheck_process::model::{
     RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term, TermId,
 };

@@ -1,10 +1,10 @@
 //! What back ends make of the output of tools, without the tools: only a whole and orderly report counts.
 
-use super::{ALL, Answer, Command, Counterexample, Next, Output, Unknown, named};
-use crate::Structure;
-use crate::process::encode;
-use crate::program::Program;
-use crate::question::Question;
+use crate::encode;
+use crate::question::question_of_check;
+use paramcheck_emulation::Structure;
+use paramcheck_emulation::backend::{ALL, Answer, Command, Counterexample, Next, Output, Unknown, named};
+use paramcheck_emulation::program::Program;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
 use paramcheck_text::index::Idx;
@@ -15,7 +15,7 @@ fn with<T>(name: &str, schedule: Schedule, work: impl FnOnce(&Program<'_>) -> T)
     let text = "A = a.A + b.0; system A; check never = always !did b; check comes = eventually did b;";
     let system = load(text, Language::Ccs).system.unwrap();
     let structure: Structure = encode(&system, &Budget::unlimited()).unwrap();
-    let question = Question::of_check(system.check_named(name).unwrap()).unwrap();
+    let question = question_of_check(system.check_named(name).unwrap()).unwrap();
     work(&Program { model: "a", structure: &structure, question: &question, schedule })
 }
 

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use super::encode;
-use crate::evolution::Evolution;
+use paramcheck_emulation::evolution::Evolution;
 use paramcheck_model::lower::load;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::marking::Marking;

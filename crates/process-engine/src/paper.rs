@@ -12,10 +12,10 @@ use std::fmt::Write as _;
 
 use super::agents::combined;
 use super::joint::{Draft, Operators};
-use super::location::{agent_names, counter_name};
-use super::{NotEncoded, Work};
-use crate::table::{Row, Section, write};
-use crate::triple::{Action, CounterId, OfferId};
+use super::location::agent_names;
+use crate::work::Work;
+use paramcheck_emulation::table::{Row, Section, write};
+use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId, counter_name};
 use paramcheck_process::Language;
 use paramcheck_process::model::{
     ConstantId, LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term,

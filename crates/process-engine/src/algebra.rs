@@ -5,10 +5,9 @@
 //! most one partner (for `|` its co-action, else itself), so triples that go together are found by their
 //! labels, not by trying all pairs.
 
+use paramcheck_emulation::triple::Action;
 use paramcheck_process::model::{Label, LabelId, Synchronisation, System, tau};
 use paramcheck_text::index::IndexVec;
-
-use super::triple::Action;
 
 #[cfg(test)]
 mod tests;

@@ -8,8 +8,8 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{NotEncoded, Work};
-use crate::triple::{CounterId, OfferId};
+use crate::work::Work;
+use paramcheck_emulation::triple::{CounterId, NotEncoded, OfferId};
 use paramcheck_process::model::{
     LabelId, RelabellingId, RestrictionId, SynchronisationId, System, Term, TermId, tau,
 };

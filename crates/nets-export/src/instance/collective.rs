@@ -6,6 +6,9 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
+use paramcheck_emulation::triple::{
+    Cases, CounterId, LocationId, MAX_CONDITIONS, MAX_TRIPLES, NotEncoded, OfferId, Structure,
+};
 use paramcheck_model::collective::Quantifier;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::collective::{Collective, Menu};
@@ -13,8 +16,6 @@ use paramcheck_nets::instance::net::{Net, NetTransition};
 use paramcheck_text::index::Idx;
 
 use super::{counter, step};
-use crate::process::{MAX_CONDITIONS, MAX_TRIPLES, NotEncoded};
-use crate::triple::{Cases, CounterId, LocationId, OfferId, Structure};
 
 /// Per triple of a collective, in their order: the collective, and who takes part.
 pub(crate) fn parties(net: &Net) -> impl Iterator<Item = (&Collective, Vec<&Menu>)> {

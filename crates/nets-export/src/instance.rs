@@ -2,17 +2,17 @@
 //! each net transition one n-party triple. (Synchronisation on named interactions, without partial
 //! synchronisations: the net has the tuples already.) A [`collective`] is one triple for each way to pick.
 
+use paramcheck_emulation::expression::Expression;
+use paramcheck_emulation::replay::Replayed;
+use paramcheck_emulation::triple::{
+    Action, Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple,
+};
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_process::model::LabelId;
+use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
-
-use super::expression::Expression;
-use super::process::NotEncoded;
-use super::replay::Replayed;
-use super::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Structure, Triple};
 
 pub(crate) mod collective;
 

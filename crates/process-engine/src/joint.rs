@@ -4,9 +4,9 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::position::{Kind, Operator, PositionId, Positions, ScopeId};
-use super::{NotEncoded, Work};
 use crate::algebra::{Algebra, Arity};
-use crate::triple::{Action, CounterId, OfferId};
+use crate::work::Work;
+use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId};
 use paramcheck_process::model::{LabelId, RelabellingId, RestrictionId, SynchronisationId, System, tau};
 use paramcheck_text::index::{Idx, IndexVec};
 
