@@ -11,12 +11,15 @@
 //! | a fair cycle that a monitor accepts | [`fair_cycle`](fair::fair_cycle) |
 //! | a state from which a goal is unreachable | [`closed_set`](closed::closed_set) |
 //! | a counterexample to an LTL formula | [`ltl`](ltl::ltl), which chooses among the above |
+//! | a seeded random run | [`random_run`](random::random_run) |
+//! | the run behind one that was found up to symmetry | [`lift`](lift::lift) |
 //!
 //! The searches see a language through trait objects, so they are compiled here and not once per language. Their
 //! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.
 
 pub mod answer;
 pub mod breadth_first;
+pub mod candidate;
 pub mod closed;
 pub mod cluster;
 mod components;
@@ -26,10 +29,12 @@ mod graph;
 pub mod labelled;
 mod lasso;
 pub mod legacy;
+pub mod lift;
 pub mod ltl;
 pub mod monitor;
 pub mod pack;
 pub mod product;
+pub mod random;
 pub mod safety;
 pub mod state;
 pub mod stored;
