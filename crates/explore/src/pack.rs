@@ -1,10 +1,10 @@
 //! Packed states: small fields packed into words, and tests of many conditions on a packed state at once.
 //!
-//! A [`Layout`] is where each field of a state stands. A field takes as many bits as its values need, none if
-//! it has one value. The first field stands in the most significant bits of the first word, and no field is
-//! divided between words. So packed states are ordered as the lists of their values are: by the value of the
-//! first field, then of the second, and so on. What a field means is the caller's: a component of a net (see
-//! `petri`), a counter of a program.
+//! A [`Layout`] gives each field of a state its position. A field has a set of integer values, and stores the *code*
+//! of a value: its rank in that set. It takes as many bits as its codes need, none if it has one value. The first
+//! field is in the most significant bits of the first word, and no field is divided between words. So packed states
+//! are ordered like the lists of their values. The meaning of a field is the caller's: a component of a net, a
+//! variable of a program.
 //!
 //! [`Cubes`] finds out which of many conditions hold ("these fields have these values"; a transition's
 //! pre-set, a pattern). The bits of a state are cut into small chunks; per chunk and value, a table has one
@@ -13,7 +13,7 @@
 
 use std::ops::Range;
 
-use crate::system::State;
+use crate::system::{Packed, State};
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -21,42 +21,136 @@ use paramcheck_text::limits::{Budget, Stop};
 define_index! {
     /// A field of a state.
     pub struct FieldId;
-    /// What a field holds, from 0.
+    /// The code of a field's value, from 0.
     pub struct Value;
 }
 
 /// The bits of a chunk, at most.
 const CHUNK_BITS: u32 = 6;
 
-/// Where a field stands.
+/// The maximum number of values that are decoded by a table.
+const MAX_LISTED: u64 = 1 << 8;
+
+/// The least and the greatest value of a range.
+pub type Bounds = (i64, i64);
+
+/// The position of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Field {
     word: usize,
     shift: u32,
     bits: u32,
+    /// The lowest `bits` bits.
+    ones: u64,
 }
 
 impl Field {
+    #[inline]
     fn mask(self) -> u64 {
-        // A field of no bits may stand behind the last bit of a word.
-        if self.bits == 0 { 0 } else { ((1 << self.bits) - 1) << self.shift }
+        self.ones << self.shift
     }
 
+    #[inline]
     fn bits_of(self, value: impl Idx) -> u64 {
         if self.bits == 0 { 0 } else { (value.index() as u64) << self.shift }
     }
 
-    fn get(self, words: &[u64]) -> Value {
-        let value = if self.bits == 0 { 0 } else { (words[self.word] & self.mask()) >> self.shift };
-        Value::new(value as usize)
+    #[inline]
+    fn read(self, words: &[u64]) -> u64 {
+        words[self.word] >> self.shift & self.ones
+    }
+
+    #[inline]
+    fn write(self, words: &mut [u64], code: u64) {
+        let word = &mut words[self.word];
+        *word = *word & !self.mask() | code << self.shift;
     }
 }
 
-/// How states are packed.
+/// The values of a field.
+#[derive(Clone, Debug)]
+pub struct ValueSet {
+    bounds: Bounds,
+    last_code: u64,
+    /// Its ranges, if there are several.
+    ranges: Box<[Bounds]>,
+    /// Its values, if there are several ranges and few values.
+    listed: Box<[i64]>,
+}
+
+impl ValueSet {
+    /// The values from `low` to `high`, inclusive.
+    ///
+    /// # Panics
+    /// If there are none.
+    pub fn range((low, high): Bounds) -> Self {
+        ValueSet::of_ranges(&[(low, high)])
+    }
+
+    /// The union of inclusive ranges.
+    ///
+    /// # Panics
+    /// Unless there is a range, and all are nonempty, disjoint and ascending.
+    pub fn of_ranges(ranges: &[Bounds]) -> Self {
+        assert!(!ranges.is_empty() && ranges.iter().all(|(low, high)| low <= high), "a field needs a value");
+        assert!(ranges.windows(2).all(|pair| pair[0].1 < pair[1].0), "ranges must ascend");
+        let gaps = ranges.len() - 1;
+        let last_code = ranges.iter().map(|(low, high)| high.abs_diff(*low)).sum::<u64>() + gaps as u64;
+        let bounds = (ranges[0].0, ranges[gaps].1);
+        let ranges = if gaps == 0 { &[] } else { ranges };
+        let listed = if last_code < MAX_LISTED { ranges } else { &[] };
+        let listed = listed.iter().flat_map(|(low, high)| *low..=*high).collect();
+        ValueSet { bounds, last_code, ranges: ranges.into(), listed }
+    }
+
+    #[inline]
+    fn decode(&self, mut code: u64) -> i64 {
+        if self.ranges.is_empty() {
+            return self.bounds.0.wrapping_add_unsigned(code);
+        }
+        if let Some(value) = self.listed.get(code as usize) {
+            return *value;
+        }
+        for (low, high) in &self.ranges {
+            if code <= high.abs_diff(*low) {
+                return low.wrapping_add_unsigned(code);
+            }
+            code -= high.abs_diff(*low) + 1;
+        }
+        unreachable!("a field holds only the codes of its values")
+    }
+
+    #[inline]
+    fn encode(&self, value: i64) -> Option<u64> {
+        if self.ranges.is_empty() {
+            // Values below the first wrap around to codes beyond the last.
+            let code = value.wrapping_sub(self.bounds.0) as u64;
+            return (code <= self.last_code).then_some(code);
+        }
+        let mut before = 0;
+        for (low, high) in &self.ranges {
+            if value <= *high {
+                return (*low <= value).then(|| before + value.abs_diff(*low));
+            }
+            before += high.abs_diff(*low) + 1;
+        }
+        None
+    }
+}
+
+/// The positions and the values of the fields of a state.
+///
+/// There are two interfaces. [`get`](Layout::get) and [`set`](Layout::set) work on codes. [`value`](Layout::value)
+/// and [`set_value`](Layout::set_value) work on values, and number the fields like the slice that
+/// [`unpack_values`](Layout::unpack_values) fills.
 #[derive(Clone, Debug)]
 pub struct Layout {
     fields: IndexVec<FieldId, Field>,
+    values: Vec<ValueSet>,
+    /// The fields that have more than one value.
+    varying: Vec<usize>,
     words: usize,
+    spare_bits: u32,
     chunks: Vec<Chunk>,
 }
 
@@ -75,19 +169,26 @@ impl Chunk {
 }
 
 impl Layout {
-    /// The layout for fields with these numbers of values.
+    /// The layout for fields with these numbers of values, each from 0.
     pub fn of_counts(counts: impl IntoIterator<Item = usize>) -> Layout {
+        Layout::new(counts.into_iter().map(|count| ValueSet::range((0, count.saturating_sub(1) as i64))))
+    }
+
+    /// The layout for fields with these values.
+    pub fn new(values: impl IntoIterator<Item = ValueSet>) -> Layout {
+        let values: Vec<ValueSet> = values.into_iter().collect();
         let mut fields = IndexVec::new();
         let mut chunks: Vec<Chunk> = Vec::new();
         let (mut word, mut free) = (0, u64::BITS);
-        for count in counts {
-            let bits = usize::BITS - count.saturating_sub(1).leading_zeros();
+        for set in &values {
+            let bits = u64::BITS - set.last_code.leading_zeros();
             if bits > free {
                 word += 1;
                 free = u64::BITS;
             }
             free -= bits;
-            fields.push(Field { word, shift: free, bits });
+            let (shift, ones) = if bits == 0 { (0, 0) } else { (free, u64::MAX >> (u64::BITS - bits)) };
+            fields.push(Field { word, shift, bits, ones });
             // Chunks end where fields do, except within one that is larger than a chunk.
             match chunks.last_mut() {
                 Some(last) if last.word == word && last.bits + bits <= CHUNK_BITS => {
@@ -104,7 +205,13 @@ impl Layout {
                 }
             }
         }
-        Layout { fields, words: word + 1, chunks }
+        let varying = (0..values.len()).filter(|field| values[*field].last_code > 0).collect();
+        Layout { fields, values, varying, words: word + 1, spare_bits: free, chunks }
+    }
+
+    /// The number of low bits of the last word that no field uses.
+    pub fn spare_bits(&self) -> u32 {
+        self.spare_bits
     }
 
     /// The words of a packed state.
@@ -129,7 +236,7 @@ impl Layout {
 
     /// The value of a field.
     pub fn get(&self, state: &impl State, field: impl Into<FieldId>) -> Value {
-        self.fields[field.into()].get(state.words())
+        Value::new(self.fields[field.into()].read(state.words()) as usize)
     }
 
     /// Gives a field another value.
@@ -150,6 +257,74 @@ impl Layout {
     pub fn difference<V: Idx>(&self, field: impl Into<FieldId>, from: V, to: V) -> (usize, u64) {
         let field = self.fields[field.into()];
         (field.word, field.bits_of(from) ^ field.bits_of(to))
+    }
+}
+
+impl Layout {
+    /// The number of fields.
+    pub fn field_count(&self) -> usize {
+        self.values.len()
+    }
+
+    /// The least and the greatest value of a field.
+    pub fn bounds(&self, field: usize) -> Bounds {
+        self.values[field].bounds
+    }
+
+    /// The value of a field.
+    #[inline]
+    pub fn value(&self, words: &[u64], field: usize) -> i64 {
+        self.values[field].decode(self.fields.as_slice()[field].read(words))
+    }
+
+    /// Sets a field. Returns `false`, and changes nothing, if `value` is not one of its values.
+    #[inline]
+    #[must_use]
+    pub fn set_value(&self, words: &mut [u64], field: usize, value: i64) -> bool {
+        let Some(code) = self.values[field].encode(value) else { return false };
+        self.fields.as_slice()[field].write(words, code);
+        true
+    }
+
+    /// The state whose first fields have these values, if they all fit. Further fields have their least values.
+    pub fn pack_values(&self, values: &[i64]) -> Option<Packed> {
+        let mut state = Packed::zero(self.words);
+        let words = state.words_mut();
+        values.iter().enumerate().all(|(field, value)| self.set_value(words, field, *value)).then_some(state)
+    }
+
+    /// Fills `values` with the values of all fields. It must be empty, or hold those of another state of this
+    /// layout: fields with only one value are then skipped.
+    #[inline]
+    pub fn unpack_values(&self, words: &[u64], values: &mut Vec<i64>) {
+        if values.is_empty() {
+            values.extend(self.values.iter().map(|set| set.bounds.0));
+        }
+        for field in &self.varying {
+            values[*field] = self.value(words, *field);
+        }
+    }
+
+    /// The number of bits of consecutive fields.
+    pub fn width(&self, fields: Range<usize>) -> u32 {
+        self.fields.as_slice()[fields].iter().map(|field| field.bits).sum()
+    }
+
+    /// The concatenated codes of consecutive fields, whose [`width`](Layout::width) must be at most 128.
+    #[inline]
+    pub fn codes(&self, words: &[u64], fields: Range<usize>) -> u128 {
+        let append = |codes: u128, field: &Field| codes << field.bits | u128::from(field.read(words));
+        self.fields.as_slice()[fields].iter().fold(0, append)
+    }
+
+    /// Gives consecutive fields the [`codes`](Layout::codes) of others with the same values. Zero gives any number
+    /// of fields their least values.
+    #[inline]
+    pub fn set_codes(&self, words: &mut [u64], fields: Range<usize>, mut codes: u128) {
+        for field in self.fields.as_slice()[fields].iter().rev() {
+            field.write(words, codes as u64 & field.ones);
+            codes >>= field.bits;
+        }
     }
 }
 
@@ -306,5 +481,52 @@ impl Layout {
         (first..self.chunks.len())
             .take_while(move |&number| self.chunks[number].mask() & field.mask() != 0)
             .filter(move |&number| self.chunks[number].word == field.word)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Layout, State, ValueSet};
+
+    #[test]
+    fn a_field_takes_exactly_its_values() {
+        let sets: [&[(i64, i64)]; 8] = [
+            &[(5, 5)],
+            &[(-3, 7)],
+            &[(i64::MIN, i64::MAX)],
+            &[(7, 7)],
+            &[(i64::MIN, i64::MIN), (0, 2), (9, 9)],
+            &[(i64::MIN, i64::MIN), (-400, 400), (1000, i64::MAX)],
+            &[(0, i64::MAX)],
+            &[(0, 2)],
+        ];
+        let layout = Layout::new(sets.map(ValueSet::of_ranges));
+        assert_eq!((layout.words(), layout.spare_bits()), (6, 62));
+        let mut expected: Vec<i64> = sets.iter().map(|ranges| ranges[ranges.len() - 1].1).collect();
+        let mut state = layout.pack_values(&expected).unwrap();
+        let mut values = Vec::new();
+        for (field, ranges) in sets.iter().enumerate() {
+            let ends = ranges.iter().flat_map(|(low, high)| [*low, *high]);
+            for value in ends.flat_map(|end| [end.wrapping_sub(1), end, end.wrapping_add(1)]) {
+                let fits = ranges.iter().any(|(low, high)| (*low..=*high).contains(&value));
+                assert_eq!(layout.set_value(state.words_mut(), field, value), fits);
+                if fits {
+                    expected[field] = value;
+                }
+                layout.unpack_values(state.words(), &mut values);
+                assert_eq!(values, expected);
+            }
+        }
+    }
+
+    #[test]
+    fn codes_move_between_fields_across_words() {
+        let agent = [(0, 2), (4, 4), (-1, 1 << 40)];
+        let layout = Layout::new(agent.into_iter().chain(agent).map(ValueSet::range));
+        let mut state = layout.pack_values(&[2, 4, 1 << 40, 1, 4, -1]).unwrap();
+        let codes = layout.codes(state.words(), 0..3);
+        layout.set_codes(state.words_mut(), 3..6, codes);
+        layout.set_codes(state.words_mut(), 0..3, 0);
+        assert_eq!(Some(state), layout.pack_values(&[0, 4, -1, 2, 4, 1 << 40]));
     }
 }
