@@ -2,9 +2,7 @@
 
 use rustc_hash::FxHashSet;
 
-use paramcheck_emulation::instance::{decode, encode};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
 use paramcheck_explore::answer::{Answer, Incomplete, Limits};
 use paramcheck_interface::{Bug, Fairness, Options, Reason, Truth, Unknown};
 use paramcheck_model::error::NamedError;
@@ -14,6 +12,8 @@ use paramcheck_nets::explore::atoms::Atoms;
 use paramcheck_nets::explore::runs::{self, MAX_STEPS, trace_of};
 use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::net::{Marking, Net};
+use paramcheck_nets_export::instance::{decode, encode};
+use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -135,7 +135,7 @@ pub fn ask(
     error: &NamedError,
     budget: &Budget,
 ) -> Finding<Trace> {
-    let (structure, question) = &match (encode(system, net), Question::of_error(system, net, error)) {
+    let (structure, question) = &match (encode(system, net), question_of_error(system, net, error)) {
         (Ok(structure), Ok(question)) => (structure, question),
         (Err(why), _) => return Finding::unknown(not_encoded(why)),
         (_, Err(why)) => return Finding::unsupported(why),

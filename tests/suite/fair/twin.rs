@@ -14,7 +14,7 @@ pub(super) fn holds(net: &Net, live: &Live, fairness: &Fairness) -> bool {
     let is_in = |marking: &Marking, id, places: &Places| places.contains(&(type_of(id), marking[id]));
     let all = || net.components().indices();
     let has = |marking: &Marking, places| all().any(|id| is_in(marking, id, places));
-    let strength = |id| strength(net, fairness, &net.transitions()[id]);
+    let strength = |id: NetTransitionId| strength(net, fairness, &net.transitions()[id]);
     let reachable = closure(net, [net.initial()], &|_| true);
     let responds = |waits: Condition<'_>, served: Condition<'_>| {
         let waiting = closure(net, reachable.iter().filter(|at| waits(at)).cloned(), &|at| !served(at));

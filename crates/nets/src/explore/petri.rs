@@ -18,9 +18,11 @@ use crate::instance::choices::Choices;
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
 use paramcheck_explore::breadth_first::{Step, WORTH_SHARING};
+use paramcheck_explore::lift::lift;
 use paramcheck_explore::pack::{Cubes, FieldId, Layout, Value};
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_model::component::StateId;
+use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -182,26 +184,27 @@ impl<'a, S: State> NetSystem<'a, S> {
         state
     }
 
-    /// A path of the net through the same representatives as `path`, each step by the first transition that fits.
-    /// Returns `None` if a state has too many successors to find it.
-    pub(super) fn lift(&self, path: Vec<Step<S>>) -> Option<Vec<Step<S>>> {
+    /// The states and actions of a firing sequence through the same representatives as `path`. Returns `None` if a
+    /// state has too many successors to find it.
+    pub(super) fn lift(&self, path: Vec<Step<S>>) -> Option<(Vec<S>, Vec<Option<Action>>)> {
+        let positions = path.into_iter().map(|(action, state)| (state, action));
         if !self.is_reduced {
-            return Some(path);
+            return Some(positions.unzip());
         }
-        let (mut keys, mut choices) = Default::default();
-        let mut lifted: Vec<Step<S>> = vec![(None, self.layout.pack(&self.net.initial()))];
-        for (at, (_, wanted)) in path.iter().skip(1).enumerate() {
-            let mut next = None;
-            self.unreduced(&lifted[at].1, None, &mut choices, &mut |action, reached| {
-                if self.normalize(reached.clone(), &mut keys) != *wanted {
-                    return ControlFlow::Continue(());
-                }
-                next = Some((Some(action), reached));
-                ControlFlow::Break(())
-            });
-            lifted.push(next?);
-        }
-        Some(lifted)
+        let plain = NetSystem {
+            enabled: self.enabled.clone(),
+            deltas: self.deltas.clone(),
+            after: self.after.clone(),
+            refined: OnceLock::new(),
+            stubborn: None,
+            symmetry: None,
+            is_reduced: false,
+            budget: self.budget.clone(),
+            ..*self
+        };
+        let (run, mut keys) = (Run { positions: positions.collect(), end: End::Open }, Vec::new());
+        let lifted = lift(&plain, &run, |state| self.normalize(state, &mut keys), |_, _, _| true)?;
+        Some(lifted.positions.into_iter().unzip())
     }
 
     fn collective_actions(&self) -> std::ops::Range<Action> {
@@ -286,23 +289,6 @@ impl<'a, S: State> NetSystem<'a, S> {
         ControlFlow::Continue(count)
     }
 
-    /// The successors in the net itself.
-    #[inline]
-    fn unreduced(
-        &self,
-        state: &S,
-        last: Option<Action>,
-        choices: &mut Choices,
-        each: &mut impl FnMut(Action, S) -> ControlFlow<()>,
-    ) -> Expanded {
-        let ControlFlow::Continue(count) = self.listed(state, last, each) else { return Expanded::default() };
-        if !self.has_collectives {
-            return Expanded::complete(count);
-        }
-        let expanded = self.fire(state, self.collective_actions(), choices, each);
-        Expanded { enabled: count + expanded.enabled, ..expanded }
-    }
-
     /// The successors in the reduced state space. They are kept out of the hot loop of plain nets.
     #[inline(never)]
     fn representatives(
@@ -338,11 +324,16 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
         if self.is_reduced {
             return self.representatives(from, scratch, each);
         }
-        self.unreduced(from, last, &mut scratch.choices, each)
+        let ControlFlow::Continue(count) = self.listed(from, last, each) else { return Expanded::default() };
+        if !self.has_collectives {
+            return Expanded::complete(count);
+        }
+        let expanded = self.fire(from, self.collective_actions(), &mut scratch.choices, each);
+        Expanded { enabled: count + expanded.enabled, ..expanded }
     }
 
     fn hints(&self) -> Hints {
-        Hints { words: self.layout.words(), spare_bits: 0, weight: self.weight }
+        Hints { words: self.layout.words(), spare_bits: self.layout.spare_bits(), weight: self.weight }
     }
 
     fn count(&self, from: &S, scratch: &mut Scratch) -> Expanded {

@@ -248,9 +248,9 @@ fn of_net<S: State>(
 
 /// A path of `system` as a trace of its net. The markings determine the choice that a collective has made.
 fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<Trace> {
-    let (net, layout, steps) = (system.net(), system.layout(), system.lift(path)?);
-    let markings: Vec<Marking> = steps.iter().map(|(_, state)| layout.unpack(state)).collect();
-    let actions = steps.iter().filter_map(|step| step.0).map(|action| action as usize);
+    let (net, layout, (states, actions)) = (system.net(), system.layout(), system.lift(path)?);
+    let markings: Vec<Marking> = states.iter().map(|state| layout.unpack(state)).collect();
+    let actions = actions.into_iter().flatten().map(|action| action as usize);
     let steps = actions.zip(markings.windows(2)).map(|(action, pair)| {
         match action.checked_sub(net.transitions().len()) {
             None => Some(net.transitions()[NetTransitionId::new(action)].clone()),
