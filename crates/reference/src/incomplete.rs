@@ -1,6 +1,6 @@
 //! The limits at which a search stops.
 
-use paramcheck_text::limits::Stop;
+use paramcheck_text::limits::{Budget, Stop};
 
 /// The maximum number of parallel processes in a system that is explored.
 pub const MAX_PROCESSES: usize = 1 << 20;
@@ -32,5 +32,32 @@ impl std::fmt::Display for Incomplete {
 impl From<Stop> for Incomplete {
     fn from(stop: Stop) -> Self {
         Incomplete::Stopped(stop)
+    }
+}
+
+/// The units of work that count as one check of the budget.
+const WORK_PER_CHECK: usize = 256;
+
+/// Charges work to a budget, so that [`Budget::with_work`] bounds a search deterministically.
+pub struct Meter<'a> {
+    budget: &'a Budget,
+    unpaid: usize,
+}
+
+impl<'a> Meter<'a> {
+    /// A meter whose first charge checks the budget.
+    pub fn new(budget: &'a Budget) -> Self {
+        Meter { budget, unpaid: WORK_PER_CHECK }
+    }
+
+    /// Charges `work` units. A unit is about the cost of storing one transition.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn charge(&mut self, work: usize) -> Result<(), Stop> {
+        self.unpaid = self.unpaid.saturating_add(work);
+        let checks = (self.unpaid / WORK_PER_CHECK) as u64;
+        self.unpaid %= WORK_PER_CHECK;
+        if checks == 0 { Ok(()) } else { self.budget.spend(checks - 1) }
     }
 }

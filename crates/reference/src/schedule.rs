@@ -1,4 +1,6 @@
-//! Schedulers for systems of agents.
+//! Schedulers for systems of agents, and the fairness of a given cycle.
+
+use std::collections::BTreeSet;
 
 use paramcheck_temporal::system::Fairness;
 
@@ -35,4 +37,19 @@ impl Schedule {
             Schedule::RoundRobin => "round-robin",
         }
     }
+}
+
+/// The first unit to which a cycle is unfair. `enabled` has the enabled units of each state of the cycle, and `acting`
+/// has those that take part in one of its steps.
+pub fn starved<U: Copy + Ord>(
+    fairness: Fairness,
+    enabled: &[BTreeSet<U>],
+    acting: &BTreeSet<U>,
+) -> Option<U> {
+    let sometimes_enabled: BTreeSet<U> = enabled.iter().flatten().copied().collect();
+    sometimes_enabled.difference(acting).copied().find(|unit| match fairness {
+        Fairness::None => false,
+        Fairness::Weak => enabled.iter().all(|units| units.contains(unit)),
+        Fairness::Strong => true,
+    })
 }

@@ -1,0 +1,205 @@
+//! Breadth-first search that stores all states and transitions, and questions about the stored graph.
+
+use std::convert::Infallible;
+use std::hash::Hash;
+
+use indexmap::IndexSet;
+use paramcheck_temporal::system::{End, Run};
+use rustc_hash::FxBuildHasher;
+
+/// Values, numbered in the order of their insertion.
+pub type Numbering<T> = IndexSet<T, FxBuildHasher>;
+
+/// The reachable part of a transition system with states `S` and labels `L`.
+#[derive(Clone, Debug)]
+pub struct Graph<S, L> {
+    /// The states, in breadth-first order.
+    pub states: Numbering<S>,
+    /// The number of initial states. They come first.
+    pub initial: usize,
+    /// For each state, the label and the target of each transition.
+    pub transitions: Vec<Vec<(L, usize)>>,
+    /// The number of states whose transitions are all known. They come first.
+    pub expanded: usize,
+    /// For each state that is not initial, its predecessor on a shortest path.
+    parents: Vec<usize>,
+}
+
+/// The reason why a search ended early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cut<E> {
+    /// There are more states than allowed.
+    States,
+    /// The successor function failed.
+    Failed(E),
+}
+
+impl<S: Clone + Eq + Hash, L> Graph<S, L> {
+    /// Explores at most `max_states` states. `successors` is called once for each state, in the order of their
+    /// numbers, and reports each transition to its second argument.
+    ///
+    /// If the search is cut, the state with the number [`Graph::expanded`] may have some of its transitions.
+    pub fn explore_partly<E>(
+        initial: impl IntoIterator<Item = S>,
+        max_states: usize,
+        mut successors: impl FnMut(&S, &mut dyn FnMut(L, S)) -> Result<(), E>,
+    ) -> (Self, Option<Cut<E>>) {
+        let (states, transitions, parents) = Default::default();
+        let mut graph = Graph { states, initial: 0, transitions, expanded: 0, parents };
+        let mut has_room = initial.into_iter().all(|state| graph.insert(state, None, max_states).is_some());
+        graph.initial = graph.states.len();
+        while has_room && let Some(state) = graph.states.get_index(graph.expanded).cloned() {
+            let source = graph.expanded;
+            let outcome = successors(&state, &mut |label, target| match graph.insert(
+                target,
+                Some(source),
+                max_states,
+            ) {
+                Some(target) => graph.transitions[source].push((label, target)),
+                None => has_room = false,
+            });
+            if let Err(error) = outcome {
+                return (graph, Some(Cut::Failed(error)));
+            }
+            graph.expanded += usize::from(has_room);
+        }
+        (graph, (!has_room).then_some(Cut::States))
+    }
+
+    /// Like [`Graph::explore_partly`], but returns only a complete graph.
+    ///
+    /// # Errors
+    /// The search was cut.
+    pub fn explore<E>(
+        initial: impl IntoIterator<Item = S>,
+        max_states: usize,
+        successors: impl FnMut(&S, &mut dyn FnMut(L, S)) -> Result<(), E>,
+    ) -> Result<Self, Cut<E>> {
+        let (graph, cut) = Self::explore_partly(initial, max_states, successors);
+        cut.map_or(Ok(graph), Err)
+    }
+
+    /// Explores a system that is known to be small.
+    pub fn of<I: IntoIterator<Item = (L, S)>>(
+        initial: impl IntoIterator<Item = S>,
+        successors: impl Fn(&S) -> I,
+    ) -> Self {
+        let (graph, _) = Self::explore_partly(initial, usize::MAX, |state, each| {
+            for (label, target) in successors(state) {
+                each(label, target);
+            }
+            Ok::<(), Infallible>(())
+        });
+        graph
+    }
+
+    /// Explores until `visit` finds a goal, and returns a shortest path to it. Of a state that is no goal, `visit`
+    /// reports the transitions.
+    ///
+    /// # Errors
+    /// The first error of `visit`.
+    pub fn search<E>(
+        initial: impl IntoIterator<Item = S>,
+        mut visit: impl FnMut(&S, &mut dyn FnMut(L, S)) -> Result<Visit, E>,
+    ) -> Result<Option<Run<S, L>>, E>
+    where
+        L: Clone,
+    {
+        let (graph, cut) =
+            Self::explore_partly(initial, usize::MAX, |state, each| match visit(state, each) {
+                Ok(Visit::Expanded) => Ok(()),
+                Ok(Visit::Goal) => Err(None),
+                Err(error) => Err(Some(error)),
+            });
+        let Some(Cut::Failed(error)) = cut else { return Ok(None) };
+        error.map_or(Ok(()), Err)?;
+        let position = |(state, step): (usize, usize)| {
+            (graph.states[state].clone(), Some(graph.transitions[state][step].0.clone()))
+        };
+        let goal = (graph.states[graph.expanded].clone(), None);
+        let positions = graph.path_to(graph.expanded).into_iter().map(position).chain([goal]).collect();
+        Ok(Some(Run { positions, end: End::Open }))
+    }
+
+    /// The number of a state, unless it is new and there is no room for it.
+    fn insert(&mut self, state: S, parent: Option<usize>, max_states: usize) -> Option<usize> {
+        if self.states.len() >= max_states {
+            return self.states.get_index_of(&state);
+        }
+        let (number, is_new) = self.states.insert_full(state);
+        if is_new {
+            self.transitions.push(Vec::new());
+            self.parents.extend(parent);
+        }
+        Some(number)
+    }
+}
+
+/// The result of visiting a state in [`Graph::search`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Visit {
+    /// Its transitions were reported.
+    Expanded,
+    /// It is a goal.
+    Goal,
+}
+
+impl<S, L> Graph<S, L> {
+    /// A shortest path from an initial state to `target`: each state before `target`, with the index of the
+    /// transition that is taken in it.
+    pub fn path_to(&self, mut target: usize) -> Vec<(usize, usize)> {
+        let mut path = Vec::new();
+        while target >= self.initial {
+            let source = self.parents[target - self.initial];
+            let Some(step) = self.transitions[source].iter().position(|(_, to)| *to == target) else {
+                unreachable!("a state is found by a transition of its parent")
+            };
+            path.push((source, step));
+            target = source;
+        }
+        path.reverse();
+        path
+    }
+
+    /// The states that are reachable through `allowed` states only, in breadth-first order.
+    pub fn reachable_within(&self, allowed: &[bool]) -> Numbering<usize> {
+        let successors = |state: &usize| {
+            self.transitions[*state].iter().filter(|(_, to)| allowed[*to]).map(|(_, to)| ((), *to))
+        };
+        Graph::of((0..self.initial).filter(|state| allowed[*state]), successors).states
+    }
+
+    /// For each state, whether it can reach a goal. The other states are the largest closed set without a goal.
+    pub fn can_reach(&self, is_goal: &[bool]) -> Vec<bool> {
+        let mut sources = vec![Vec::new(); is_goal.len()];
+        for (source, transitions) in self.transitions.iter().enumerate() {
+            for (_, target) in transitions {
+                sources[*target].push(((), source));
+            }
+        }
+        let goals = (0..is_goal.len()).filter(|state| is_goal[*state]);
+        let backward = Graph::of(goals, |state| sources[*state].clone());
+        (0..is_goal.len()).map(|state| backward.states.contains(&state)).collect()
+    }
+
+    /// The states and labels of a run that is given by numbers of states and indices of transitions; `None` if it
+    /// is no run of this graph.
+    pub fn follow(&self, run: &Run<usize, usize>) -> Option<Run<&S, &L>> {
+        let after_last = match run.end {
+            End::Loop(from) => Some(run.positions.get(from)?.0),
+            End::Stops | End::Open => None,
+        };
+        let targets = run.positions.iter().skip(1).map(|(state, _)| Some(*state)).chain([after_last]);
+        let mut positions = Vec::new();
+        for ((state, step), target) in run.positions.iter().zip(targets) {
+            let transitions = self.transitions.get(*state)?;
+            let label = match (step, target) {
+                (Some(step), Some(target)) => Some(&transitions.get(*step).filter(|it| it.1 == target)?.0),
+                (None, None) if run.end == End::Open || transitions.is_empty() => None,
+                _ => return None,
+            };
+            positions.push((&self.states[*state], label));
+        }
+        (run.positions.first()?.0 < self.initial).then_some(Run { positions, end: run.end })
+    }
+}
