@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
+use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
@@ -15,7 +16,7 @@ use paramcheck_labs_engine::{self as packed, states::states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_within};
-use paramcheck_rcheck_engine::{Engine, Halt, Unfit};
+use paramcheck_rcheck_engine::{Engine, Unfit};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
@@ -180,7 +181,7 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
 fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
         let (system, stopped) = (rcheck(name), Stop::Work.into());
-        assert_eq!(Engine::within(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
+        assert_eq!(Engine::new(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
         let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
         let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
         for outcome in decide(&system, &goals, &Options::default(), &work(3)).unwrap() {
@@ -193,7 +194,10 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
         );
     }
     let system = rcheck("attack-many-starts.rcp");
-    assert_eq!(Engine::new(&system, Some(1 << 20)).err(), Some(Unfit::Stopped(Stop::Memory)));
+    assert_eq!(
+        Engine::new(&system, Some(1 << 20), &Budget::unlimited()).err(),
+        Some(Unfit::Stopped(Stop::Memory))
+    );
     let mut last = initial_states(&system, &Budget::unlimited()).unwrap().get(809_999).unwrap();
     assert_eq!(last.locals, [[0, 29]; 4]);
     assert!(is_initial(&system, &last));
@@ -204,16 +208,18 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
 }
 
 #[test]
-fn a_message_with_many_receivers_stops_and_is_not_cached_as_a_halt() {
+fn a_message_with_many_receivers_stops_when_the_budget_ends() {
     let system = rcheck("hostile-receivers.rcp");
-    let mut engine = Engine::within(&system, None, &work(3)).unwrap();
-    assert_eq!(engine.steps(0).err(), Some(Halt::Stopped(Stop::Work)));
-    engine.set_budget(&Budget::for_duration(std::time::Duration::ZERO));
-    assert_eq!(engine.steps(0).err(), Some(Halt::Stopped(Stop::Time)));
+    let engine = Engine::new(&system, None, &work(3)).unwrap();
+    let (initial, mut scratch) = (engine.initial().next().unwrap(), Default::default());
+    let mut halt = |budget: Budget| engine.space(&budget).count(&initial, &mut scratch).halt;
+    assert_eq!(halt(work(3)), Some(Halt::Stopped(Stop::Work)));
+    assert_eq!(halt(Budget::for_duration(std::time::Duration::ZERO)), Some(Halt::Stopped(Stop::Time)));
     // One step can be replayed although all of them are too many.
-    let state = engine.state(0);
+    let state = engine.unpack(initial.words());
     assert_eq!(steps_within(&system, &state, MAX_FEW_VALUES), Err(step::Halt::TooMany));
-    let mut executed = engine.executed(0);
+    let mut executed: Vec<_> = system.instances.indices().map(|id| (id, 1)).collect();
+    executed[0].1 = 0;
     assert_eq!(step_by(&system, &state, &executed).unwrap().unwrap().message.receivers.len(), 16);
     executed.pop();
     assert_eq!(step_by(&system, &state, &executed), Ok(None));

@@ -1,26 +1,30 @@
-//! A property as `temporal` decides it: atoms are conditions on states, labels, whether a step is possible, and
-//! observations.
+//! A property as a formula over atoms, and the state space as a [`Labelled`] system with these atoms.
 //!
-//! In: a property. Out: a formula, and with an engine a [`Checked`], whose letters say which atoms hold.
+//! Atoms are conditions on states, labels, observations, and whether a step is possible.
 
-use std::cell::{Cell, OnceCell};
+use std::ops::ControlFlow;
+use std::sync::OnceLock;
 
-use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, StateAtom, System, Term};
+use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
+use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, StateAtom, Term};
 use paramcheck_temporal::formula::{self, Atom, Binary, Modality, Unary};
-use paramcheck_temporal::letter::set;
-use paramcheck_temporal::system::{self, Kind};
+use paramcheck_temporal::letter::{self, Letter, set};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::index::Idx;
 
 use super::code::Code;
-use super::engine::{Engine, Halt};
-use super::machine::Machine;
-use super::observed::{Observer, Producer, Seen};
-use super::successors::is_enabled;
+use super::engine::{Engine, Space};
+use super::observed::{Evaluation, Known, Observer, Producer, Seen};
+use super::successors::{self, is_enabled};
+
+/// The fault of a state in which a condition or an observation has no value.
+pub const NO_VALUE: FaultId = FaultId(1);
 
 /// A formula over atoms.
 type Made = formula::Formula<Atom>;
 
-/// What an atom of the kind [`Kind::Step`] or [`Kind::Last`] means, or where the code of a condition is.
+/// The meaning of an atom.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Meaning {
     State(Code<usize>),
@@ -35,7 +39,7 @@ pub(super) enum Meaning {
     Observed(usize),
 }
 
-/// The atoms that a step makes true when this command sends or supplies: codes, by the number of the atom.
+/// The atoms that a step may make true when a certain command sends or supplies, each with its condition.
 #[derive(Debug)]
 pub(super) struct OfProducer {
     pub(super) observer: Observer,
@@ -44,46 +48,32 @@ pub(super) struct OfProducer {
 
 /// A property of a system.
 #[derive(Debug)]
-pub struct Question<'a> {
-    system: &'a System,
-    pub(super) observations: &'a [Observation],
+pub struct Property<'a> {
+    source: &'a Formula,
+    observations: &'a [Observation],
     formula: Made,
     pub(super) meanings: Vec<Meaning>,
-    kinds: Vec<Kind>,
-    /// Per command, once it was needed.
-    of_producers: Vec<OnceCell<OfProducer>>,
-    /// Per command the atom of its label, if that is true after its step.
-    received: Vec<Option<u32>>,
-    has_received: bool,
-    /// Some condition or observation had no value.
-    pub(super) is_undefined: Cell<bool>,
+    kinds: Vec<AtomKind>,
+    /// For each command, compiled on demand.
+    of_producers: Vec<OnceLock<OfProducer>>,
+    /// For each command, the atom of its label if that is true after its step.
+    executed: Vec<Option<Atom>>,
 }
 
-impl<'a> Question<'a> {
-    /// The question whether a formula over these observations holds.
-    pub fn new(engine: &Engine<'a>, formula: &Formula, observations: &'a [Observation]) -> Question<'a> {
-        let mut question = Question {
-            system: engine.system,
+impl<'a> Property<'a> {
+    /// Compiles a formula over these observations.
+    pub fn new(engine: &Engine<'_>, source: &'a Formula, observations: &'a [Observation]) -> Property<'a> {
+        let mut property = Property {
+            source,
             observations,
             formula: Made::True,
             meanings: Vec::new(),
             kinds: Vec::new(),
-            of_producers: (0..engine.machine.commands).map(|_| OnceCell::new()).collect(),
-            received: vec![None; engine.machine.commands],
-            has_received: false,
-            is_undefined: Cell::new(false),
+            of_producers: (0..engine.machine.commands).map(|_| OnceLock::new()).collect(),
+            executed: vec![None; engine.machine.commands],
         };
-        question.formula = question.made(engine, formula);
-        question.kinds = question.meanings.iter().map(kind).collect();
-        for (atom, meaning) in (0u32..).zip(&question.meanings) {
-            if let Meaning::Executed(command) = meaning {
-                question.has_received = true;
-                if let Some(place) = question.received.get_mut(*command) {
-                    *place = Some(atom);
-                }
-            }
-        }
-        question
+        property.formula = property.made(engine, source);
+        property
     }
 
     /// Its formula.
@@ -91,9 +81,9 @@ impl<'a> Question<'a> {
         &self.formula
     }
 
-    /// Whether some condition or observation had no value where a search came.
-    pub fn is_undefined(&self) -> bool {
-        self.is_undefined.get()
+    /// A text that distinguishes it from all other properties of the system.
+    pub(super) fn identity(&self) -> String {
+        format!("{:?} {:?}", self.source, self.observations)
     }
 
     /// The recursion is bounded by the height of formulas.
@@ -152,7 +142,7 @@ impl<'a> Question<'a> {
             }
             Term::Atom(StateAtom::Progress) => Made::Atom(self.atom(Meaning::Progress)),
             Term::Atom(StateAtom::Label(instance, command, moment)) => {
-                let first = engine.machine.units.get(instance.index()).map_or(0, |unit| unit.first_command);
+                let first = engine.machine.units[instance.index()].first_command;
                 let meaning = match moment {
                     Moment::Before => Meaning::Sends(first + command),
                     Moment::After => Meaning::Executed(first + command),
@@ -162,66 +152,56 @@ impl<'a> Question<'a> {
             }
             // Types rule out that labels are computed with.
             Term::Constant(_) | Term::Atom(_) | Term::Negative(_) | Term::Compare(..) | Term::Compute(..) => {
-                self.is_undefined.set(true);
-                Made::False
+                Made::Atom(self.atom(Meaning::State(Code::Nothing)))
             }
         }
     }
 
     fn atom(&mut self, meaning: Meaning) -> Atom {
-        let known = self.meanings.iter().position(|one| *one == meaning);
-        let at = known.unwrap_or_else(|| {
-            self.meanings.push(meaning);
-            self.meanings.len() - 1
+        if let Some(known) = self.meanings.iter().position(|one| *one == meaning) {
+            return Atom(known as u32);
+        }
+        let atom = Atom(self.meanings.len() as u32);
+        self.kinds.push(match meaning {
+            Meaning::State(_) | Meaning::Enabled(_) => AtomKind::State,
+            Meaning::Sends(_) | Meaning::Progress | Meaning::Observed(_) => AtomKind::Step,
+            Meaning::Executed(command) => {
+                self.executed[command] = Some(atom);
+                AtomKind::Last
+            }
         });
-        Atom(u32::try_from(at).unwrap_or(u32::MAX))
+        self.meanings.push(meaning);
+        atom
     }
 
-    pub(super) fn of_producer(&self, engine: &Engine<'_>, command: usize) -> Option<&OfProducer> {
-        let place = self.of_producers.get(command)?;
-        Some(place.get_or_init(|| {
-            let mut observer = Observer::default();
-            let unit = engine.machine.unit_of(command);
-            let first = engine.machine.units.get(unit).map_or(0, |unit| unit.first_command);
+    /// The atoms of the steps in which a command, by its number among those of all instances, sends or supplies.
+    pub(super) fn of_producer(&self, engine: &Engine<'_>, number: usize) -> &OfProducer {
+        self.of_producers[number].get_or_init(|| {
+            let Engine { system, machine, .. } = engine;
+            let unit = machine.unit_of(number);
             let instance = Idx::new(unit);
-            let known = self.system.agent_of(instance).commands.get(command - first);
-            let mut atoms = Vec::new();
+            let command = &system.agent_of(instance).commands[number - machine.units[unit].first_command];
+            let producer = Producer { system, machine, instance, command };
+            let (mut observer, mut atoms) = (Observer::default(), Vec::new());
             for (atom, meaning) in (0u32..).zip(&self.meanings) {
-                let code = match (meaning, known) {
-                    (Meaning::Progress, _) => Code::Constant(1),
-                    (Meaning::Sends(one), _) => Code::Constant(i64::from(*one == command)),
-                    (Meaning::Observed(at), Some(known)) => {
-                        let producer = Producer {
-                            system: self.system,
-                            machine: &engine.machine,
-                            instance,
-                            command: known,
-                        };
-                        let observation = self.observations.get(*at);
-                        observation.map_or(Code::Nothing, |one| observer.code(producer, one, false))
-                    }
-                    _ => continue,
+                let code = match meaning {
+                    Meaning::Progress => Code::Constant(1),
+                    Meaning::Sends(one) => Code::Constant(i64::from(*one == number)),
+                    Meaning::Observed(at) => observer.code(producer, &self.observations[*at], false),
+                    Meaning::State(_) | Meaning::Executed(_) | Meaning::Enabled(_) => continue,
                 };
                 if code != Code::Constant(0) {
                     atoms.push((atom, code));
                 }
             }
             OfProducer { observer, atoms }
-        }))
-    }
-}
-
-fn kind(meaning: &Meaning) -> Kind {
-    match meaning {
-        Meaning::State(_) | Meaning::Enabled(_) => Kind::State,
-        Meaning::Sends(_) | Meaning::Progress | Meaning::Observed(_) => Kind::Step,
-        Meaning::Executed(_) => Kind::Last,
+        })
     }
 }
 
 /// A condition on a state, over its fields.
 fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
-    let base = |instance: usize| engine.machine.units.get(instance).map_or(0, |unit| unit.base);
+    let base = |instance: usize| engine.machine.units[instance].base;
     Code::new(term, &|atom| match atom {
         StateAtom::Location(instance) => Code::Atom(base(instance.index())),
         StateAtom::Local(instance, local) => Code::Atom(base(instance.index()) + 1 + local),
@@ -229,96 +209,135 @@ fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
     })
 }
 
-/// Sets the atoms of the conditions that hold in a packed state; false if one has no value.
-pub(super) fn read_state(meanings: &[Meaning], machine: &Machine, words: &[u64], letter: &mut [u64]) -> bool {
-    let mut is_defined = true;
-    for (atom, meaning) in (0u32..).zip(meanings) {
-        let value = match meaning {
-            Meaning::State(code) => code.value(&mut |field| Some(machine.layout.get(words, field))),
-            Meaning::Enabled(command) => Some(is_enabled(machine, words, *command).into()),
-            _ => continue,
-        };
-        match value {
-            Some(0) => {}
-            Some(_) => set(letter, Atom(atom)),
-            None => is_defined = false,
-        }
-    }
-    is_defined
+/// A state space with the atoms of a property. The units of fairness are the instances.
+#[derive(Clone, Copy, Debug)]
+pub struct Checked<'e> {
+    /// The state space.
+    pub space: Space<'e>,
+    /// A property of its system.
+    pub property: &'e Property<'e>,
+    /// The fairness that every instance gets.
+    pub fairness: Fairness,
 }
 
-/// A question about the system of an engine.
-#[derive(Debug)]
-pub struct Checked<'e, 'a> {
-    /// The engine.
-    pub engine: &'e mut Engine<'a>,
-    /// The question.
-    pub question: &'e Question<'a>,
+/// Buffers that are reused from one state to the next.
+#[derive(Debug, Default)]
+pub struct Scratch {
+    successors: successors::Scratch,
+    known: Known,
+    letter: Letter,
+    instances: Vec<usize>,
 }
 
-impl system::System for Checked<'_, '_> {
-    type State = u32;
-    type Step = u32;
-    type Fault = Halt;
-
-    fn atoms(&self) -> &[Kind] {
-        &self.question.kinds
-    }
-
-    fn initial(&mut self) -> Vec<u32> {
-        self.engine.initial().to_vec()
-    }
-
-    fn steps(&mut self, state: &u32, each: &mut dyn FnMut(u32, u32)) -> Result<(), Halt> {
-        self.engine.steps(*state)?.iter().for_each(|(executed, target)| each(*executed, *target));
-        Ok(())
-    }
-
-    fn state_letter(&self, state: &u32, letter: &mut [u64]) {
-        let words = self.engine.states.get(*state);
-        if !read_state(&self.question.meanings, &self.engine.machine, words, letter) {
-            self.question.is_undefined.set(true);
-        }
-    }
-
-    fn step_letter(&self, from: &u32, executed: &u32, _: &u32, letter: &mut [u64]) {
-        let Some(producer) = self.engine.commands(*executed).next() else { return };
-        let words = self.engine.states.get(*from);
-        if let Some(of_producer) = self.question.of_producer(self.engine, producer) {
-            let layout = &self.engine.machine.layout;
-            for (atom, code) in &of_producer.atoms {
-                let getter = || self.engine.commands(*executed).nth(1);
-                let getter = getter().map_or(0, |command| self.engine.machine.unit_of(command));
-                match of_producer.observer.value(code, layout, words, getter) {
-                    Some(0) => {}
-                    Some(_) => set(letter, Atom(*atom)),
-                    None => self.question.is_undefined.set(true),
-                }
-            }
-        }
-        if self.question.has_received {
-            for command in self.engine.commands(*executed) {
-                if let Some(Some(atom)) = self.question.received.get(command) {
+impl Checked<'_> {
+    /// Sets the atoms that the step by these commands makes true. Returns `None` if one has no value.
+    fn step_atoms(
+        &self,
+        from: &Packed,
+        commands: &[usize],
+        known: &mut Known,
+        letter: &mut [u64],
+    ) -> Option<()> {
+        let (machine, producer) = (&self.space.engine.machine, commands[0]);
+        let OfProducer { observer, atoms } = self.property.of_producer(self.space.engine, producer);
+        if !atoms.is_empty() {
+            let getter = commands.get(1).map(|command| machine.unit_of(*command));
+            let (layout, state) = (&machine.layout, from.words());
+            let mut evaluation = Evaluation { observer, producer, getter, layout, state, known };
+            for (atom, code) in atoms {
+                if evaluation.holds(code, &[])? {
                     set(letter, Atom(*atom));
                 }
             }
         }
+        for atom in commands.iter().filter_map(|command| self.property.executed[*command]) {
+            set(letter, atom);
+        }
+        Some(())
+    }
+}
+
+impl TransitionSystem for Checked<'_> {
+    type State = Packed;
+    type Scratch = Scratch;
+
+    fn initial(&self) -> Vec<Packed> {
+        self.space.initial()
     }
 
-    fn units(&self) -> usize {
-        self.engine.machine.units.len()
+    fn successors(
+        &self,
+        from: &Packed,
+        last: Option<Action>,
+        scratch: &mut Scratch,
+        each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
+    ) -> Expanded {
+        self.space.successors(from, last, &mut scratch.successors, each)
     }
 
-    fn actors(&self, _: &u32, executed: &u32, units: &mut [u64]) {
-        for command in self.engine.commands(*executed) {
-            let unit = self.engine.machine.unit_of(command);
-            if let Some(word) = units.get_mut(unit / 64) {
-                *word |= 1 << (unit % 64);
+    fn hints(&self) -> Hints {
+        let hints = self.space.hints();
+        Hints { weight: hints.weight + self.property.meanings.len(), ..hints }
+    }
+}
+
+impl Labelled for Checked<'_> {
+    type Unit = usize;
+
+    fn atoms(&self) -> &[AtomKind] {
+        &self.property.kinds
+    }
+
+    fn strength(&self, _: &usize) -> Strength {
+        self.fairness.into()
+    }
+
+    fn state_atoms(&self, state: &Packed, scratch: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
+        let (machine, words) = (&self.space.engine.machine, state.words());
+        for (atom, meaning) in (0..).map(Atom).zip(&self.property.meanings) {
+            let holds = match meaning {
+                Meaning::State(code) => {
+                    let value = code.value(&mut |field| Some(machine.layout.value(words, field)));
+                    value.ok_or(Halt::Fault(None, NO_VALUE))? != 0
+                }
+                Meaning::Enabled(command) => is_enabled(machine, words, *command, &mut scratch.successors),
+                _ => false,
+            };
+            if holds {
+                set(letter, atom);
             }
         }
+        Ok(())
     }
 
-    fn bytes(&self) -> usize {
-        self.engine.bytes()
+    fn steps(
+        &self,
+        from: &Packed,
+        scratch: &mut Scratch,
+        each: &mut dyn FnMut(Step<'_, Packed, usize>),
+    ) -> Expanded {
+        let Scratch { successors, known, letter, instances } = scratch;
+        let steps = match self.space.steps(from, successors) {
+            Ok(steps) => steps,
+            Err(halt) => return Expanded::halted(halt),
+        };
+        let mut expanded = Expanded::complete(steps.actions().len());
+        letter.resize(letter::words(self.property.kinds.len()), 0);
+        for action in steps.actions() {
+            let commands = steps.commands(action);
+            letter.fill(0);
+            let target = self
+                .step_atoms(from, commands, known, letter)
+                .map(|()| Packed::from_words(steps.target(action)));
+            if target.is_none() {
+                expanded.halt.get_or_insert(Halt::Fault(Some(action), NO_VALUE));
+            }
+            instances.clear();
+            if self.fairness != Fairness::None {
+                instances.extend(commands.iter().map(|command| self.space.engine.machine.unit_of(*command)));
+            }
+            each(Step { action, target: target.as_ref(), atoms: letter, units: instances });
+        }
+        expanded
     }
 }

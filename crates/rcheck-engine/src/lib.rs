@@ -1,11 +1,9 @@
-//! R-CHECK on packed states: the steps of a system, its state space, and its LTOL properties as what the crate
-//! `temporal` decides.
+//! R-CHECK on packed states, for the searches of the crate `explore`.
 //!
-//! [`Engine`] makes the steps of a state, of which each has a number; [`Engine::explore`] goes through all
-//! states breadth first. A [`Question`] is a formula whose atoms are conditions on states, labels and
-//! observations; with the engine it is a [`Checked`], which `temporal` searches. The rules as they are written
-//! are in `paramcheck_rcheck::semantics`: what is found here is held against them by the crate `verdict`. A
-//! [`Reducer`] searches up to symmetry, and together with other processes.
+//! An [`Engine`] is a compiled system, and its [`Space`] is a transition system. A [`Property`] is an LTOL formula
+//! whose atoms are conditions on states, labels and observations; with a space it forms a [`Checked`], which is a
+//! labelled system. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results against the
+//! reference semantics in `paramcheck_rcheck::semantics`.
 //!
 //! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
 //! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
@@ -13,22 +11,18 @@
 mod atoms;
 mod code;
 mod engine;
-mod explore;
-mod layout;
 mod machine;
 mod observed;
-mod pool;
 mod reduce;
 pub mod sequential;
 pub mod smv;
 mod successors;
 mod symmetry;
-mod together;
 pub mod triples;
 mod values;
 
-pub use atoms::{Checked, Question};
-pub use engine::{Engine, Halt, Step};
-pub use explore::{Counts, Explored, Incomplete, Way};
+pub use atoms::{Checked, NO_VALUE, Property};
+pub use engine::{Engine, Space, Trace};
 pub use paramcheck_rcheck::semantics::initial::Unfit;
-pub use reduce::Reducer;
+pub use reduce::{Counts, Explored, Reducer};
+pub use successors::RUNTIME_ERROR;

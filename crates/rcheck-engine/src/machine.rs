@@ -4,11 +4,14 @@
 //! In: the resolved model. Out: a [`Machine`], over places in the values of two agents, a message and a
 //! channel. The values of a state stand in one vector, per instance its location and then its locals.
 
+use std::ops::Range;
+
+use fixedbitset::FixedBitSet;
+use paramcheck_explore::pack::{Layout, ValueSet};
 use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, System, Type};
 use paramcheck_text::index::Idx;
 
 use super::code::{ANY, Bounds, Code};
-use super::layout::Layout;
 
 /// Where a value is.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -23,32 +26,6 @@ pub(super) enum Place {
     Myself,
     /// The instance that may be addressed.
     Yourself,
-}
-
-/// Which message variables; bit `id % 64` of word `id / 64`.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Fields(Vec<u64>);
-
-impl Fields {
-    fn new(ids: impl Iterator<Item = usize>, count: usize) -> Fields {
-        let mut words = vec![0; count.div_ceil(64)];
-        for id in ids {
-            if let Some(word) = words.get_mut(id / 64) {
-                *word |= 1 << (id % 64);
-            }
-        }
-        Fields(words)
-    }
-
-    pub(super) fn has(&self, id: usize) -> bool {
-        self.0.get(id / 64).is_some_and(|word| word >> (id % 64) & 1 == 1)
-    }
-
-    /// Whether all of them are among others.
-    #[inline]
-    pub(super) fn are_in(&self, others: &Fields) -> bool {
-        self.0.iter().zip(&others.0).all(|(own, others)| own & !others == 0)
-    }
 }
 
 /// A value given to a local or a message variable.
@@ -72,10 +49,10 @@ pub(super) struct Edge {
     pub(super) update: Vec<Assign>,
     pub(super) data_limits: Vec<Limit>,
     pub(super) update_limits: Vec<Limit>,
-    /// What it sends.
-    pub(super) gives: Fields,
-    /// What its guard and its update need of what it receives.
-    pub(super) needs: Fields,
+    /// The message variables that it assigns.
+    pub(super) gives: FixedBitSet,
+    /// The message variables that its guard and its update read.
+    pub(super) needs: FixedBitSet,
 }
 
 #[derive(Clone, Debug)]
@@ -141,6 +118,14 @@ pub(super) struct Unit {
     pub(super) first_command: usize,
 }
 
+impl Unit {
+    /// The fields of its locals.
+    #[inline]
+    pub(super) fn local_fields(&self) -> Range<usize> {
+        self.base + 1..self.base + 1 + self.locals
+    }
+}
+
 /// A compiled system.
 #[derive(Clone, Debug)]
 pub(super) struct Machine {
@@ -185,7 +170,8 @@ impl Machine {
         Machine {
             kinds,
             units,
-            layout: Layout::new(bounds),
+            // A type without values leaves the system without initial states.
+            layout: Layout::new(bounds.into_iter().map(|(low, high)| ValueSet::range((low, high.max(low))))),
             messages: system.messages.len(),
             are_roles_sure: compiler.are_roles_sure,
             may_fail: !compiler.is_sure,
@@ -195,12 +181,14 @@ impl Machine {
 
     /// The instance of a command, by the number of the command among those of all instances.
     pub(super) fn unit_of(&self, command: usize) -> usize {
-        self.units.partition_point(|unit| unit.first_command <= command).saturating_sub(1)
+        self.units.partition_point(|unit| unit.first_command <= command) - 1
     }
 }
 
+/// A position or a count as a value.
+#[inline]
 pub(super) fn number(count: usize) -> i64 {
-    i64::try_from(count).unwrap_or(i64::MAX)
+    count as i64
 }
 
 /// The bounds of the values of a type.
@@ -235,9 +223,9 @@ struct Compiler<'a> {
 
 /// What an expression may be about besides the agent's own locals.
 #[derive(Clone, Copy, Default)]
-struct Sight<'a> {
+struct Scope<'a> {
     /// What was sent.
-    sent: Option<&'a Fields>,
+    sent: Option<&'a FixedBitSet>,
     has_channel: bool,
     /// The kind of the agent whose property variables it is about.
     other: Option<AgentId>,
@@ -258,14 +246,16 @@ impl Compiler<'_> {
         }
     }
 
-    fn code(&self, own: AgentId, expr: &Expr, sight: Sight<'_>) -> Code<Place> {
-        let bounds = self.bounds(own, sight.other);
+    fn code(&self, own: AgentId, expr: &Expr, scope: Scope<'_>) -> Code<Place> {
+        let bounds = self.bounds(own, scope.other);
         Code::new(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Place::Own(*at)),
             Atom::Myself => Code::Atom(Place::Myself),
-            Atom::Message(id) if sight.sent.is_some_and(|sent| sent.has(*id)) => Code::Atom(Place::Sent(*id)),
-            Atom::Channel if sight.has_channel => Code::Atom(Place::Channel),
-            Atom::Property(id) => sight
+            Atom::Message(id) if scope.sent.is_some_and(|sent| sent.contains(*id)) => {
+                Code::Atom(Place::Sent(*id))
+            }
+            Atom::Channel if scope.has_channel => Code::Atom(Place::Channel),
+            Atom::Property(id) => scope
                 .other
                 .and_then(|other| {
                     let agent = &self.system.agents[other];
@@ -293,13 +283,13 @@ impl Compiler<'_> {
     }
 
     fn kind(&mut self, id: AgentId, agent: &Agent) -> Kind {
-        let of_channel = Sight { has_channel: true, ..Sight::default() };
+        let of_channel = Scope { has_channel: true, ..Scope::default() };
         let receive_guard = self.code(id, &agent.receive_guard, of_channel);
         let receive_guard = self.noted(id, None, receive_guard, true);
         let mut at = vec![Commands::default(); agent.locations.max(1)];
         for (position, command) in agent.commands.iter().enumerate() {
             let edge = self.edge(id, position, command);
-            let Some(commands) = at.get_mut(command.source) else { continue };
+            let commands = &mut at[command.source];
             match &command.action {
                 Action::Send { channel, to } => {
                     let channel = self.plain(id, channel);
@@ -307,7 +297,7 @@ impl Compiler<'_> {
                     commands.sends.push(Send { edge, channel, to });
                 }
                 Action::Receive { channel } => {
-                    let channel = self.code(id, channel, Sight::default());
+                    let channel = self.code(id, channel, Scope::default());
                     let channel = self.noted(id, None, channel, true);
                     commands.receives.push(Receive { edge, channel });
                 }
@@ -327,17 +317,17 @@ impl Compiler<'_> {
     }
 
     fn plain(&mut self, id: AgentId, expr: &Expr) -> Code<Place> {
-        let code = self.code(id, expr, Sight::default());
+        let code = self.code(id, expr, Scope::default());
         self.noted(id, None, code, false)
     }
 
     /// A condition on the property variables of agents of each kind.
-    fn per_kind(&mut self, id: AgentId, condition: &Expr, sent: Option<&Fields>) -> Vec<Code<Place>> {
+    fn per_kind(&mut self, id: AgentId, condition: &Expr, sent: Option<&FixedBitSet>) -> Vec<Code<Place>> {
         let kinds: Vec<AgentId> = self.system.agents.indices().collect();
         let mut codes = Vec::with_capacity(kinds.len());
         for other in kinds {
-            let sight = Sight { sent, has_channel: sent.is_some(), other: Some(other) };
-            let code = self.code(id, condition, sight);
+            let scope = Scope { sent, has_channel: sent.is_some(), other: Some(other) };
+            let code = self.code(id, condition, scope);
             // Of a kind without instances nobody is addressed.
             let is_there = self.system.instances.iter().any(|instance| instance.agent == other);
             codes.push(if is_there { self.noted(id, Some(other), code, sent.is_some()) } else { code });
@@ -346,7 +336,6 @@ impl Compiler<'_> {
     }
 
     fn edge(&mut self, id: AgentId, position: usize, command: &Command) -> Edge {
-        let count = self.system.messages.len();
         let mut needed = Vec::new();
         let mut need = |expr: &Expr| {
             expr.atoms(&mut |atom| {
@@ -357,21 +346,21 @@ impl Compiler<'_> {
         };
         need(&command.guard);
         command.update.iter().for_each(|(_, value)| need(value));
-        let needs = Fields::new(needed.into_iter(), count);
+        let needs = FixedBitSet::from_iter(needed);
         // What sends sees nothing of a message in its guard and its update.
         let is_send = matches!(command.action, Action::Send { .. });
         let is_receive = matches!(command.action, Action::Receive { .. });
-        let sight = Sight { sent: (!is_send).then_some(&needs), ..Sight::default() };
-        let guard = self.code(id, &command.guard, sight);
+        let scope = Scope { sent: (!is_send).then_some(&needs), ..Scope::default() };
+        let guard = self.code(id, &command.guard, scope);
         let guard = self.noted(id, None, guard, is_receive);
         let data = command.data.iter().map(|(to, value)| {
             let declared = self.system.messages.get(*to).map(|one| one.ty);
-            (*to, self.code(id, value, Sight::default()), declared)
+            (*to, self.code(id, value, Scope::default()), declared)
         });
         let data: Vec<_> = data.collect();
         let update = command.update.iter().map(|(to, value)| {
             let declared = self.system.agents[id].locals.get(*to).map(|one| one.ty);
-            (*to, self.code(id, value, sight), declared)
+            (*to, self.code(id, value, scope), declared)
         });
         let update: Vec<_> = update.collect();
         let mut assigned = |all: Vec<(usize, Code<Place>, Option<Type>)>| {
@@ -399,7 +388,7 @@ impl Compiler<'_> {
             update,
             data_limits,
             update_limits,
-            gives: Fields::new(command.data.iter().map(|(to, _)| *to), count),
+            gives: command.data.iter().map(|(to, _)| *to).collect(),
             needs,
         }
     }

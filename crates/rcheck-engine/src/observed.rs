@@ -5,8 +5,7 @@
 //! getter, and whom a send guard addresses. The latter is found by going through all values of the property
 //! variables, once for all values of what it depends on.
 
-use std::cell::RefCell;
-
+use paramcheck_explore::pack::Layout;
 use paramcheck_rcheck::model::{
     Action, Atom, Command, Expr, InstanceId, MessageAtom, Observation, System, Term,
 };
@@ -15,7 +14,6 @@ use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::code::{ANY, Bounds, Code};
-use super::layout::Layout;
 use super::machine::{Machine, number, property};
 
 /// What an observation depends on.
@@ -38,10 +36,12 @@ pub(super) struct Addressed {
     pub(super) body: Code<Seen>,
     /// The values of the property variables that matter; none, if there are too many.
     pub(super) ranges: Option<Vec<(usize, i64, i64)>>,
-    /// The fields that matter, and what was found for their values.
+    /// The fields that it depends on.
     fields: Vec<usize>,
-    known: RefCell<FxHashMap<Vec<i64>, Option<bool>>>,
 }
+
+/// The values of quantifiers, by the producer's command, the quantifier, and the values of its fields.
+pub(super) type Known = FxHashMap<(usize, usize, Vec<i64>), Option<bool>>;
 
 /// Makes codes of observations and gives them their values.
 #[derive(Debug, Default)]
@@ -61,7 +61,7 @@ pub(super) struct Producer<'a> {
 impl Producer<'_> {
     /// Its place among all values, to which that of a local is added.
     fn base(self) -> usize {
-        self.machine.units.get(self.instance.index()).map_or(0, |unit| unit.base + 1)
+        self.machine.units[self.instance.index()].base + 1
     }
 
     fn is_send(self) -> bool {
@@ -171,15 +171,9 @@ impl Observer {
         let mut fields = Vec::new();
         for code in [&to, &body] {
             code.atoms(&mut |seen| match seen {
-                Seen::Property(id) => {
-                    if let Some(place) = mentioned.get_mut(id) {
-                        *place = true;
-                    }
-                }
+                Seen::Property(id) => mentioned[id] = true,
                 Seen::Field(field) => fields.push(field),
-                Seen::Addressed(inner) => {
-                    fields.extend(self.addressed.get(inner).into_iter().flat_map(|inner| &inner.fields));
-                }
+                Seen::Addressed(inner) => fields.extend(&self.addressed[inner].fields),
                 Seen::Getter => {}
             });
         }
@@ -197,69 +191,65 @@ impl Observer {
             }
         }
         let ranges = ranges.filter(|_| size <= MAX_ASSIGNMENTS);
-        let known = RefCell::default();
-        self.addressed.push(Addressed { is_universal, to, body, ranges, fields, known });
+        self.addressed.push(Addressed { is_universal, to, body, ranges, fields });
         Code::Atom(Seen::Addressed(self.addressed.len() - 1))
     }
+}
 
-    /// The value of a code in a state, where the message has this getter.
-    pub(super) fn value(
-        &self,
-        code: &Code<Seen>,
-        layout: &Layout,
-        state: &[u64],
-        getter: usize,
-    ) -> Option<i64> {
-        code.value(&mut |seen| match seen {
-            Seen::Field(field) => Some(layout.get(state, field)),
-            Seen::Getter => Some(number(getter)),
-            Seen::Property(_) => None,
-            Seen::Addressed(at) => self.of_addressed(at, layout, state).map(i64::from),
-        })
+/// The evaluation of the observations of one message.
+pub(super) struct Evaluation<'a> {
+    pub(super) observer: &'a Observer,
+    /// The command that sends or supplies, by its number among those of all instances.
+    pub(super) producer: usize,
+    pub(super) getter: Option<usize>,
+    pub(super) layout: &'a Layout,
+    pub(super) state: &'a [u64],
+    pub(super) known: &'a mut Known,
+}
+
+impl Evaluation<'_> {
+    /// Whether an observation holds, where property variables have these values; `None` if it has no value.
+    pub(super) fn holds(&mut self, code: &Code<Seen>, properties: &[i64]) -> Option<bool> {
+        let value = code.value(&mut |seen| match seen {
+            Seen::Field(field) => Some(self.layout.value(self.state, field)),
+            Seen::Getter => self.getter.map(number),
+            Seen::Property(id) => properties.get(id).copied(),
+            Seen::Addressed(at) => self.addressed(at).map(i64::from),
+        });
+        value.map(|value| value != 0)
     }
 
-    fn of_addressed(&self, at: usize, layout: &Layout, state: &[u64]) -> Option<bool> {
-        let addressed = self.addressed.get(at)?;
-        let values: Vec<i64> = addressed.fields.iter().map(|field| layout.get(state, *field)).collect();
-        if let Some(known) = addressed.known.borrow().get(&values) {
+    fn addressed(&mut self, at: usize) -> Option<bool> {
+        let addressed = &self.observer.addressed[at];
+        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, *field));
+        let key = (self.producer, at, values.collect());
+        if let Some(known) = self.known.get(&key) {
             return *known;
         }
-        let found = self.go_through(addressed, layout, state);
-        addressed.known.borrow_mut().insert(values, found);
+        let found = self.quantify(addressed);
+        self.known.insert(key, found);
         found
     }
 
-    fn go_through(&self, addressed: &Addressed, layout: &Layout, state: &[u64]) -> Option<bool> {
+    /// Evaluates a quantifier by trying all values of the property variables, the first one fastest.
+    fn quantify(&mut self, addressed: &Addressed) -> Option<bool> {
         let ranges = addressed.ranges.as_ref()?;
-        let count = ranges.iter().map(|(id, ..)| id + 1).max().unwrap_or(0);
-        let mut values = vec![0; count];
-        ranges.iter().for_each(|(id, low, _)| values[*id] = *low);
-        loop {
-            let holds = |code: &Code<Seen>| {
-                let value = code.value(&mut |seen| match seen {
-                    Seen::Field(field) => Some(layout.get(state, field)),
-                    Seen::Property(id) => values.get(id).copied(),
-                    Seen::Addressed(inner) => self.of_addressed(inner, layout, state).map(i64::from),
-                    Seen::Getter => None,
-                });
-                value.map(|value| value != 0)
+        let mut values = Vec::new();
+        for (id, low, _) in ranges {
+            values.resize(id + 1, *low);
+        }
+        while !self.holds(&addressed.to, &values)?
+            || self.holds(&addressed.body, &values)? == addressed.is_universal
+        {
+            let Some(next) = ranges.iter().position(|(id, _, high)| values[*id] < *high) else {
+                return Some(addressed.is_universal);
             };
-            if holds(&addressed.to)? && holds(&addressed.body)? != addressed.is_universal {
-                return Some(!addressed.is_universal);
-            }
-            let mut goes_on = false;
-            for (id, low, high) in ranges {
-                if values[*id] < *high {
-                    values[*id] += 1;
-                    goes_on = true;
-                    break;
-                }
+            values[ranges[next].0] += 1;
+            for (id, low, _) in &ranges[..next] {
                 values[*id] = *low;
             }
-            if !goes_on {
-                return Some(addressed.is_universal);
-            }
         }
+        Some(!addressed.is_universal)
     }
 }
 

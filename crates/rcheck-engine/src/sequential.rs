@@ -10,12 +10,14 @@
 //! - In a state that shows an error of the model no step is taken.
 //! - Every question is one of reachability. The automaton of a property reads each step behind it ([`claim`]).
 
+use paramcheck_explore::answer::Run;
+use paramcheck_explore::system::State as _;
 use paramcheck_rcheck::model::Spec;
-use paramcheck_temporal::system::{End, Fairness, Run};
+use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::Engine;
+use super::{Engine, Space};
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, and, at_most, equal, not, number};
@@ -142,16 +144,12 @@ impl Sequential {
     }
 
     /// A run of this program as one of the engine; `None` if the engine has no such run.
-    pub fn run(&self, engine: &mut Engine<'_>, replayed: &Replayed) -> Option<Run<u32, u32>> {
-        let is_same = |engine: &Engine<'_>, number: u32, state: &State| {
-            let own = |field| engine.machine.layout.get(engine.states.get(number), field);
-            self.fields
-                .iter()
-                .enumerate()
-                .all(|(field, one)| one.value(&self.structure, state) == Some(own(field)))
+    pub fn run(&self, space: Space<'_>, replayed: &Replayed) -> Option<Run> {
+        let pack = |state: &State| {
+            let values = self.fields.iter().map(|field| field.value(&self.structure, state));
+            space.engine.machine.layout.pack_values(&values.collect::<Option<Vec<i64>>>()?)
         };
-        let first = replayed.states.first()?;
-        let mut at = *engine.initial().iter().find(|number| is_same(engine, **number, first))?;
+        let (mut at, mut scratch) = (pack(replayed.states.first()?)?, Default::default());
         let mut run = Run { positions: Vec::new(), end: End::Open };
         for (triple, around) in replayed.steps.iter().zip(replayed.states.windows(2)) {
             match self.meanings.get(*triple)? {
@@ -160,13 +158,12 @@ impl Sequential {
                         .iter()
                         .filter(|(_, when)| when.value(&self.structure, &around[0]) == Some(1));
                     let executed: Vec<usize> = executed.map(|(command, _)| *command).collect();
-                    let steps = engine.steps(at).ok()?.to_vec();
-                    let (by, next) = steps.into_iter().find(|(by, next)| {
-                        engine.commands(*by).eq(executed.iter().copied())
-                            && is_same(engine, *next, &around[1])
-                    })?;
-                    run.positions.push((at, Some(by)));
-                    at = next;
+                    let (steps, next) = (space.steps(&at, &mut scratch).ok()?, pack(&around[1])?);
+                    let is_meant = |action: &_| {
+                        steps.commands(*action) == executed && steps.target(*action) == next.words()
+                    };
+                    let action = steps.actions().find(is_meant)?;
+                    run.positions.push((std::mem::replace(&mut at, next), Some(action)));
                 }
                 Meaning::Stutter => {
                     run.end = End::Stops;

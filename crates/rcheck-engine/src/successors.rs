@@ -1,50 +1,136 @@
-//! The steps of one state: who sends, who must receive, who blocks, and the states that come of it.
-//!
-//! In: the number of a state. Out: steps, whose moves and targets have numbers. What is kept of them is the engine's.
+//! The steps of one packed state: the instances that send, receive or block a message, and the resulting states.
 
+use std::ops::Range;
+
+use paramcheck_explore::system::{Action, FaultId, Halt};
 use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
 use paramcheck_text::limits::Budget;
 
 use crate::code::Code;
-use crate::engine::{Halt, Step};
-use crate::machine::{Assign, Edge, Get, Limit, Machine, Place, Receive, Send, Supply, Unit, Whom, number};
-use crate::pool::Pool;
+use crate::machine::{Assign, Commands, Edge, Get, Limit, Machine, Place, Send, Supply, Whom, number};
 use crate::symmetry::Classes;
+
+/// The fault of a state in which a command causes a runtime error.
+pub const RUNTIME_ERROR: FaultId = FaultId(0);
 
 /// The work on one state between two checks of the budget, in instances visited.
 const WORK_PER_CHECK: usize = 1 << 14;
 
-/// What is made for one state.
+/// Buffers that are reused from one state to the next.
 #[derive(Debug, Default)]
-pub(super) struct Scratch {
+pub struct Scratch {
     values: Vec<i64>,
-    base: Vec<u64>,
-    next: Vec<u64>,
-    sent: Vec<i64>,
-    reply: Vec<i64>,
-    executed: Vec<u64>,
-    /// The receivers of a message: the instance, and where its commands that are ready begin and end.
-    groups: Vec<(usize, usize, usize)>,
-    ready: Vec<usize>,
-    chosen: Vec<usize>,
+    message: Message,
+    steps: Steps,
     keys: Vec<u128>,
 }
 
-impl Scratch {
-    pub(super) fn new(machine: &Machine) -> Scratch {
-        Scratch {
-            values: vec![0; machine.layout.fields()],
-            sent: vec![0; machine.messages],
-            reply: vec![0; machine.messages],
-            ..Scratch::default()
-        }
+/// The message that is being sent.
+#[derive(Debug, Default)]
+struct Message {
+    sent: Vec<i64>,
+    /// The data of a getter.
+    reply: Vec<i64>,
+    receivers: Vec<Receiver>,
+    /// The positions of the commands that can receive it, among the receives at their location.
+    ready: Vec<usize>,
+}
+
+/// An instance that receives a message.
+#[derive(Debug)]
+struct Receiver {
+    instance: usize,
+    /// Its part of [`Message::ready`].
+    ready: Range<usize>,
+    /// The element of `ready` by which it receives in the current step.
+    chosen: usize,
+}
+
+/// The steps of one state.
+#[derive(Debug, Default)]
+pub(crate) struct Steps {
+    words: usize,
+    targets: Vec<u64>,
+    commands: Vec<usize>,
+    /// For each step, its part of `commands`.
+    executed: Vec<Range<usize>>,
+    order: Vec<Action>,
+}
+
+impl Steps {
+    pub(crate) fn actions(&self) -> Range<Action> {
+        0..self.executed.len() as Action
+    }
+
+    #[inline]
+    pub(crate) fn target(&self, action: Action) -> &[u64] {
+        &self.targets[action as usize * self.words..][..self.words]
+    }
+
+    /// The commands that a step executes, numbered among those of all instances. The send or supply is the first.
+    #[inline]
+    pub(crate) fn commands(&self, action: Action) -> &[usize] {
+        &self.commands[self.executed[action as usize].clone()]
+    }
+
+    /// The number of different targets.
+    pub(crate) fn distinct_targets(&mut self) -> usize {
+        let mut order = std::mem::take(&mut self.order);
+        order.clear();
+        order.extend(self.actions());
+        order.sort_unstable_by_key(|action| self.target(*action));
+        order.dedup_by_key(|action| self.target(*action));
+        self.order = order;
+        self.order.len()
     }
 }
 
-/// What places stand for.
+impl Scratch {
+    fn enter(&mut self, machine: &Machine, words: &[u64]) {
+        machine.layout.unpack_values(words, &mut self.values);
+        self.message.sent.resize(machine.messages, 0);
+        self.message.reply.resize(machine.messages, 0);
+    }
+}
+
+/// Computes all steps of a state, in the order of the instances that send or supply. Targets are sorted by `classes`.
+pub(crate) fn successors<'s>(
+    machine: &Machine,
+    classes: &Classes,
+    from: &[u64],
+    scratch: &'s mut Scratch,
+    budget: &Budget,
+) -> Result<&'s mut Steps, Halt> {
+    scratch.enter(machine, from);
+    let Scratch { values, message, steps, keys } = scratch;
+    steps.words = from.len();
+    steps.targets.clear();
+    steps.commands.clear();
+    steps.executed.clear();
+    let state = Unpacked { machine, values };
+    let mut successors = Successors { state, classes, from, steps, keys, budget, work: 0 };
+    for instance in 0..machine.units.len() {
+        if !classes.repeats(machine, state.values, instance) {
+            successors.produce(instance, message)?;
+        }
+    }
+    Ok(steps)
+}
+
+/// Whether a send, by its number among the commands of all instances, is enabled in a state. A send whose conditions
+/// or data cause a runtime error is not enabled.
+pub(crate) fn is_enabled(machine: &Machine, words: &[u64], command: usize, scratch: &mut Scratch) -> bool {
+    scratch.enter(machine, words);
+    let (state, sender) = (Unpacked { machine, values: &scratch.values }, machine.unit_of(command));
+    let position = command - machine.units[sender].first_command;
+    let send = state.commands(sender).sends.iter().find(|send| send.edge.position == position);
+    send.is_some_and(|send| state.offer(sender, send, &mut scratch.message) == Ok(true))
+}
+
+/// The values of the places in the expressions of one instance.
 #[derive(Clone, Copy)]
-struct Sight<'v> {
+struct Environment<'v> {
     own: &'v [i64],
     other: &'v [i64],
     sent: &'v [i64],
@@ -53,7 +139,7 @@ struct Sight<'v> {
     yourself: usize,
 }
 
-impl Sight<'_> {
+impl Environment<'_> {
     #[inline]
     fn value(&self, code: &Code<Place>) -> Result<i64, Halt> {
         let value = code.value(&mut |place| match place {
@@ -64,7 +150,7 @@ impl Sight<'_> {
             Place::Myself => Some(number(self.myself)),
             Place::Yourself => Some(number(self.yourself)),
         });
-        value.ok_or(Halt::Fault)
+        value.ok_or(Halt::Fault(None, RUNTIME_ERROR))
     }
 
     /// Whether no value is outside its limit. An expression without a value is a fault once the step is taken.
@@ -80,133 +166,101 @@ impl Sight<'_> {
     fn admits(&self, edge: &Edge) -> Result<bool, Halt> {
         Ok(self.value(&edge.guard)? != 0 && self.fits(&edge.update_limits))
     }
-}
 
-/// Makes the steps of one state.
-pub(super) struct Maker<'e> {
-    pub(super) classes: &'e Classes,
-    pub(super) machine: &'e Machine,
-    pub(super) states: &'e mut Pool,
-    pub(super) moves: &'e mut Pool,
-    pub(super) made: &'e mut Vec<Step>,
-    pub(super) budget: &'e Budget,
-    /// The work since the last check.
-    pub(super) work: usize,
-}
-
-/// The values of the locals of an instance.
-#[inline]
-fn locals<'v>(values: &'v [i64], unit: &Unit) -> &'v [i64] {
-    &values[unit.base + 1..unit.base + 1 + unit.locals]
-}
-
-fn sight<'v>(values: &'v [i64], unit: &Unit, myself: usize, sent: &'v [i64]) -> Sight<'v> {
-    Sight { own: locals(values, unit), other: &[], sent, channel: BROADCAST, myself, yourself: myself }
-}
-
-/// Gives message variables their values.
-fn give(data: &[Assign], sight: Sight<'_>, sent: &mut [i64]) -> Result<(), Halt> {
-    for assign in data {
-        sent[assign.to] = sight.value(&assign.value)?;
-    }
-    Ok(())
-}
-
-/// Whether a send at its instance's location is enabled. If so, `scratch` holds its data and its receivers.
-#[inline]
-fn offer(
-    machine: &Machine,
-    values: &[i64],
-    (myself, send): (usize, &Send),
-    scratch: &mut Scratch,
-) -> Result<bool, Halt> {
-    let unit = &machine.units[myself];
-    let own = sight(values, unit, myself, &[]);
-    if !own.admits(&send.edge)? || !own.fits(&send.edge.data_limits) {
-        return Ok(false);
-    }
-    let channel = own.value(&send.channel)?;
-    give(&send.edge.data, own, &mut scratch.sent)?;
-    let is_broadcast = channel == BROADCAST;
-    let Scratch { sent, groups, ready, .. } = scratch;
-    groups.clear();
-    ready.clear();
-    let mut is_blocked = false;
-    for (yourself, other) in machine.units.iter().enumerate() {
-        if yourself == myself {
-            continue;
+    /// Assigns the message variables.
+    fn give(&self, data: &[Assign], sent: &mut [i64]) -> Result<(), Halt> {
+        for assign in data {
+            sent[assign.to] = self.value(&assign.value)?;
         }
-        let kind = &machine.kinds[other.kind];
-        let theirs = Sight { channel, ..sight(values, other, yourself, sent) };
-        if !is_broadcast && theirs.value(&kind.receive_guard)? == 0 {
-            continue;
+        Ok(())
+    }
+}
+
+/// A state, with the values of all its fields.
+#[derive(Clone, Copy)]
+struct Unpacked<'v> {
+    machine: &'v Machine,
+    values: &'v [i64],
+}
+
+impl<'v> Unpacked<'v> {
+    /// The commands at the location of an instance.
+    #[inline]
+    fn commands(self, instance: usize) -> &'v Commands {
+        let unit = &self.machine.units[instance];
+        &self.machine.kinds[unit.kind].at[self.values[unit.base] as usize]
+    }
+
+    /// The environment of an instance that receives `sent`.
+    #[inline]
+    fn environment(self, myself: usize, sent: &'v [i64]) -> Environment<'v> {
+        let own = &self.values[self.machine.units[myself].local_fields()];
+        Environment { own, other: &[], sent, channel: BROADCAST, myself, yourself: myself }
+    }
+
+    /// Whether a send at its instance's location is enabled. If so, `message` holds its data and its receivers.
+    #[inline]
+    fn offer(self, sender: usize, send: &Send, message: &mut Message) -> Result<bool, Halt> {
+        let own = self.environment(sender, &[]);
+        if !own.admits(&send.edge)? || !own.fits(&send.edge.data_limits) {
+            return Ok(false);
         }
-        let both = Sight { other: theirs.own, yourself, channel, sent, ..own };
-        let begin = ready.len();
-        if both.value(&send.to[other.kind])? != 0 {
-            let receives = &kind.at[values[other.base] as usize].receives;
-            for (at, receive) in receives.iter().enumerate() {
-                if theirs.value(&receive.channel)? == channel
-                    && receive.edge.needs.are_in(&send.edge.gives)
-                    && theirs.admits(&receive.edge)?
-                {
-                    ready.push(at);
+        let Message { sent, receivers, ready, .. } = message;
+        let channel = own.value(&send.channel)?;
+        own.give(&send.edge.data, sent)?;
+        receivers.clear();
+        ready.clear();
+        let (is_broadcast, mut is_blocked) = (channel == BROADCAST, false);
+        for (instance, other) in self.machine.units.iter().enumerate() {
+            if instance == sender {
+                continue;
+            }
+            let theirs = Environment { channel, ..self.environment(instance, sent) };
+            if !is_broadcast && theirs.value(&self.machine.kinds[other.kind].receive_guard)? == 0 {
+                continue;
+            }
+            let both = Environment { other: theirs.own, yourself: instance, channel, sent, ..own };
+            let begin = ready.len();
+            if both.value(&send.to[other.kind])? != 0 {
+                for (at, receive) in self.commands(instance).receives.iter().enumerate() {
+                    if theirs.value(&receive.channel)? == channel
+                        && receive.edge.needs.is_subset(&send.edge.gives)
+                        && theirs.admits(&receive.edge)?
+                    {
+                        ready.push(at);
+                    }
+                }
+            }
+            if ready.len() > begin {
+                receivers.push(Receiver { instance, ready: begin..ready.len(), chosen: begin });
+            } else if !is_broadcast {
+                is_blocked = true;
+                if self.machine.are_roles_sure {
+                    break;
                 }
             }
         }
-        if ready.len() > begin {
-            groups.push((yourself, begin, ready.len()));
-        } else if !is_broadcast {
-            is_blocked = true;
-            if machine.are_roles_sure {
-                break;
-            }
-        }
+        Ok(!is_blocked)
     }
-    Ok(!is_blocked)
 }
 
-/// Whether a send, by its number among the commands of all instances, is enabled in a packed state. A send whose
-/// conditions or data cause a runtime error is not enabled.
-pub(crate) fn is_enabled(machine: &Machine, words: &[u64], command: usize) -> bool {
-    let myself = machine.unit_of(command);
-    let unit = &machine.units[myself];
-    let sends = &machine.kinds[unit.kind].at[machine.layout.get(words, unit.base) as usize].sends;
-    sends.iter().find(|send| unit.first_command + send.edge.position == command).is_some_and(|send| {
-        let mut values = vec![0; machine.layout.fields()];
-        machine.layout.unpack(words, &mut values);
-        offer(machine, &values, (myself, send), &mut Scratch::new(machine)) == Ok(true)
-    })
+/// The computation of the steps of one state.
+struct Successors<'v> {
+    state: Unpacked<'v>,
+    classes: &'v Classes,
+    from: &'v [u64],
+    steps: &'v mut Steps,
+    keys: &'v mut Vec<u128>,
+    budget: &'v Budget,
+    /// The work since the last check of the budget.
+    work: usize,
 }
 
-impl Maker<'_> {
-    pub(super) fn make(&mut self, state: u32, scratch: &mut Scratch) -> Result<(), Halt> {
-        let machine = self.machine;
-        scratch.base.clear();
-        scratch.base.extend_from_slice(self.states.get(state));
-        let mut values = std::mem::take(&mut scratch.values);
-        machine.layout.unpack(&scratch.base, &mut values);
-        let mut outcome = Ok(());
-        for myself in 0..machine.units.len() {
-            if self.classes.repeats(machine, &values, myself) {
-                continue;
-            }
-            outcome = self.sends(&values, myself, scratch);
-            if outcome.is_ok() {
-                outcome = self.supplies(&values, myself, scratch);
-            }
-            if outcome.is_err() {
-                break;
-            }
-        }
-        scratch.values = values;
-        outcome
-    }
-
+impl Successors<'_> {
     /// Accounts for this many passes over all instances.
     #[inline]
     fn spend(&mut self, passes: usize) -> Result<(), Halt> {
-        self.work += passes * self.machine.units.len();
+        self.work += passes * self.state.machine.units.len();
         if self.work >= WORK_PER_CHECK {
             self.work = 0;
             self.budget.check().map_err(Halt::Stopped)?;
@@ -214,147 +268,102 @@ impl Maker<'_> {
         Ok(())
     }
 
-    fn sends(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
-        let machine = self.machine;
-        let unit = &machine.units[myself];
-        let commands = &machine.kinds[unit.kind].at[values[unit.base] as usize];
-        self.spend(commands.sends.len() + commands.supplies.len())?;
-        for send in &commands.sends {
-            if offer(machine, values, (myself, send), scratch)? {
-                self.all_choices(values, (myself, &send.edge), scratch)?;
+    /// Adds the steps in which an instance sends or supplies.
+    fn produce(&mut self, producer: usize, message: &mut Message) -> Result<(), Halt> {
+        let state = self.state;
+        let Commands { sends, supplies, .. } = state.commands(producer);
+        self.spend(sends.len() + supplies.len())?;
+        for send in sends {
+            if state.offer(producer, send, message)? {
+                self.deliver(producer, &send.edge, message)?;
+            }
+        }
+        for supply in supplies {
+            for getter in (0..state.machine.units.len()).filter(|getter| *getter != producer) {
+                for get in &state.commands(getter).gets {
+                    self.exchange(producer, supply, getter, get, message)?;
+                }
             }
         }
         Ok(())
     }
 
-    /// The steps of a message: all choices of the receivers, of the last one first.
-    fn all_choices(
-        &mut self,
-        values: &[i64],
-        (myself, edge): (usize, &Edge),
-        scratch: &mut Scratch,
-    ) -> Result<(), Halt> {
-        let machine = self.machine;
-        let Scratch { base, next, sent, executed, groups, ready, chosen, keys, .. } = scratch;
-        let mut count: usize = 1;
-        for (_, begin, end) in groups.iter() {
-            count = count.saturating_mul(end - begin);
-            if count > MAX_STEPS {
-                return Err(Halt::TooMany);
-            }
+    /// Adds a step for each choice of the receivers' commands. The last receiver varies fastest.
+    fn deliver(&mut self, sender: usize, edge: &Edge, message: &mut Message) -> Result<(), Halt> {
+        let (state, Message { sent, receivers, ready, .. }) = (self.state, message);
+        let count = receivers.iter().map(|receiver| receiver.ready.len()).fold(1, usize::saturating_mul);
+        if count > MAX_STEPS {
+            return Err(Halt::TooManySteps);
         }
-        chosen.clear();
-        chosen.extend(groups.iter().map(|(_, begin, _)| *begin));
-        let unit = &machine.units[myself];
-        let own = sight(values, unit, myself, &[]);
         for _ in 0..count {
-            next.clear();
-            next.extend_from_slice(base);
-            executed.clear();
-            self.execute(next, executed, unit, edge, own)?;
-            for ((yourself, ..), chosen) in groups.iter().zip(chosen.iter()) {
-                let other = &machine.units[*yourself];
-                let receives: &[Receive] =
-                    &machine.kinds[other.kind].at[values[other.base] as usize].receives;
-                let receive = &receives[ready[*chosen]];
-                let theirs = sight(values, other, *yourself, sent);
-                self.execute(next, executed, other, &receive.edge, theirs)?;
-            }
-            self.add(next, executed, keys)?;
-            for ((_, begin, end), chosen) in groups.iter().zip(chosen.iter_mut()).rev() {
-                *chosen += 1;
-                if *chosen < *end {
+            let received = receivers.iter().map(|Receiver { instance, chosen, .. }| {
+                (&state.commands(*instance).receives[ready[*chosen]].edge, state.environment(*instance, sent))
+            });
+            self.add(std::iter::once((edge, state.environment(sender, &[]))).chain(received))?;
+            for receiver in receivers.iter_mut().rev() {
+                receiver.chosen += 1;
+                if receiver.chosen < receiver.ready.end {
                     break;
                 }
-                *chosen = *begin;
+                receiver.chosen = receiver.ready.start;
             }
         }
         Ok(())
     }
 
-    #[inline]
-    fn execute(
-        &self,
-        next: &mut [u64],
-        executed: &mut Vec<u64>,
-        unit: &Unit,
-        edge: &Edge,
-        sight: Sight<'_>,
-    ) -> Result<(), Halt> {
-        let layout = &self.machine.layout;
-        for assign in &edge.update {
-            layout.set(next, unit.base + 1 + assign.to, sight.value(&assign.value)?);
-        }
-        layout.set(next, unit.base, edge.target);
-        executed.push((unit.first_command + edge.position) as u64);
-        Ok(())
-    }
-
-    #[inline]
-    fn add(&mut self, next: &mut [u64], executed: &[u64], keys: &mut Vec<u128>) -> Result<(), Halt> {
-        self.spend(1)?;
-        self.classes.sort(self.machine, next, keys);
-        let executed = self.moves.number(executed).ok_or(Halt::Full)?;
-        let target = self.states.number(next).ok_or(Halt::Full)?;
-        self.made.push((executed, target));
-        Ok(())
-    }
-
-    fn supplies(&mut self, values: &[i64], myself: usize, scratch: &mut Scratch) -> Result<(), Halt> {
-        let machine = self.machine;
-        let unit = &machine.units[myself];
-        for supply in &machine.kinds[unit.kind].at[values[unit.base] as usize].supplies {
-            for (yourself, other) in machine.units.iter().enumerate() {
-                if yourself == myself {
-                    continue;
-                }
-                for get in &machine.kinds[other.kind].at[values[other.base] as usize].gets {
-                    self.exchange(values, (myself, supply), (yourself, get), scratch)?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The step in which a supplier and a getter exchange their data, if they can.
+    /// Adds the step in which a supplier and a getter exchange their data, if it is enabled.
     fn exchange(
         &mut self,
-        values: &[i64],
-        (supplier, supply): (usize, &Supply),
-        (getter, get): (usize, &Get),
-        scratch: &mut Scratch,
+        supplier: usize,
+        supply: &Supply,
+        getter: usize,
+        get: &Get,
+        Message { sent, reply, .. }: &mut Message,
     ) -> Result<(), Halt> {
-        let machine = self.machine;
-        let (unit, other) = (&machine.units[supplier], &machine.units[getter]);
-        let theirs = sight(values, other, getter, &[]);
+        let state = self.state;
+        let (own, theirs) = (state.environment(supplier, &[]), state.environment(getter, &[]));
         let meets = match &get.whom {
             Whom::Named(whom) => theirs.value(whom)? == number(supplier),
             Whom::Such(kinds) if !supply.is_myself => {
-                let both = Sight { other: locals(values, unit), yourself: supplier, ..theirs };
-                both.value(&kinds[unit.kind])? != 0
+                let both = Environment { other: own.own, yourself: supplier, ..theirs };
+                both.value(&kinds[state.machine.units[supplier].kind])? != 0
             }
             Whom::Such(_) => false,
         };
-        let own = sight(values, unit, supplier, &[]);
         if !meets || !own.fits(&supply.edge.data_limits) || !theirs.fits(&get.edge.data_limits) {
             return Ok(());
         }
-        give(&supply.edge.data, own, &mut scratch.sent)?;
-        give(&get.edge.data, theirs, &mut scratch.reply)?;
-        if !supply.edge.needs.are_in(&get.edge.gives) || !get.edge.needs.are_in(&supply.edge.gives) {
+        own.give(&supply.edge.data, sent)?;
+        theirs.give(&get.edge.data, reply)?;
+        if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(());
         }
-        let Scratch { base, next, sent, reply, executed, keys, .. } = scratch;
-        let own = sight(values, unit, supplier, reply);
-        let theirs = sight(values, other, getter, sent);
-        if !own.admits(&supply.edge)? || !theirs.admits(&get.edge)? {
-            return Ok(());
+        let (own, theirs) = (Environment { sent: reply, ..own }, Environment { sent, ..theirs });
+        if own.admits(&supply.edge)? && theirs.admits(&get.edge)? {
+            self.add([(&supply.edge, own), (&get.edge, theirs)])?;
         }
-        next.clear();
-        next.extend_from_slice(base);
-        executed.clear();
-        self.execute(next, executed, unit, &supply.edge, own)?;
-        self.execute(next, executed, other, &get.edge, theirs)?;
-        self.add(next, executed, keys)
+        Ok(())
+    }
+
+    /// Adds the step that executes these commands, each in the environment of its instance.
+    #[inline]
+    fn add<'c>(&mut self, parts: impl IntoIterator<Item = (&'c Edge, Environment<'c>)>) -> Result<(), Halt> {
+        let (machine, Steps { targets, commands, executed, .. }) = (self.state.machine, &mut *self.steps);
+        let (first_word, first_command) = (targets.len(), commands.len());
+        targets.extend_from_slice(self.from);
+        let target = &mut targets[first_word..];
+        let mut set =
+            |field, value| machine.layout.set_value(target, field, value).then_some(()).ok_or(Halt::NoRoom);
+        for (edge, environment) in parts {
+            let unit = &machine.units[environment.myself];
+            for assign in &edge.update {
+                set(unit.base + 1 + assign.to, environment.value(&assign.value)?)?;
+            }
+            set(unit.base, edge.target)?;
+            commands.push(unit.first_command + edge.position);
+        }
+        executed.push(first_command..commands.len());
+        self.classes.sort(machine, target, self.keys);
+        self.spend(1)
     }
 }

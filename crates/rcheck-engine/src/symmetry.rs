@@ -67,11 +67,11 @@ impl Classes {
         let Machine { layout, units, .. } = machine;
         for class in &self.members {
             keys.clear();
-            keys.extend(class.iter().map(|one| layout.bits(state, fields(&units[*one]))));
+            keys.extend(class.iter().map(|one| layout.codes(state, fields(&units[*one]))));
             if !keys.is_sorted() {
                 keys.sort();
                 for (one, key) in class.iter().zip(keys.iter()) {
-                    layout.set_bits(state, fields(&units[*one]), *key);
+                    layout.set_codes(state, fields(&units[*one]), *key);
                 }
             }
         }

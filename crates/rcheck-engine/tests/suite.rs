@@ -9,18 +9,22 @@ mod rcheck_systems;
 #[path = "../../../tests/suite/support/scale.rs"]
 mod scale;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::path::Path;
 
+use paramcheck_explore::answer::{Answer, Limits, Run};
+use paramcheck_explore::candidate::{is_fair, satisfies};
+use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::random::random_run;
+use paramcheck_explore::system::{Halt, State, TransitionSystem};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{self as reference, Fairness};
 use paramcheck_rcheck::semantics::explore::{Incomplete, Space, explore};
-use paramcheck_rcheck_engine::{Checked, Counts, Engine, Halt, Question, Reducer};
-use paramcheck_temporal::check::{Answer, Options as Limits, check};
-use paramcheck_temporal::replay::violates;
-use paramcheck_temporal::system;
+use paramcheck_rcheck_engine::{Checked, Counts, Engine, NO_VALUE, Property, RUNTIME_ERROR, Reducer};
+use paramcheck_temporal::system::{self, End};
 use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
@@ -34,8 +38,10 @@ fn system(text: &str, as_rcheck: bool) -> System {
 }
 
 /// Checks that states and steps are the same.
-fn assert_same_space(what: &str, space: &Space, engine: &mut Engine<'_>) {
-    let explored = engine.explore(usize::MAX, None, &Budget::unlimited());
+fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
+    let budget = Budget::unlimited();
+    let ours = engine.space(&budget);
+    let explored = ours.explore(&Limits { threads: 2, ..Limits::new(&budget) });
     let counts = Counts {
         initial: space.initial,
         states: space.states.len(),
@@ -47,17 +53,20 @@ fn assert_same_space(what: &str, space: &Space, engine: &mut Engine<'_>) {
     assert_eq!(explored.incomplete, None, "{what}");
     let length = |state: usize| space.way_to(state).len();
     let shortest = space.deadlocks().into_iter().map(length).min();
-    assert_eq!(explored.deadlock.map(|way| way.steps.len()), shortest, "{what}");
+    assert_eq!(explored.deadlock.map(|run| run.positions.len() - 1), shortest, "{what}");
     let fault = space.fault.as_ref().map(|(state, _)| length(*state));
-    assert_eq!(explored.fault.map(|way| way.steps.len()), fault, "{what}");
-    let numbers: HashMap<_, u32> =
-        (0..engine.len() as u32).map(|state| (engine.state(state), state)).collect();
+    assert_eq!(explored.fault.map(|run| run.positions.len() - 1), fault, "{what}");
     for (at, state) in space.states.iter().enumerate() {
-        let number = numbers[state];
-        match engine.steps(number).map(<[_]>::to_vec) {
-            Ok(steps) => {
-                let made: Vec<_> =
-                    steps.iter().map(|(by, to)| (engine.executed(*by), engine.state(*to))).collect();
+        let (from, mut found) = (engine.pack(state).unwrap(), Vec::new());
+        let expanded = ours.successors(&from, None, &mut Default::default(), &mut |action, to| {
+            let run = Run { positions: vec![(from.clone(), Some(action))], end: End::Open };
+            let (unpacked, executed) = ours.trace(&run).unwrap().positions.remove(0);
+            assert_eq!(unpacked, *state, "{what}");
+            found.push((executed.unwrap(), engine.unpack(to.words())));
+            ControlFlow::Continue(())
+        });
+        match expanded.halt {
+            None => {
                 let wanted: Vec<_> = space.steps[at]
                     .iter()
                     .map(|(message, target)| {
@@ -65,11 +74,11 @@ fn assert_same_space(what: &str, space: &Space, engine: &mut Engine<'_>) {
                         (executed.collect::<Vec<_>>(), space.states[*target].clone())
                     })
                     .collect();
-                assert_eq!(made, wanted, "{what}: in {state:?}");
+                assert_eq!(found, wanted, "{what}: in {state:?}");
                 assert!(!space.faulty.contains(&at), "{what}");
             }
-            Err(halt) => {
-                assert_eq!(halt, Halt::Fault, "{what}");
+            Some(halt) => {
+                assert_eq!((halt, found), (Halt::Fault(None, RUNTIME_ERROR), Vec::new()), "{what}");
                 assert!(space.faulty.contains(&at), "{what}: in {state:?}");
                 assert!(engine.may_fail(), "{what}");
             }
@@ -77,12 +86,45 @@ fn assert_same_space(what: &str, space: &Space, engine: &mut Engine<'_>) {
     }
 }
 
+/// Checks that a run is one of the system, is fair, and violates the property. A prefix is continued at random.
+fn assert_violates(what: &str, checked: &Checked<'_>, run: &Run) {
+    assert!(checked.initial().contains(&run.positions[0].0), "{what}: {run:?}");
+    for (at, (from, action)) in run.positions.iter().enumerate() {
+        let mut steps = Vec::new();
+        let expanded = checked.successors(from, None, &mut Default::default(), &mut |action, to| {
+            steps.push((action, to));
+            ControlFlow::Continue(())
+        });
+        let is_right = match (*action, run.positions.get(at + 1), run.end) {
+            (Some(action), Some((to, _)), _) => steps.contains(&(action, to.clone())),
+            (Some(action), None, End::Loop(begin)) => {
+                steps.contains(&(action, run.positions[begin].0.clone()))
+            }
+            (None, None, End::Stops) => expanded.is_dead(),
+            (None, None, End::Open) => true,
+            _ => false,
+        };
+        assert!(is_right, "{what}: position {at} of {run:?}");
+    }
+    assert!(is_fair(checked, run), "{what}: {run:?}");
+    let formula = checked.property.formula();
+    if run.end != End::Open {
+        return assert_eq!(satisfies(checked, formula, run), Some(false), "{what}: {run:?}");
+    }
+    let ((last, _), prefix) = run.positions.split_last().unwrap();
+    for rest in (1..4).filter_map(|seed| random_run(checked, last.clone(), seed, &Budget::unlimited())) {
+        let end = if let End::Loop(begin) = rest.end { End::Loop(prefix.len() + begin) } else { rest.end };
+        let whole = Run { positions: [prefix, &rest.positions].concat(), end };
+        assert_ne!(satisfies(checked, formula, &whole), Some(true), "{what}: {whole:?}");
+    }
+}
+
 /// Checks that all properties have the same answers, and counts them.
-fn assert_same_answers<'a>(
+fn assert_same_answers(
     what: &str,
-    system: &'a System,
+    system: &System,
     space: &Space,
-    engine: &mut Engine<'a>,
+    engine: &Engine<'_>,
     counts: &mut BTreeMap<&'static str, usize>,
 ) {
     let budget = Budget::unlimited();
@@ -94,28 +136,21 @@ fn assert_same_answers<'a>(
             (Fairness::Strong, system::Fairness::Strong),
         ] {
             let wanted = reference::check(system, space, spec, fairness);
-            let question = Question::new(engine, &spec.formula, &spec.observations);
-            let mut checked = Checked { engine, question: &question };
-            let limits = Limits { fairness: ours, ..Limits::default() };
-            let report = check(&mut checked, question.formula(), &limits, &budget);
+            let property = &Property::new(engine, &spec.formula, &spec.observations);
+            let checked = Checked { space: engine.space(&budget), property, fairness: ours };
+            let report = ltl(&checked, property.formula(), &Limits::new(&budget));
+            let is_undefined = matches!(&report.answer, Answer::Fault(fault) if fault.id == NO_VALUE);
             let kind = match (&wanted, &report.answer) {
-                (reference::Answer::Unknown(_), _) => {
-                    assert!(question.is_undefined(), "{what}: {wanted:?}");
-                    "undefined"
-                }
-                _ if question.is_undefined() => panic!("{what}: undefined, but {wanted:?}"),
+                (reference::Answer::Unknown(_), _) if is_undefined => "undefined",
+                _ if is_undefined => panic!("{what}: undefined, but {wanted:?}"),
                 (reference::Answer::Holds, Answer::Holds) => "holds",
                 (reference::Answer::Violated(_), Answer::Violated(run)) => {
-                    assert_eq!(
-                        violates(&mut checked, question.formula(), run, ours, &budget),
-                        Ok(()),
-                        "{what}: {run:?}"
-                    );
+                    assert_violates(&what, &checked, run);
                     "violated"
                 }
                 (reference::Answer::Fault, Answer::Holds | Answer::Fault(..)) => "fault",
                 // What was lost before the error shows: for the reference no run goes there.
-                (reference::Answer::Fault, Answer::Violated(run)) if run.end == system::End::Open => "lost",
+                (reference::Answer::Fault, Answer::Violated(run)) if run.end == End::Open => "lost",
                 (wanted, found) => panic!("{what} ({fairness:?}): {found:?}, not {wanted:?}"),
             };
             *counts.entry(kind).or_default() += 1;
@@ -145,9 +180,9 @@ fn models_with_known_answers_have_the_same_states_and_answers() {
                 let Ok(space) = explore(&system, count(200, 100_000) as usize, &Budget::unlimited()) else {
                     continue;
                 };
-                let mut engine = Engine::new(&system, None).unwrap();
-                assert_same_space(&what, &space, &mut engine);
-                assert_same_answers(&what, &system, &space, &mut engine, &mut counts);
+                let engine = Engine::new(&system, None, &Budget::unlimited()).unwrap();
+                assert_same_space(&what, &space, &engine);
+                assert_same_answers(&what, &system, &space, &engine, &mut counts);
                 *counts.entry("systems").or_default() += 1;
             }
         }
@@ -177,9 +212,9 @@ fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
         let system = system(&text, as_rcheck);
         match explore(&system, 300, &Budget::unlimited()) {
             Ok(space) => {
-                let mut engine = Engine::new(&system, None).unwrap();
-                assert_same_space(&what, &space, &mut engine);
-                assert_same_answers(&what, &system, &space, &mut engine, &mut counts);
+                let engine = Engine::new(&system, None, &Budget::unlimited()).unwrap();
+                assert_same_space(&what, &space, &engine);
+                assert_same_answers(&what, &system, &space, &engine, &mut counts);
             }
             Err(Incomplete::TooManyStates) => *counts.entry("large").or_default() += 1,
             Err(other) => panic!("{what}: {other:?}"),
@@ -225,31 +260,29 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
             continue;
         }
         let system = system(&text, as_rcheck);
-        let mut engine = Engine::new(&system, None).unwrap();
-        let plain = engine.explore(500, None, &budget);
+        let engine = Engine::new(&system, None, &Budget::unlimited()).unwrap();
+        let plain = engine.space(&budget).explore(&Limits { max_states: 500, ..Limits::new(&budget) });
         if plain.incomplete.is_some() {
             continue;
         }
         let mut reducer = Reducer::new(&engine);
-        let reduced = reducer.explore(&mut engine, usize::MAX, None, &budget);
+        let limits = Limits::new(&budget);
+        let reduced = reducer.explore(&limits);
         reduced_systems += u64::from(reduced.counts.states < plain.counts.states);
         let [found, wanted] =
-            [reduced, plain].map(|all| [all.deadlock, all.fault].map(|way| Some(way?.steps.len())));
+            [reduced, plain].map(|all| [all.deadlock, all.fault].map(|run| Some(run?.positions.len())));
         assert_eq!(found, wanted, "seed {seed}: {text}");
         let fairness =
             [system::Fairness::None, system::Fairness::Weak, system::Fairness::Strong][seed as usize % 3];
-        let limits = Limits { fairness, ..Limits::default() };
         // Beside a fault, searches differ in what they meet first.
         for spec in system.specs.iter().filter(|_| wanted[1].is_none()) {
-            let question = Question::new(&engine, &spec.formula, &spec.observations);
-            let mut checked = Checked { engine: &mut engine, question: &question };
-            let agree = match reducer.check(&mut checked, &spec.formula, &limits, &budget) {
-                Answer::Violated(run) => {
-                    violates(&mut checked, question.formula(), &run, fairness, &budget).is_ok()
-                }
-                answer => answer == check(&mut checked, question.formula(), &limits, &budget).answer,
-            };
-            assert!(agree, "seed {seed}: {}\n{text}", spec.text);
+            let what = format!("seed {seed}: {}\n{text}", spec.text);
+            let property = &Property::new(&engine, &spec.formula, &spec.observations);
+            let checked = Checked { space: engine.space(&budget), property, fairness };
+            match reducer.check(&spec.formula, &spec.observations, fairness, &limits) {
+                Answer::Violated(run) => assert_violates(&what, &checked, &run),
+                answer => assert_eq!(answer, ltl(&checked, property.formula(), &limits).answer, "{what}"),
+            }
         }
     }
     assert_enough!(reduced_systems >= 6, "{reduced_systems}");

@@ -1,26 +1,28 @@
 //! Verdicts about R-CHECK systems, with rechecked evidence.
 //!
-//! The engine of `emulation` computes the steps, and the crate `temporal` searches. A counterexample is replayed on
+//! The crate `rcheck-engine` computes the steps, and the crate `explore` searches. A counterexample is replayed on
 //! the reference semantics, and the property is evaluated on it by its definition. A proof is repeated on the
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable.
 
 use std::time::Instant;
 
+use paramcheck_explore::answer::{Answer, Incomplete, Limits, Run as FoundRun};
 use paramcheck_explore::cluster::Job;
+use paramcheck_explore::ltl::is_safety;
+use paramcheck_explore::system::Halt;
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check as reference;
 use paramcheck_rcheck::semantics::explore::{Space, explore};
+use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_rcheck::semantics::step::Fault;
-use paramcheck_rcheck_engine::{Checked, Engine, Explored, Halt, Incomplete, Question, Reducer};
-use paramcheck_temporal::check::{self, Answer as Found, Options as Search, is_safety};
-use paramcheck_temporal::replay::{Refusal, violates};
-use paramcheck_temporal::system::{End, Fairness, Run as FoundRun};
+use paramcheck_rcheck_engine::{Engine, Explored, NO_VALUE, Property, Reducer, Trace};
+use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
 use paramcheck_text::limits::Budget;
 
 use super::{Finding, Proof, Rechecked, Status};
-use crate::labs::{roll_call, runtime_error};
+use crate::labs::{for_replay, roll_call, runtime_error};
 
 mod dialect;
 mod evidence;
@@ -68,8 +70,9 @@ pub fn decide(
         Err(Failure::Stopped(stop)) => return Ok(vec![Outcome::unknown(stop); goals.len()]),
         engine => engine?,
     };
-    let (reducer, limits) = (Reducer::new(&engine), limits(options));
-    let mut decider = Decider { system, limits, budget, engine, reducer, explored: None, space: None };
+    let (reducer, limits) = (Reducer::new(&engine), limits(options, budget));
+    let mut decider =
+        Decider { system, limits, budget, engine: &engine, reducer, explored: None, space: None };
     let mut outcomes = match job(system, options) {
         Some(job) => decider.shared_first(job, goals),
         None => {
@@ -80,14 +83,15 @@ pub fn decide(
             early.map(|(outcome, goal)| outcome.unwrap_or_else(|| decider.outcome(*goal))).collect()
         }
     };
-    let states = decider.engine.len().max(decider.reducer.states());
+    let Reducer { states, most_states, .. } = decider.reducer;
     for (goal, outcome) in goals.iter().zip(&mut outcomes) {
-        outcome.states = states;
-        if let (Goal::Spec(position, _), Ok(Status::Proved(_))) = (goal, &outcome.status)
+        let is_proved = matches!(outcome.status, Ok(Status::Proved(_)));
+        outcome.states = if is_proved { states } else { most_states };
+        if let Goal::Spec(position, _) = goal
+            && is_proved
             && states <= vacuity::MAX_STATES
         {
-            let spec = &system.specs[*position];
-            let vacuous = vacuity::vacuous(&mut decider.engine, &mut decider.reducer, spec, budget);
+            let vacuous = vacuity::vacuous(&mut decider.reducer, &system.specs[*position], budget);
             outcome.remarks.extend(vacuous.map(str::to_owned));
         }
     }
@@ -109,15 +113,15 @@ pub struct Counted {
 /// # Errors
 /// There is no initial state.
 pub fn count(system: &System, options: &Options<'_>, budget: &Budget) -> Result<Counted, Failure> {
-    let mut engine = match started(system, options, budget) {
+    let engine = match started(system, options, budget) {
         Err(Failure::Stopped(stop)) => {
             return Ok(Counted { counts: Counts::default(), incomplete: Some(stop.into()) });
         }
         engine => engine?,
     };
-    let Search { max_states, memory, .. } = limits(options);
-    let explored = engine.explore_on(job(system, options), max_states, memory, budget);
-    Ok(Counted { counts: explored.counts, incomplete: incomplete(&explored, max_states) })
+    let limits = Limits { job: job(system, options), ..limits(options, budget) };
+    let Explored { counts, incomplete, .. } = engine.space(budget).explore(&limits);
+    Ok(Counted { counts, incomplete: incomplete.map(|incomplete| unknown(incomplete, &limits)) })
 }
 
 /// The engine of a system.
@@ -129,8 +133,8 @@ pub fn started<'a>(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Engine<'a>, Failure> {
-    match Engine::within(system, limits(options).memory, budget) {
-        Ok(engine) if engine.initial().is_empty() => Err(no_start(None)),
+    match Engine::new(system, limits(options, budget).memory, budget) {
+        Ok(engine) if engine.initial().next().is_none() => Err(no_start(None)),
         engine => engine.map_err(|unfit| no_start(Some(unfit))),
     }
 }
@@ -154,9 +158,9 @@ fn name(system: &System, goal: Goal) -> String {
     }
 }
 
-fn limits(options: &Options<'_>) -> Search {
+fn limits<'a>(options: &Options<'_>, budget: &'a Budget) -> Limits<'a> {
     let memory = options.memory.and_then(|bytes| usize::try_from(bytes).ok());
-    Search { fairness: Fairness::None, max_states: options.state_limit(), memory }
+    Limits { threads: options.threads, max_states: options.state_limit(), memory, ..Limits::new(budget) }
 }
 
 /// The cluster's job. Checkpoints are found by its name, which therefore determines the system.
@@ -164,12 +168,13 @@ fn job<'a>(system: &System, options: &Options<'a>) -> Option<Job<'a>> {
     options.cluster.map(|cluster| Job::of(cluster).part(format!("{system:?}")))
 }
 
-fn incomplete(explored: &Explored, max_states: usize) -> Option<Unknown> {
-    Some(match explored.incomplete? {
-        Incomplete::States => Unknown::state_limit(max_states),
-        Incomplete::TooMany => too_many_receivers(),
+fn unknown(incomplete: Incomplete, limits: &Limits<'_>) -> Unknown {
+    match incomplete {
+        Incomplete::States => Unknown::state_limit(limits.max_states),
+        Incomplete::Steps => too_many_receivers(),
+        Incomplete::NoRoom | Incomplete::Formula => Unknown::new(Reason::Unsupported, incomplete.to_string()),
         Incomplete::Stopped(stop) => stop.into(),
-    })
+    }
 }
 
 fn too_many_receivers() -> Unknown {
@@ -180,46 +185,50 @@ fn no_value() -> Unknown {
     Unknown::new(Reason::RuntimeError, "a condition or an observation in it has no value")
 }
 
-/// Confirms a run of the engine as a violation of a property, unless that cannot be decided.
-///
-/// # Errors
-/// The run is no violation, by the definition of formulas or on the reference semantics.
+/// Replays a counterexample to a goal on the reference semantics. The result is unknown if that cannot be completed.
 fn confirmed(
     system: &System,
-    spec: &Spec,
-    checked: &mut Checked<'_, '_>,
-    run: &FoundRun<u32, u32>,
-    fairness: Fairness,
+    engine: &Engine<'_>,
+    goal: Goal,
+    run: &FoundRun,
     budget: &Budget,
-) -> Result<Result<Violation, Unknown>, Bug> {
-    let question = checked.question;
-    let moment = budget.for_evidence();
-    checked.engine.set_budget(&crate::labs::for_replay(budget));
-    let judged = violates(checked, question.formula(), run, fairness, &moment);
-    // With steps missing, the judgment is worthless either way.
-    let judged = checked.engine.stop().map_or(judged, |stop| Err(Refusal::Stopped(stop)));
-    checked.engine.set_budget(budget);
-    match judged {
-        _ if question.is_undefined() => return Ok(Err(no_value())),
-        Ok(()) => {}
-        Err(Refusal::Stopped(stop)) => return Ok(Err(stop.into())),
-        Err(refusal) => return Err(Bug::new(format!("the run does not violate it: {refusal:?}"))),
+) -> Rechecked<Violation> {
+    let trace = match engine.space(&for_replay(budget)).trace(run) {
+        Ok(trace) => trace,
+        Err(Halt::Stopped(stop)) => return Ok(Status::Unknown(stop.into())),
+        Err(halt) => return Err(Bug::new(format!("the run passes a state without known steps: {halt:?}"))),
+    };
+    match goal {
+        Goal::Deadlock => {
+            evidence::replayed(system, &Trace { end: End::Stops, ..trace }).map(Status::Violated)
+        }
+        Goal::Fault => Ok(evidence::faulty(system, &trace)?
+            .map_or_else(|| Status::Unknown(too_many_receivers()), Status::Violated)),
+        Goal::Spec(position, fairness) => {
+            let (spec, found) = (&system.specs[position], evidence::replayed(system, &trace)?);
+            if fairness != Fairness::None && starved(system, fairness, &found.run).is_some() {
+                return Err(Bug::new("on the reference semantics the run is not fair"));
+            }
+            let Ok(value) = truth(system, spec, &found.run) else { return Ok(Status::Unknown(no_value())) };
+            // A bad prefix is also checked on one of its continuations.
+            let whole = (trace.end == End::Open)
+                .then(|| evidence::continued(system, &found.run, &budget.for_evidence()));
+            if value != Truth::False
+                || whole.flatten().is_some_and(|whole| truth(system, spec, &whole) == Ok(Truth::True))
+            {
+                return Err(Bug::new("on the reference semantics the run does not violate it"));
+            }
+            Ok(Status::Violated(found))
+        }
     }
-    let found = evidence::replayed(system, checked.engine, run)?;
-    if let Some(whole) = evidence::continued(system, &found.run, &moment)
-        && !evidence::violates(system, spec, &whole)?
-    {
-        return Err(Bug::new("on the reference semantics the run satisfies it"));
-    }
-    Ok(Ok(found))
 }
 
 /// The searches of one call of [`decide`], with what they share.
 struct Decider<'a> {
     system: &'a System,
-    limits: Search,
+    limits: Limits<'a>,
     budget: &'a Budget,
-    engine: Engine<'a>,
+    engine: &'a Engine<'a>,
     reducer: Reducer<'a>,
     /// All states, once they were needed.
     explored: Option<Explored>,
@@ -231,21 +240,21 @@ impl<'a> Decider<'a> {
     /// Decides the goals that the cluster can share, and then the others alone.
     fn shared_first(&mut self, job: Job<'a>, goals: &[Goal]) -> Vec<Outcome> {
         let (specs, budget) = (&self.system.specs, self.budget);
-        self.reducer.work_on(Some(job));
+        self.limits.job = Some(job);
         let together = |&goal: &Goal| {
             let Goal::Spec(position, _) = goal else { return Some(self.outcome(goal)) };
             let Spec { formula, observations, .. } = &specs[position];
-            let is_shared = is_safety(Question::new(&self.engine, formula, observations).formula());
+            let is_shared = is_safety(Property::new(self.engine, formula, observations).formula());
             Some(is_shared.then(|| roll_call(Some(job), budget))?.map_or_else(Outcome::unknown, |()| {
                 let outcome = self.outcome(goal);
-                Outcome { is_alone: self.reducer.is_alone(), ..outcome }
+                Outcome { is_alone: self.reducer.is_alone, ..outcome }
             }))
         };
         let shared: Vec<Option<Outcome>> = goals.iter().map(together).collect();
         if self.engine.may_fail() {
             self.explored();
         }
-        self.reducer.work_on(None);
+        self.limits.job = None;
         let goes_on = roll_call(Some(job), budget);
         let mut alone = |goal| {
             goes_on.map_or_else(Outcome::unknown, |()| Outcome { is_alone: true, ..self.outcome(goal) })
@@ -253,72 +262,66 @@ impl<'a> Decider<'a> {
         shared.into_iter().zip(goals).map(|(shared, goal)| shared.unwrap_or_else(|| alone(*goal))).collect()
     }
 
-    fn explored(&mut self) -> Explored {
-        let Search { max_states, memory, .. } = self.limits;
-        let (engine, reducer) = (&mut self.engine, &mut self.reducer);
-        self.explored.get_or_insert_with(|| reducer.explore(engine, max_states, memory, self.budget)).clone()
+    fn explored(&mut self) -> &Explored {
+        self.explored.get_or_insert_with(|| self.reducer.explore(&self.limits))
     }
 
-    /// A proof if all states are known.
+    /// A proof if all states are known and none has a runtime error.
     fn exhausted(&mut self) -> Status<Proof, Violation, Unknown> {
-        let open = incomplete(&self.explored(), self.limits.max_states);
-        open.map_or(Status::Proved(Proof::Explored), Status::Unknown)
+        match *self.explored() {
+            Explored { fault: Some(_), .. } => Status::Unknown(runtime_error()),
+            Explored { incomplete: Some(incomplete), .. } => {
+                Status::Unknown(unknown(incomplete, &self.limits))
+            }
+            _ => Status::Proved(Proof::Explored),
+        }
     }
 
     fn outcome(&mut self, goal: Goal) -> Outcome {
         let (begin, system) = (Instant::now(), self.system);
-        let status = match goal {
-            Goal::Spec(position, fairness) => self.searched(&system.specs[position], fairness),
-            Goal::Deadlock => self.deadlock(),
-            Goal::Fault => self.fault(),
-        };
+        let status = self.status(goal);
         let status = status.inspect(|status| status.record(&name(system, goal), self.budget));
         Outcome { elapsed: begin.elapsed(), ..Outcome::new(status) }
     }
 
-    fn searched(&mut self, spec: &'a Spec, fairness: Fairness) -> Rechecked<Violation> {
-        let budget = self.budget;
-        let question = Question::new(&self.engine, &spec.formula, &spec.observations);
-        let mut checked = Checked { engine: &mut self.engine, question: &question };
-        let search = Search { fairness, ..self.limits };
-        let run = match self.reducer.check(&mut checked, &spec.formula, &search, budget) {
-            Found::Violated(run) => run,
-            Found::Fault(Halt::Fault, _) => return Ok(Status::Unknown(runtime_error())),
-            Found::Fault(Halt::TooMany, _) => return Ok(Status::Unknown(too_many_receivers())),
-            Found::Fault(Halt::Full, _) | Found::Unknown(check::Reason::States) => {
-                return Ok(Status::Unknown(Unknown::state_limit(search.max_states)));
+    fn status(&mut self, goal: Goal) -> Rechecked<Violation> {
+        let counterexample = match goal {
+            Goal::Fault if !self.engine.may_fail() => return Ok(Status::Proved(Proof::Explored)),
+            Goal::Fault => self.explored().fault.clone(),
+            Goal::Deadlock => self.explored().deadlock.clone(),
+            Goal::Spec(position, fairness) => {
+                let spec = &self.system.specs[position];
+                match self.reducer.check(&spec.formula, &spec.observations, fairness, &self.limits) {
+                    Answer::Holds => return self.holds(spec, fairness),
+                    Answer::Violated(run) => Some(run),
+                    Answer::Fault(fault) if fault.id == NO_VALUE => return Ok(Status::Unknown(no_value())),
+                    Answer::Fault(_) => return Ok(Status::Unknown(runtime_error())),
+                    Answer::Unknown(incomplete) => {
+                        return Ok(Status::Unknown(unknown(incomplete, &self.limits)));
+                    }
+                }
             }
-            Found::Unknown(check::Reason::Formula) => {
-                let text = "the automaton of the formula is too large";
-                return Ok(Status::Unknown(Unknown::new(Reason::Unsupported, text)));
-            }
-            Found::Fault(Halt::Stopped(stop), _) | Found::Unknown(check::Reason::Stopped(stop)) => {
-                return Ok(Status::Unknown(stop.into()));
-            }
-            Found::Holds if question.is_undefined() => return Ok(Status::Unknown(no_value())),
-            Found::Holds => return self.holds(spec, fairness),
         };
-        Ok(confirmed(self.system, spec, &mut checked, &run, fairness, budget)?
-            .map_or_else(Status::Unknown, Status::Violated))
+        match counterexample {
+            Some(run) => confirmed(self.system, self.engine, goal, &run, self.budget),
+            None => Ok(self.exhausted()),
+        }
     }
 
     /// Completes the proof of a property: no runtime error may be reachable, and the reference semantics must agree
     /// if there are few states.
     fn holds(&mut self, spec: &Spec, fairness: Fairness) -> Rechecked<Violation> {
-        if self.engine.may_fail() {
-            if self.explored().fault.is_some() {
-                return Ok(Status::Unknown(runtime_error()));
-            }
-            if let open @ Status::Unknown(_) = self.exhausted() {
-                return Ok(open);
-            }
+        if self.engine.may_fail()
+            && let open @ Status::Unknown(_) = self.exhausted()
+        {
+            return Ok(open);
         }
         let fairness = match fairness {
             Fairness::None => reference::Fairness::Unfair,
             Fairness::Weak => reference::Fairness::Weak,
             Fairness::Strong => reference::Fairness::Strong,
         };
-        let is_small = self.engine.len().max(self.reducer.states()) <= MAX_RECHECKED_STATES;
+        let is_small = self.reducer.states <= MAX_RECHECKED_STATES;
         let (system, budget) = (self.system, self.budget);
         let space = self.space.get_or_insert_with(|| {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
@@ -334,25 +337,5 @@ impl<'a> Decider<'a> {
             reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
             other => Err(Bug::new(format!("on the reference semantics it does not hold: {other:?}"))),
         }
-    }
-
-    fn deadlock(&mut self) -> Rechecked<Violation> {
-        let explored = self.explored();
-        Ok(match explored.deadlock {
-            Some(path) => {
-                Status::Violated(evidence::replayed(self.system, &self.engine, &path.run(End::Stops))?)
-            }
-            None if explored.fault.is_some() => Status::Unknown(runtime_error()),
-            None => self.exhausted(),
-        })
-    }
-
-    fn fault(&mut self) -> Rechecked<Violation> {
-        if !self.engine.may_fail() {
-            return Ok(Status::Proved(Proof::Explored));
-        }
-        let Some(path) = self.explored().fault else { return Ok(self.exhausted()) };
-        let found = evidence::faulty(self.system, &self.engine, &path.run(End::Open))?;
-        Ok(found.map_or_else(|| Status::Unknown(too_many_receivers()), Status::Violated))
     }
 }

@@ -22,13 +22,13 @@ use crate::atoms::Meaning as AtomMeaning;
 use crate::code::Code;
 use crate::observed::{Observer, Seen};
 use crate::smv::MAX_CASES;
-use crate::{Engine, Question, machine};
+use crate::{Engine, Property, machine};
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
 use paramcheck_emulation::expression::{Expression, VariableId};
 
 /// A property, and the automaton of its negation.
 pub(super) struct Claim<'a> {
-    question: Question<'a>,
+    property: Property<'a>,
     automaton: Automaton,
     fairness: Fairness,
     /// Whether a violation shows after finitely many steps. Fairness does not matter then.
@@ -42,17 +42,14 @@ impl<'a> Claim<'a> {
         fairness: Fairness,
         budget: &Budget,
     ) -> Made<Self> {
-        let question = Question::new(engine, &spec.formula, &spec.observations);
-        if question.is_undefined() {
-            return Err(NotProgrammed::NoValue);
-        }
+        let property = Property::new(engine, &spec.formula, &spec.observations);
         let mut arena = Arena::new();
-        let negation = arena.add_negated(question.formula());
+        let negation = arena.add_negated(property.formula());
         let automaton = Automaton::new(&arena, negation, budget).map_err(|why| match why {
             Refused::TooLarge => NotProgrammed::Formula,
             Refused::Stopped(stop) => NotProgrammed::Stopped(stop),
         })?;
-        Ok(Claim { question, automaton, fairness, is_safety: arena.classes(negation).is_guarantee })
+        Ok(Claim { property, automaton, fairness, is_safety: arena.classes(negation).is_guarantee })
     }
 }
 
@@ -71,9 +68,9 @@ impl Builder<'_, '_> {
             assignments: Vec::new(),
             meaning: Meaning::Stutter,
         });
-        let atoms = 0..claim.question.meanings.len();
+        let atoms = 0..claim.property.meanings.len();
         let letter: Vec<VariableId> =
-            atoms.map(|atom| self.atom(&claim.question, atom, &mut steps)).try_collect()?;
+            atoms.map(|atom| self.atom(&claim.property, atom, &mut steps)).try_collect()?;
         // An automaton that accepts nothing has no initial state: it begins in one without transitions.
         let dead = machine::number(automaton.states.len());
         let initial =
@@ -92,9 +89,9 @@ impl Builder<'_, '_> {
     }
 
     /// The flag in which steps leave the value that an atom had when they were taken.
-    fn atom(&mut self, question: &Question<'_>, atom: usize, steps: &mut [Draft]) -> Made<VariableId> {
+    fn atom(&mut self, property: &Property<'_>, atom: usize, steps: &mut [Draft]) -> Made<VariableId> {
         let flag = self.flag(format!("atom {atom}"));
-        let of_state = match &question.meanings[atom] {
+        let of_state = match &property.meanings[atom] {
             AtomMeaning::State(code) => {
                 let holds = sure(self.value(code, &|field| Ok(self.fields[field].clone()))?)?;
                 Some(self.named("holds", holds)?)
@@ -113,7 +110,7 @@ impl Builder<'_, '_> {
             AtomMeaning::Sends(_) | AtomMeaning::Progress | AtomMeaning::Observed(_) => None,
         };
         for step in steps {
-            let holds = of_state.clone().map_or_else(|| self.of_step(question, atom, step), Ok)?;
+            let holds = of_state.clone().map_or_else(|| self.of_step(property, atom, step), Ok)?;
             if holds != FALSE {
                 step.assignments.push((flag, self.named("holds", holds)?));
             }
@@ -122,9 +119,9 @@ impl Builder<'_, '_> {
     }
 
     /// When a step makes an atom true.
-    fn of_step(&self, question: &Question<'_>, atom: usize, step: &Draft) -> Made<Expression> {
+    fn of_step(&self, property: &Property<'_>, atom: usize, step: &Draft) -> Made<Expression> {
         let mut commands = step.commands().iter().map(|(command, _)| *command);
-        let Some(producer) = commands.next().and_then(|one| question.of_producer(self.engine, one)) else {
+        let Some(producer) = commands.next().map(|one| property.of_producer(self.engine, one)) else {
             return Ok(FALSE);
         };
         let getter = commands.next().map_or(0, |command| self.engine.machine.unit_of(command));

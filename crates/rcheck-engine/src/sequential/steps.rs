@@ -1,6 +1,6 @@
 //! The steps of a system as guards and assignments, and when a state shows an error of the model.
 //!
-//! This follows the engine (`rcheck::engine`), with conditions in place of branches. A receiver takes the first
+//! This follows the engine (`successors`), with conditions in place of branches. A receiver takes the first
 //! receive that is ready, unless a triple before the step has made it prefer another one. So there is no triple for
 //! each combination of the receivers' choices.
 
@@ -201,7 +201,7 @@ impl<'e> Builder<'e, '_> {
             for receive in &commands.receives {
                 let channel =
                     self.evaluate(&receive.channel, sight, &and(sends.clone(), is_asked.clone()))?;
-                if !receive.edge.needs.are_in(&sent.gives) {
+                if !receive.edge.needs.is_subset(&sent.gives) {
                     continue;
                 }
                 let hears = and(is_asked.clone(), self.same(channel, sight.channel.clone()));
@@ -273,7 +273,7 @@ impl<'e> Builder<'e, '_> {
         let meet = and(meet, self.fits(&supply.edge.data_limits, Sight::of(supplier))?);
         let meet = and(meet, self.fits(&get.edge.data_limits, theirs)?);
         let (sent, reply) = (self.data(supplier, &supply.edge, &meet)?, self.data(getter, &get.edge, &meet)?);
-        if !supply.edge.needs.are_in(&get.edge.gives) || !get.edge.needs.are_in(&supply.edge.gives) {
+        if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(None);
         }
         let (own, theirs) = (Sight { sent: &reply, ..Sight::of(supplier) }, Sight { sent: &sent, ..theirs });

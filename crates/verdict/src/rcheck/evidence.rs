@@ -1,6 +1,6 @@
 //! Runs as evidence, by the rules as they are written.
 //!
-//! In: a run of the engine, by numbers. Out: the states and messages that the rules find along it, or what is
+//! In: a trace of the engine. Out: the states and messages that the rules find along it, or what is
 //! wrong; and whether it violates a property by the definition of formulas.
 
 use std::collections::{BTreeSet, HashMap};
@@ -14,8 +14,8 @@ use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
 use paramcheck_rcheck::semantics::step::{
     Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
 };
-use paramcheck_rcheck_engine::Engine;
-use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
+use paramcheck_rcheck_engine::Trace;
+use paramcheck_temporal::system::End as FoundEnd;
 use paramcheck_text::limits::Budget;
 
 use super::Violation;
@@ -39,12 +39,8 @@ pub(super) fn last_state(run: &Run) -> &State {
 ///
 /// # Errors
 /// It is no run of the reference semantics.
-pub(super) fn replayed(
-    system: &System,
-    engine: &Engine<'_>,
-    found: &FoundRun<u32, u32>,
-) -> Result<Violation, Bug> {
-    let run = walked(system, engine, found)?;
+pub(super) fn replayed(system: &System, found: &Trace) -> Result<Violation, Bug> {
+    let run = walked(system, found)?;
     if run.end == End::Deadlock && !steps(system, last_state(&run)).is_ok_and(|steps| steps.is_empty()) {
         return Err(Bug::new("the run could go on where it stops"));
     }
@@ -55,12 +51,8 @@ pub(super) fn replayed(
 ///
 /// # Errors
 /// It is no run of the reference semantics, or there is no error at its end.
-pub(super) fn faulty(
-    system: &System,
-    engine: &Engine<'_>,
-    found: &FoundRun<u32, u32>,
-) -> Result<Option<Violation>, Bug> {
-    let run = walked(system, engine, found)?;
+pub(super) fn faulty(system: &System, found: &Trace) -> Result<Option<Violation>, Bug> {
+    let run = walked(system, found)?;
     match steps(system, last_state(&run)) {
         Err(Halt::Fault(fault)) => Ok(Some(Violation { run, fault: Some(fault) })),
         Err(Halt::TooMany) => Ok(None),
@@ -68,13 +60,13 @@ pub(super) fn faulty(
     }
 }
 
-fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> Result<Run, Bug> {
-    let mut states: Vec<State> = found.positions.iter().map(|(state, _)| engine.state(*state)).collect();
-    let initial = states.first().filter(|first| is_initial(system, first)).cloned();
+fn walked(system: &System, found: &Trace) -> Result<Run, Bug> {
+    let mut states: Vec<&State> = found.positions.iter().map(|(state, _)| state).collect();
+    let initial = states.first().filter(|first| is_initial(system, first)).copied().cloned();
     let initial = initial.ok_or_else(|| Bug::new("the run does not begin in an initial state"))?;
     let end = match found.end {
         FoundEnd::Loop(from) => {
-            states.extend(states.get(from).cloned());
+            states.extend(states.get(from).copied());
             End::Loop { from }
         }
         FoundEnd::Stops => End::Deadlock,
@@ -83,8 +75,8 @@ fn walked(system: &System, engine: &Engine<'_>, found: &FoundRun<u32, u32>) -> R
     let mut run = Run { initial, steps: Vec::new(), end };
     for (at, (_, executed)) in found.positions.iter().enumerate() {
         let Some(executed) = executed else { continue };
-        let step = step_by(system, last_state(&run), &engine.executed(*executed)).ok().flatten();
-        let step = step.filter(|step| Some(&step.target) == states.get(at + 1));
+        let step = step_by(system, last_state(&run), executed).ok().flatten();
+        let step = step.filter(|step| Some(&step.target) == states.get(at + 1).copied());
         run.steps.push(step.ok_or_else(|| Bug::new(format!("step {} is none by the rules", at + 1)))?);
     }
     Ok(run)

@@ -6,19 +6,18 @@
 
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::Replayed;
+use paramcheck_explore::random::random_run;
 use paramcheck_interface::Bug;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
+use paramcheck_rcheck_engine::Engine;
 use paramcheck_rcheck_engine::sequential::{Goal, NotProgrammed, Sequential};
-use paramcheck_rcheck_engine::{Checked, Engine, Question};
-use paramcheck_temporal::replay::{Refusal, violates};
-use paramcheck_temporal::system::Run;
 use paramcheck_text::limits::Budget;
 
-use super::{End, Violation, confirmed, evidence};
-use crate::Finding;
-use crate::labs::share;
+use super::{End, Truth, Violation, confirmed, evidence, truth};
+use crate::labs::{for_replay, share};
 use crate::verifiers::Verifier;
+use crate::{Finding, Status};
 
 /// Another verifier, applied to one system.
 pub struct Foreign<'a> {
@@ -36,7 +35,7 @@ pub struct Foreign<'a> {
 
 impl Foreign<'_> {
     /// Decides `goals`, one per call of the iterator. They share the time, so that a hard one does not starve the rest.
-    pub fn decide(mut self, goals: &[Goal]) -> impl Iterator<Item = Finding<Violation>> {
+    pub fn decide(self, goals: &[Goal]) -> impl Iterator<Item = Finding<Violation>> {
         let mut open = goals.iter().filter(|goal| !matches!(goal, Goal::Fault)).count();
         let faults = self.reply(Goal::Fault, &share(self.budget, open.min(1) + 1));
         goals.iter().map(move |&goal| {
@@ -51,7 +50,7 @@ impl Foreign<'_> {
         })
     }
 
-    fn reply(&mut self, goal: Goal, budget: &Budget) -> Finding<Violation> {
+    fn reply(&self, goal: Goal, budget: &Budget) -> Finding<Violation> {
         let made = match Sequential::new(&self.engine, goal, budget) {
             Err(NotProgrammed::Stopped(stop)) => return Finding::unknown(stop),
             Err(why) => return Finding::unsupported(why),
@@ -65,33 +64,30 @@ impl Foreign<'_> {
     }
 
     /// Confirms a run of a program as a violation.
-    fn violation(&mut self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Bug> {
-        let mut run =
-            made.run(&mut self.engine, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
-        let (spec, fairness) = match goal {
-            Goal::Spec(position, fairness) => (&self.system.specs[position], fairness),
-            Goal::Deadlock => {
-                return evidence::replayed(self.system, &self.engine, &Run { end: End::Stops, ..run });
-            }
-            Goal::Fault => {
-                let found = evidence::faulty(self.system, &self.engine, &run)?;
-                return found.ok_or_else(|| Bug::new("its last state has too many steps"));
-            }
-        };
-        let question = Question::new(&self.engine, &spec.formula, &spec.observations);
-        let mut checked = Checked { engine: &mut self.engine, question: &question };
-        let budget = self.budget.for_evidence();
+    fn violation(&self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Bug> {
+        let (system, budget) = (self.system, &for_replay(self.budget));
+        let space = self.engine.space(budget);
+        let mut run = made.run(space, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
         // The automaton may see that no continuation helps before the definition does, which then needs a whole run.
-        if run.end == End::Open
-            && violates(&mut checked, question.formula(), &run, fairness, &budget) == Err(Refusal::Satisfies)
+        if let (Goal::Spec(position, _), End::Open) = (goal, run.end)
+            && let Ok(trace) = space.trace(&run)
+            && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run)
+                == Ok(Truth::Open)
             && let Some((last, _)) = run.positions.pop()
         {
-            run = checked
-                .engine
-                .random_run(run.positions, last, 1, &budget)
-                .ok_or_else(|| Bug::new("no end of it was found"))?;
+            let rest =
+                random_run(&space, last, 1, budget).ok_or_else(|| Bug::new("no end of it was found"))?;
+            run.end = if let End::Loop(begin) = rest.end {
+                End::Loop(run.positions.len() + begin)
+            } else {
+                rest.end
+            };
+            run.positions.extend(rest.positions);
         }
-        confirmed(self.system, spec, &mut checked, &run, fairness, self.budget)?
-            .map_err(|why| Bug::new(why.text))
+        match confirmed(system, &self.engine, goal, &run, self.budget)? {
+            Status::Violated(found) => Ok(found),
+            Status::Unknown(why) => Err(Bug::new(why.text)),
+            Status::Proved(_) => unreachable!("a replay proves nothing"),
+        }
     }
 }

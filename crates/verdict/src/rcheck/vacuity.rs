@@ -1,30 +1,24 @@
 //! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
 //! after never holds.
 
+use paramcheck_explore::answer::{Answer, Limits};
 use paramcheck_rcheck::model::{Formula, Spec, Term};
-use paramcheck_rcheck_engine::{Engine, Reducer};
-use paramcheck_temporal::check::Options;
+use paramcheck_rcheck_engine::Reducer;
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
-
-use super::dialect::holds;
 
 /// The most states of a system whose properties are looked at: it takes a search for each part.
 pub(super) const MAX_STATES: usize = 20_000;
 
 /// Why a property that holds says little, if it does.
-pub(super) fn vacuous<'a>(
-    engine: &mut Engine<'a>,
-    reducer: &mut Reducer<'a>,
-    spec: &'a Spec,
-    budget: &Budget,
-) -> Option<&'static str> {
+pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -> Option<&'static str> {
     let mut parts = Parts::default();
     parts.add(&spec.formula, false);
     let Parts { left_sides, observations } = parts;
-    let search = Options { max_states: MAX_STATES, ..Options::default() };
+    let limits = Limits { max_states: MAX_STATES, ..Limits::new(budget) };
     let mut never = |formula: &Formula| {
         let formula = Formula::Globally(Box::new(formula.clone()));
-        holds(engine, reducer, &formula, &spec.observations, &search, budget) == Some(true)
+        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == Answer::Holds
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
         !formulas.is_empty() && formulas.iter().all(never)
