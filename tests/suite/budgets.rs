@@ -83,10 +83,10 @@ fn listing_the_steps_of_one_state_stops() {
 fn successors_listed_until_the_budget_ends_are_not_inserted() {
     let system = labs("attack-ranges.labs");
     let engine = packed::Engine::new(&system, Rules::default(), &Budget::unlimited()).unwrap();
-    let options = packed::engine::Options { threads: 2, ..Default::default() };
     // About half a million successors of the initial state.
-    let counts = engine.explore(None, &options, &work(500)).unwrap();
-    assert_eq!((counts.states, counts.incomplete), (1, Some(packed::engine::Reason::Stopped(Stop::Work))));
+    let counts =
+        engine.explore(None, &answer::Limits { threads: 2, ..answer::Limits::new(&work(500)) }).unwrap();
+    assert_eq!((counts.states, counts.incomplete), (1, Some(Stop::Work.into())));
 }
 
 #[test]

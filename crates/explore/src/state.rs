@@ -133,8 +133,16 @@ impl State for Wide {
 ///
 /// This is the state type for a language: its successor function is then compiled once. Searches store only the
 /// words, whatever the type.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Packed(SmallVec<[u64; 4]>);
+
+impl Clone for Packed {
+    /// Copies the words at once; `SmallVec` would clone them one by one.
+    #[inline]
+    fn clone(&self) -> Self {
+        Packed::from_words(&self.0)
+    }
+}
 
 impl State for Packed {
     type Delta = <Wide as State>::Delta;

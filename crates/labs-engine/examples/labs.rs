@@ -8,18 +8,20 @@
 use std::error::Error;
 use std::time::Instant;
 
+use paramcheck_explore::answer::Limits;
 use paramcheck_labs::Parameters;
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
-use paramcheck_labs_engine::engine::{Engine, Options, Outcome};
+use paramcheck_labs_engine::engine::{Engine, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::Budget;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
     let mut text = std::fs::read_to_string(arguments.next().ok_or("which file?")?)?;
-    let (mut rules, mut options) = (Rules::default(), Options::default());
+    let budget = Budget::unlimited();
+    let (mut rules, mut limits, mut reductions) =
+        (Rules::default(), Limits::new(&budget), Reductions::default());
     let (mut parameters, mut names) = (Parameters::new(), Vec::new());
-    let mut steps = None;
     for argument in arguments {
         match argument.as_str() {
             "round-robin" => rules.schedule = Schedule::RoundRobin,
@@ -31,14 +33,14 @@ fn main() -> Result<(), Box<dyn Error>> {
                     names.push(property.split(' ').next().unwrap_or("").to_owned());
                     text = format!("{text}\ncheck {{ {property} }}\n");
                 }
-                (Some(("threads", value)), _) => options.threads = value.parse()?,
+                (Some(("threads", value)), _) => limits.threads = value.parse()?,
                 (Some(("reduction", value)), _) => {
-                    options.reductions = Reductions {
+                    reductions = Reductions {
                         messages: matches!(value, "messages" | "all"),
                         symmetry: matches!(value, "symmetry" | "all"),
                     };
                 }
-                (Some(("steps", value)), _) => steps = Some(value.parse()?),
+                (Some(("steps", value)), _) => limits.depth = Some(value.parse()?),
                 (Some((name, value)), _) => {
                     parameters.insert(name.to_owned(), value.parse()?);
                 }
@@ -49,20 +51,15 @@ fn main() -> Result<(), Box<dyn Error>> {
     let begin = Instant::now();
     let loaded = paramcheck_labs::load(&text, &parameters);
     let system = loaded.system.ok_or_else(|| format!("{:?}", loaded.diagnostics))?;
-    let budget = Budget::unlimited();
     let engine = Engine::new(&system, rules, &budget)?;
     println!("{} bits", engine.bits());
     if names.is_empty() {
-        println!("{:?}", engine.explore(None, &options, &budget)?);
+        println!("{:?}", engine.explore(None, &limits)?);
     }
     for property in system.properties.iter().filter(|one| names.contains(&one.name)) {
-        let outcome = match steps {
-            Some(steps) => engine.decide_within(property, steps, &options, &budget)?,
-            None => engine.decide(property, &options, &budget)?,
-        };
-        let what = match outcome {
+        let what = match engine.decide(property, reductions, &limits)? {
             Outcome::Holds(states) => format!("holds, {states} states"),
-            Outcome::Within(steps, states) => format!("not within {steps} steps, {states} states"),
+            Outcome::Within(states) => format!("not within the bound, {states} states"),
             Outcome::Violated(evidence) => {
                 let (steps, cycle, searched) = (evidence.len(), evidence.cycle, evidence.searched);
                 format!("violated, {steps} steps, cycle from {cycle:?}, {searched:?} searched behind")

@@ -163,7 +163,9 @@ fn initial_of(initial: &Initial) -> Values {
         Initial::Undefined => Values::undefined(),
         Initial::OneOf(all) => {
             let mut values = Values::none();
-            all.iter().for_each(|one| values.add(*one, *one));
+            for one in all {
+                values.add(*one, *one);
+            }
             values
         }
         Initial::Range(low, high) => Values::between(*low, high.saturating_sub(1)),
@@ -179,7 +181,7 @@ fn each_triple(triples: &IndexVec<KindId, Structure>) -> impl Iterator<Item = (K
 fn ids(agents: impl Iterator<Item = AgentId>) -> Values {
     let mut values = Values::none();
     for agent in agents {
-        let id = i64::try_from(agent.index()).unwrap_or(i64::MAX);
+        let id = crate::word::number(agent.index());
         values.add(id, id);
     }
     values

@@ -104,6 +104,11 @@ impl Choices {
         self.chance = None;
     }
 
+    /// The choices that repeat the current combination.
+    pub(crate) fn replay(&self) -> Choices {
+        Choices { at: 0, ..self.clone() }
+    }
+
     /// Goes on to the next combination, if there is one.
     pub(crate) fn next(&mut self) -> bool {
         self.made.truncate(self.at);

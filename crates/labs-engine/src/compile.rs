@@ -16,7 +16,7 @@ use rustc_hash::FxHashMap;
 
 use super::Unfit;
 use super::code::{Array, Choices, Code, Context};
-use super::word::{NO_AGENT, UNDEFINED, fit, is_number};
+use super::word::{self, NO_AGENT, UNDEFINED, fit, is_number};
 
 /// The most parts of all code together.
 pub(crate) const MAX_CODE: usize = 4_000_000;
@@ -248,7 +248,7 @@ impl<'a> Compiler<'a> {
                     if !is_number(word) {
                         return Code::Word(word);
                     }
-                    let agent = AgentId::new(usize::try_from(word).unwrap_or(0));
+                    let agent = AgentId::new(word::index(word));
                     let Some(place) = &places[self.system.agents[agent]] else {
                         return Code::Word(UNDEFINED);
                     };
@@ -336,7 +336,7 @@ impl<'a> Compiler<'a> {
 
 /// The number of an agent.
 fn word_of(agent: AgentId) -> i64 {
-    i64::try_from(agent.index()).unwrap_or(NO_AGENT)
+    word::number(agent.index())
 }
 
 fn environment(variable: &Variable) -> Array {

@@ -1,29 +1,29 @@
 //! LAbS: systems of agents as transition triples, and the engine that explores their packed states.
 //!
-//! Data flows from a [`System`](paramcheck_labs::model::System) to its [`triples`], with the [`values`] that
-//! [`analysis`] finds for its cells to a machine of packed states, and from there to counts and verdicts
-//! ([`engine`]), or to runs by chance ([`simulate`]). Verdicts come with evidence as steps and stores, so that it can be held against the rules on
-//! process terms (`paramcheck_labs::semantics`), which share nothing with this module but the model.
+//! A [`System`](paramcheck_labs::model::System) becomes [`triples`]. With the [`values`] that [`analysis`] finds for
+//! its cells, these become a machine with packed states. The [`engine`] hands that machine to the searches of
+//! `paramcheck_explore`, and [`simulate`] generates random runs. A counterexample consists of steps and stores, so
+//! that it can be checked against `paramcheck_labs::semantics`, which shares only the model with this crate.
 
 use paramcheck_labs::number::Fault;
 use paramcheck_text::limits::Stop;
 
 pub mod analysis;
+mod atoms;
 mod code;
 mod compile;
 pub mod engine;
+mod evidence;
+mod initial;
 mod machine;
-mod pack;
+mod monitors;
 pub mod program;
 pub mod reduce;
-mod scope;
-mod search;
 pub mod simulate;
 mod slice;
-mod space;
 pub mod states;
 mod step;
-mod table;
+mod successors;
 mod tabulate;
 #[cfg(test)]
 mod tests;
@@ -40,8 +40,6 @@ pub enum Unfit {
     TooLarge,
     /// The formula of the property is, once its quantifiers are written out.
     Formula,
-    /// The automaton of a temporal formula is.
-    Automaton,
     /// A function of a C program would be called.
     Foreign,
     /// No initial state fulfils the assumptions.
@@ -58,12 +56,17 @@ pub enum Unfit {
     NoRoom,
 }
 
+impl From<Stop> for Unfit {
+    fn from(stop: Stop) -> Self {
+        Unfit::Stopped(stop)
+    }
+}
+
 impl std::fmt::Display for Unfit {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Unfit::TooLarge => f.write_str("the system is too large for packed states"),
             Unfit::Formula => f.write_str("the formula of the property has too many parts"),
-            Unfit::Automaton => f.write_str("the automaton of the formula is too large"),
             Unfit::Foreign => f.write_str("the system calls functions of a C program"),
             Unfit::NoInitialState => f.write_str("no initial state fulfils the assumptions"),
             Unfit::Assumption(fault) => write!(f, "an assumption has no value: {fault}"),

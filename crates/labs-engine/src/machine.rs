@@ -3,21 +3,21 @@
 //! In: a system, its triples, the rules of a run, and the values of its cells. Out: what [`step`](super::step)
 //! needs to make successors without looking anything up by name.
 
+use paramcheck_explore::pack::{Layout, ValueSet};
 use paramcheck_labs::model::{AgentId, GuardId, KindId, NameId, System, TupleId};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::Unfit;
 use super::code::Code;
 use super::compile::{ActionCode, Compiler, MAX_CODE};
-use super::pack::Layout;
 use super::slice;
 use super::tabulate::Tabulator;
 use super::triples::{Structure, Triple};
 use super::values::Values;
-use super::word::{is_halt, is_true};
+use super::word::{UNDEFINED, is_halt, is_true, number};
 
 /// The most members of a set that is kept as bits of a word: the tuples of an agent, and who hears an agent.
 const MAX_BITS: usize = 60;
@@ -41,8 +41,6 @@ pub(crate) struct Machine<'a> {
     pub(crate) turn: usize,
     /// The fields of the program counters.
     pub(crate) counters: std::ops::Range<usize>,
-    /// The field of a run's place with respect to scopes.
-    pub(crate) scope: usize,
     pub(crate) assumptions: Vec<Code>,
     /// The cells that are not left out, if some are.
     pub(crate) kept: Option<Vec<bool>>,
@@ -63,6 +61,45 @@ pub(crate) struct Agent {
     pub(crate) held: Vec<(TupleId, usize)>,
     /// Where it is at first.
     pub(crate) initial: i64,
+}
+
+impl Agent {
+    /// The field of its pending messages of one kind.
+    #[inline]
+    pub(crate) fn pending(&self, message: Message) -> usize {
+        match message {
+            Message::Confirm => self.confirm,
+            Message::Propagate => self.propagate,
+        }
+    }
+
+    /// Whether it has messages to send.
+    #[inline]
+    pub(crate) fn is_pending(&self, fields: &[i64]) -> bool {
+        fields[self.confirm] | fields[self.propagate] != 0
+    }
+}
+
+/// The kind of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Message {
+    /// A query whether a copy is up to date.
+    Confirm,
+    /// A new value.
+    Propagate,
+}
+
+impl Message {
+    pub(crate) const ALL: [Message; 2] = [Message::Confirm, Message::Propagate];
+}
+
+/// A message that an agent has to send.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Pending {
+    pub(crate) agent: usize,
+    /// The position of the tuple in [`Agent::held`].
+    pub(crate) position: usize,
+    pub(crate) message: Message,
 }
 
 /// An element of the program counter.
@@ -157,14 +194,12 @@ pub(crate) struct Copy {
 }
 
 impl<'a> Machine<'a> {
-    /// Prepares a system; `values` are those of its cells, `scope` those of a run's
-    /// place with respect to scopes. Cells that are not `kept` are left out.
+    /// Prepares a system whose cells have these `values`. Cells that are not `kept` are left out.
     pub(crate) fn new(
         system: &'a System,
         rules: Rules,
         triples: &IndexVec<KindId, Structure>,
         values: &[Values],
-        scope: Values,
         kept: Option<&[bool]>,
         budget: &Budget,
     ) -> Result<Machine<'a>, Unfit> {
@@ -247,7 +282,6 @@ impl<'a> Machine<'a> {
         let counters = counters.first().map_or(0..0, |first| *first..first + counters.len());
         let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
         let turn = add(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
-        let scope = add(scope);
         for (id, kind) in system.agents.enumerate() {
             compiler.check(Unfit::TooLarge)?;
             prepare(
@@ -256,7 +290,7 @@ impl<'a> Machine<'a> {
                 &rules,
                 id,
                 &triples[*kind],
-                &mut Makers { compiler: &mut compiler, tabulator: &mut tabulator },
+                &mut Compilers { compiler: &mut compiler, tabulator: &mut tabulator },
             );
         }
         for triple in agents.iter_mut().flat_map(|agent| &mut agent.triples) {
@@ -273,24 +307,12 @@ impl<'a> Machine<'a> {
         compiler.check(Unfit::TooLarge)?;
         let formulas = system.properties.iter().map(|one| &one.formula);
         let mut formulas = formulas.chain(system.assumptions.iter().map(|one| &one.formula));
-        let is_large = scope > MAX_QUICK_FIELDS
+        let is_large = fields.len() > MAX_QUICK_FIELDS
             || compiler.parts > MAX_QUICK_CODE
             || formulas.any(|formula| system.size(formula) > MAX_QUICK_FORMULA as u64);
-        let layout = Layout::new(&fields).ok_or(Unfit::TooLarge)?;
+        let layout = Layout::new(fields.iter().map(value_set));
         let kept = kept.map(<[bool]>::to_vec);
-        Ok(Machine {
-            system,
-            rules,
-            layout,
-            agents,
-            tuples,
-            turn,
-            counters,
-            scope,
-            assumptions,
-            kept,
-            is_large,
-        })
+        Ok(Machine { system, rules, layout, agents, tuples, turn, counters, assumptions, kept, is_large })
     }
 
     /// Whether limits are to be looked at for each step and each formula, not once in many.
@@ -299,19 +321,36 @@ impl<'a> Machine<'a> {
         self.is_large
     }
 
+    /// Checks the budget, if the machine [is large](Machine::is_large).
+    #[inline]
+    pub(crate) fn check_if_large(&self, budget: &Budget) -> Result<(), Stop> {
+        if self.is_large { budget.check() } else { Ok(()) }
+    }
+
+    /// Whether a program counter can change. If not, each state has a store of its own.
+    pub(crate) fn has_control_flow(&self) -> bool {
+        self.agents.iter().any(|agent| {
+            let mut exits = agent.triples.iter().flat_map(|triple| &triple.exit);
+            agent.components.len() > 1 || exits.any(|(_, location)| *location != agent.initial)
+        })
+    }
+
     pub(crate) fn width(&self) -> Width {
         self.rules.width
     }
 }
 
-/// What makes code.
-struct Makers<'a, 's, 'v> {
+/// The compiler and the tabulator that all agents share.
+struct Compilers<'a, 's, 'v> {
     compiler: &'a mut Compiler<'s>,
     tabulator: &'a mut Tabulator<'v>,
 }
 
-fn number(of: usize) -> i64 {
-    i64::try_from(of).unwrap_or(i64::MAX)
+/// The words that a field can hold. A cell that never has a value holds 0.
+pub(crate) fn value_set(values: &Values) -> ValueSet {
+    let undefined = values.is_undefined.then_some((UNDEFINED, UNDEFINED));
+    let ranges: Vec<_> = undefined.into_iter().chain(values.intervals().iter().copied()).collect();
+    if ranges.is_empty() { ValueSet::range((0, 0)) } else { ValueSet::of_ranges(&ranges) }
 }
 
 /// The tuples of which agents of a kind have copies.
@@ -327,7 +366,7 @@ fn prepare(
     rules: &Rules,
     id: AgentId,
     structure: &Structure,
-    makers: &mut Makers<'_, '_, '_>,
+    compilers: &mut Compilers<'_, '_, '_>,
 ) {
     agent.initial = number(structure.initial.index());
     agent.components = structure
@@ -351,7 +390,7 @@ fn prepare(
     agent.triples = structure
         .triples
         .iter()
-        .map(|triple| prepared(agent, system, rules, id, triple, structure, makers))
+        .map(|triple| prepared(agent, system, rules, id, triple, structure, compilers))
         .collect();
 }
 
@@ -362,7 +401,7 @@ fn prepared(
     id: AgentId,
     triple: &Triple,
     structure: &Structure,
-    makers: &mut Makers<'_, '_, '_>,
+    compilers: &mut Compilers<'_, '_, '_>,
 ) -> Prepared {
     let kind = system.agents[id];
     let (reads, writes) = variables(system, rules, triple);
@@ -378,13 +417,13 @@ fn prepared(
         .guards
         .iter()
         .map(|(guard, positive)| {
-            let code = makers.compiler.own(id, &system.guards[*guard].condition);
-            (makers.tabulator.tabulated(code), *positive)
+            let code = compilers.compiler.own(id, &system.guards[*guard].condition);
+            (compilers.tabulator.tabulated(code), *positive)
         })
         .collect();
     let action = triple.action.map(|action| &system.actions[action]);
     let action = action.filter(|action| !action.statements.is_empty());
-    let action = action.map(|action| makers.compiler.action(id, action));
+    let action = action.map(|action| compilers.compiler.action(id, action));
     let chooses =
         guards.iter().any(|(guard, _)| guard.chooses()) || action.as_ref().is_some_and(ActionCode::chooses);
     let exit = triple.exit.iter();

@@ -177,7 +177,7 @@ pub fn program(
         NotEncoded::Stopped(stop) => NotProgrammed::Stopped(stop),
     })?;
     let values = analysis::analyse(system, &kinds, rules.width, budget).map_err(NotProgrammed::Stopped)?;
-    let machine = Machine::new(system, rules, &kinds, &values, Values::one(0), None, budget)?;
+    let machine = Machine::new(system, rules, &kinds, &values, None, budget)?;
     // Each message is written out for all copies, and each new rank for all others.
     if machine.tuples.iter().any(Tuple::is_wide) {
         return Err(NotProgrammed::TooLarge);

@@ -14,7 +14,7 @@ use paramcheck_labs::semantics::step::Fairness;
 
 use self::messages::Messages;
 use self::symmetry::Symmetry;
-use super::machine::Machine;
+use super::machine::{Machine, Pending};
 use super::step::Scratch;
 
 mod messages;
@@ -22,7 +22,7 @@ pub mod symmetry;
 pub(crate) mod unfold;
 
 /// Which states may be left out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Reductions {
     /// Those that differ by messages that change nothing.
     pub messages: bool,
@@ -49,13 +49,13 @@ pub(crate) struct Reduction {
 
 impl Reduction {
     /// None, if nothing would be left out.
-    pub(crate) fn new(machine: &Machine<'_>, messages: bool, symmetry: bool) -> Option<Reduction> {
+    pub(crate) fn new(machine: &Machine<'_>, reductions: Reductions) -> Option<Reduction> {
         // A message is a step of its agent, and an exchanged agent is another.
         if machine.rules.fairness != Fairness::None {
             return None;
         }
-        let messages = Messages::new(machine).filter(|_| messages);
-        let symmetry = symmetry.then(|| Symmetry::new(machine));
+        let messages = Messages::new(machine).filter(|_| reductions.messages);
+        let symmetry = reductions.symmetry.then(|| Symmetry::new(machine));
         (messages.is_some() || symmetry.is_some()).then_some(Reduction { messages, symmetry })
     }
 
@@ -70,9 +70,8 @@ impl Reduction {
         }
     }
 
-    /// A message that is idle, as an agent, the position of the tuple among those it has, and whether it is a
-    /// question.
-    pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<(usize, usize, bool)> {
+    /// An idle message, if there is one.
+    pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<Pending> {
         self.messages.as_ref().and_then(|messages| messages.idle(machine, fields))
     }
 }

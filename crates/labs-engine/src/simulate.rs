@@ -11,18 +11,17 @@ use paramcheck_labs::model::{Modality, Property};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
+use paramcheck_temporal::letter::holds;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
 use super::Unfit;
-use super::code::Code;
+use super::atoms::{Atoms, CONDITION};
 use super::engine::Engine;
-use super::engine::evidence::{Evidence, Step, store_of};
+use super::evidence::{Evidence, Step, store_of};
 use super::machine::{MAX_QUICK_FORMULA, Machine};
-use super::scope::{Monitor, OUTSIDE, OWING, VIOLATED, WITHOUT_VALUE};
+use super::monitors::{Phase, Scope};
 use super::step::Scratch;
-use super::tabulate::size;
-use super::word::{fault, is_true};
 use begin::Beginnings;
 use walk::{Moved, Walker};
 
@@ -74,25 +73,51 @@ pub struct Simulator<'e, 'a> {
     late: OnceLock<Budget>,
 }
 
-/// What is looked at in the states of a run.
+/// A property about runs.
 #[derive(Debug)]
-enum Judge {
-    Always(Code),
-    /// In the last state.
-    Finally(Code),
-    Eventually(Code),
-    Scope(Box<Monitor>),
+struct Judge {
+    atoms: Atoms,
+    modality: Modality,
 }
 
-/// Where a run stands with respect to a property.
+/// The state of a run with respect to a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Standing {
-    /// Open; of scopes, where in them.
-    At(i64),
-    /// Nothing can change it any more.
+    /// The verdict is open. The phase matters only for scopes.
+    Open(Phase),
+    /// The run does not violate the property, whatever follows.
     Settled,
-    /// Violated, after so many steps.
+    /// The run has violated it after this number of steps.
     Violated(u64),
+}
+
+impl Judge {
+    /// The standing after the state at position `step`. `end` is given in a second call for the last state.
+    fn next(&self, phase: Phase, step: u64, end: Option<&End>, fields: &[i64]) -> Result<Standing, Fault> {
+        let letter = || {
+            let mut letter = [0];
+            self.atoms.evaluate(fields, &mut letter).map(|()| letter)
+        };
+        let condition = || letter().map(|letter| holds(&letter, CONDITION));
+        let (open, violated) = (Standing::Open(phase), Standing::Violated(step));
+        Ok(match (&self.modality, end) {
+            // A run that a runtime error cuts off is judged as far as it goes.
+            (_, Some(End::Leaves(..))) => open,
+            (Modality::Always, None) if !condition()? => violated,
+            (Modality::Eventually { is_finally: false }, None) if condition()? => Standing::Settled,
+            (Modality::Eventually { is_finally }, Some(_)) if !is_finally || !condition()? => violated,
+            (Modality::Scope { is_open, within, .. }, _) => {
+                let scope = Scope { is_open: *is_open, within };
+                match end {
+                    None => scope.next(phase, &letter()?).map_or(violated, Standing::Open),
+                    // A scope that is still open at the bound is not judged.
+                    Some(End::Stuck) if phase == Phase::Unsatisfied && scope.is_liveness() => violated,
+                    Some(_) => open,
+                }
+            }
+            _ => open,
+        })
+    }
 }
 
 impl<'a> Engine<'a> {
@@ -111,11 +136,8 @@ impl<'a> Engine<'a> {
         let judges = properties.iter().map(|property| self.judge(property));
         let judges: Vec<Judge> = judges.collect::<Result<_, _>>()?;
         let machine = self.machine();
-        let parts = judges.iter().map(|judge| match judge {
-            Judge::Always(code) | Judge::Finally(code) | Judge::Eventually(code) => size(code),
-            Judge::Scope(monitor) => monitor.formulas().map(size).sum(),
-        });
-        let is_large = machine.is_large() || parts.sum::<usize>() > MAX_QUICK_FORMULA;
+        let parts: usize = judges.iter().map(|judge| judge.atoms.size()).sum();
+        let is_large = machine.is_large() || parts > MAX_QUICK_FORMULA;
         let beginnings = Beginnings::new(machine, budget)?;
         Ok(Simulator {
             machine,
@@ -130,16 +152,10 @@ impl<'a> Engine<'a> {
     }
 
     fn judge(&self, property: &Property) -> Result<Judge, Unfit> {
-        if let Some(monitor) = self.monitor(property)? {
-            return Ok(Judge::Scope(Box::new(monitor)));
+        if property.modality.is_unbounded() {
+            return Err(Unfit::Unbounded);
         }
-        let formula = self.formula(&property.formula)?;
-        match &property.modality {
-            Modality::Always => Ok(Judge::Always(formula)),
-            Modality::Eventually { is_finally: true } => Ok(Judge::Finally(formula)),
-            Modality::Eventually { is_finally: false } => Ok(Judge::Eventually(formula)),
-            _ => Err(Unfit::Unbounded),
-        }
+        Ok(Judge { atoms: self.atoms(property)?, modality: property.modality.clone() })
     }
 }
 
@@ -149,37 +165,27 @@ impl Simulator<'_, '_> {
     /// # Errors
     /// No initial state was found, or a limit was reached.
     pub fn judge(&self, number: u64) -> Result<Judged, Unfit> {
-        let mut standings = vec![Standing::At(OUTSIDE); self.judges.len()];
-        let mut without_value = None;
-        let (mut length, end) = (0, &mut None);
-        self.walk(number, self.steps, &self.budget, &mut |event, scratch| match event {
-            Event::State(step, _) => {
-                length = step;
-                for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
-                    if let Some(fault) = self.look(judge, standing, step, scratch)
-                        && without_value.is_none()
-                    {
-                        without_value = Some((step, property, fault));
-                    }
-                }
+        let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
+        let (mut steps, mut without_value) = (0, None);
+        let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
+            for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
+                let Standing::Open(phase) = *standing else { continue };
+                *standing = judge.next(phase, step, end, fields).unwrap_or_else(|fault| {
+                    without_value.get_or_insert((step, property, fault));
+                    Standing::Settled
+                });
             }
-            Event::End(ending) => {
-                for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
-                    if let Some(fault) = self.close(judge, standing, (length, &ending), scratch)
-                        && without_value.is_none()
-                    {
-                        without_value = Some((length, property, fault));
-                    }
-                }
-                *end = Some(ending);
-            }
+        };
+        let (end, last) = self.walk(number, self.steps, &self.budget, &mut |step, _, fields| {
+            steps = step;
+            look(step, None, fields);
         })?;
+        look(steps, Some(&end), &last.fields);
         let violated = standings.iter().map(|standing| match standing {
             Standing::Violated(step) => Some(*step),
-            Standing::At(_) | Standing::Settled => None,
+            Standing::Open(_) | Standing::Settled => None,
         });
-        let violated = violated.collect();
-        Ok(Judged { steps: length, end: end.take().unwrap_or(End::Bound), violated, without_value })
+        Ok(Judged { steps, end, violated: violated.collect(), without_value })
     }
 
     /// Makes the run of this number again, with its steps.
@@ -201,136 +207,39 @@ impl Simulator<'_, '_> {
             Err(_) => self.late.get_or_init(|| self.budget.for_evidence()),
         };
         let mut evidence = Evidence::default();
-        let mut end = End::Bound;
-        self.walk(number, steps.min(most), budget, &mut |event, scratch| match event {
-            Event::State(_, label) => {
-                evidence.steps.push(Step { label, store: store_of(self.machine, &scratch.fields) });
-            }
-            Event::End(ending) => {
-                if let End::Leaves(label, fault) = &ending {
-                    evidence.leaves = Some((label.clone(), *fault));
-                }
-                end = ending;
-            }
+        let (end, _) = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
+            evidence.steps.push(Step { label, store: store_of(self.machine, fields) });
         })?;
+        if let End::Leaves(label, fault) = &end {
+            evidence.leaves = Some((label.clone(), *fault));
+        }
         if end == End::Bound && steps > most { Err(Unfit::TooLarge) } else { Ok((evidence, end)) }
     }
 
-    /// What a state says of a property; the fault, if a formula has no value.
-    fn look(
-        &self,
-        judge: &Judge,
-        standing: &mut Standing,
-        step: u64,
-        scratch: &mut Scratch,
-    ) -> Option<Fault> {
-        let Standing::At(place) = *standing else { return None };
-        let width = self.machine.width();
-        match judge {
-            Judge::Finally(_) => {}
-            Judge::Always(formula) => {
-                let word = scratch.formula(formula, width);
-                if let Some(fault) = fault(word) {
-                    *standing = Standing::Settled;
-                    return Some(fault);
-                }
-                if !is_true(word) {
-                    *standing = Standing::Violated(step);
-                }
-            }
-            Judge::Eventually(formula) => {
-                let word = scratch.formula(formula, width);
-                if let Some(fault) = fault(word) {
-                    *standing = Standing::Settled;
-                    return Some(fault);
-                }
-                if is_true(word) {
-                    *standing = Standing::Settled;
-                }
-            }
-            Judge::Scope(monitor) => {
-                scratch.fields[self.machine.scope] = place;
-                monitor.advance(self.machine, scratch);
-                let place = std::mem::replace(&mut scratch.fields[self.machine.scope], OUTSIDE);
-                scratch.changed.clear();
-                *standing = Standing::At(place);
-                if place == VIOLATED {
-                    *standing = Standing::Violated(step);
-                }
-                if place == WITHOUT_VALUE {
-                    *standing = Standing::Settled;
-                    return monitor.formulas().find_map(|formula| fault(scratch.formula(formula, width)));
-                }
-            }
-        }
-        None
-    }
-
-    /// What the end of a run says of a property; the fault, if a formula has no value there.
-    fn close(
-        &self,
-        judge: &Judge,
-        standing: &mut Standing,
-        (length, end): (u64, &End),
-        scratch: &mut Scratch,
-    ) -> Option<Fault> {
-        // A run that is cut off by a fault is judged as far as it goes.
-        let (Standing::At(place), End::Bound | End::Stuck) = (*standing, end) else { return None };
-        let is_violated = match judge {
-            Judge::Always(_) => false,
-            Judge::Eventually(_) => true,
-            Judge::Finally(formula) => {
-                let word = scratch.formula(formula, self.machine.width());
-                if let Some(fault) = fault(word) {
-                    return Some(fault);
-                }
-                !is_true(word)
-            }
-            // A scope that is still open at the bound is not judged.
-            Judge::Scope(monitor) => *end == End::Stuck && place == OWING && monitor.judges_open(),
-        };
-        if is_violated {
-            *standing = Standing::Violated(length);
-        }
-        None
-    }
-
+    /// Generates a run, and calls `each` with the position, the last step and the fields of every state. Returns its
+    /// end and its last state.
     fn walk(
         &self,
         number: u64,
         steps: u64,
         budget: &Budget,
-        each: &mut dyn FnMut(Event, &mut Scratch),
-    ) -> Result<(), Unfit> {
+        each: &mut impl FnMut(u64, Option<Label>, &[i64]),
+    ) -> Result<(End, Scratch), Unfit> {
         // Seeds that follow one another give runs that have nothing to do with one another.
         let mut chance = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
         let mut walker = Walker::new(self.machine, budget);
         self.beginnings.choose(self.machine, &mut walker.scratch, &mut chance, budget)?;
-        each(Event::State(0, None), &mut walker.scratch);
+        each(0, None, &walker.scratch.fields);
         for step in 1..=steps {
             if step % PACE == 0 || self.is_large {
-                budget.check().map_err(Unfit::Stopped)?;
+                budget.check()?;
             }
-            let end = match walker.step(&mut chance)? {
-                Moved::To(label) => {
-                    each(Event::State(step, Some(label)), &mut walker.scratch);
-                    continue;
-                }
-                Moved::Nowhere => End::Stuck,
-                Moved::Leaves(label, fault) => End::Leaves(label, fault),
-            };
-            each(Event::End(end), &mut walker.scratch);
-            return Ok(());
+            match walker.step(&mut chance)? {
+                Moved::To(label) => each(step, Some(label), &walker.scratch.fields),
+                Moved::Nowhere => return Ok((End::Stuck, walker.scratch)),
+                Moved::Leaves(label, fault) => return Ok((End::Leaves(label, fault), walker.scratch)),
+            }
         }
-        each(Event::End(End::Bound), &mut walker.scratch);
-        Ok(())
+        Ok((End::Bound, walker.scratch))
     }
-}
-
-/// What a walk comes by.
-enum Event {
-    /// A state, after so many steps, the last of them this one.
-    State(u64, Option<Label>),
-    /// Its end.
-    End(End),
 }

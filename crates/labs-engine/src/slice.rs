@@ -4,38 +4,30 @@
 //! In: a prepared system, the values of its cells, the formulas of a question. Out: the cells to be kept. A step
 //! that assigns others is made all the same, but what it assigns is left out, and they stay as in the beginning; so
 //! all states that differ in them alone become one. An assignment can be left out if it always has a value:
-//! else it would decide whether the step is possible. A run of the rest is filled in again ([`filled`]).
+//! else it would decide whether the step is possible. [`unfold`](crate::reduce::unfold) restores them in a run.
 
-use paramcheck_explore::legacy::TransitionSystem;
-use paramcheck_explore::system::State;
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::number::Width;
-use paramcheck_text::limits::Budget;
 
 use super::code::{Array, Code};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
-use super::engine::evidence::{Evidence, Step, store_of};
 use super::machine::Machine;
-use super::space::Space;
-use super::step::Scratch;
 use super::values::Values;
 use super::word::is_number;
 
-/// How often a run goes round until what was left out comes back to what it was.
-const MAX_ROUNDS: usize = 200;
-
 /// The cells to be kept; none, if it is all of them.
-pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[&Code]) -> Option<Vec<bool>> {
+pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) -> Option<Vec<bool>> {
     let system = machine.system;
     let mut kept = vec![false; system.initial.len()];
     // What is received comes from elsewhere.
     let copies = machine.tuples.iter().flat_map(|tuple| &tuple.copies);
-    copies.flat_map(|copy| &copy.cells).for_each(|cell| kept[*cell] = true);
+    for cell in copies.flat_map(|copy| &copy.cells) {
+        kept[*cell] = true;
+    }
     let links = machine.tuples.iter().flat_map(|tuple| &tuple.links);
     let triples = || machine.agents.iter().flat_map(|agent| &agent.triples);
     let guards = triples().flat_map(|triple| triple.guards.iter().map(|(guard, _)| guard));
-    let read = links.chain(guards).chain(&machine.assumptions).chain(formulas.iter().copied());
-    read.for_each(|code| reads(code, &mut kept));
+    reads_all(links.chain(guards).chain(&machine.assumptions).chain(formulas), &mut kept);
     let mut open: Vec<(usize, &Code)> = Vec::new();
     for action in triples().filter_map(|triple| triple.action.as_ref()) {
         let all = assignments(action);
@@ -56,7 +48,7 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[&Code])
         if found.is_empty() {
             break;
         }
-        found.iter().for_each(|(_, code)| reads(code, &mut kept));
+        reads_all(found.iter().map(|(_, code)| *code), &mut kept);
         open = rest;
     }
     kept.contains(&false).then_some(kept)
@@ -83,10 +75,12 @@ pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
 fn statement_reads(statement: &StatementCode, kept: &mut [bool]) {
     match statement {
         StatementCode::Assign(all) => {
-            all.iter().for_each(|(place, code)| assignment_reads(place, code, kept));
+            for (place, code) in all {
+                assignment_reads(place, code, kept);
+            }
         }
         StatementCode::Pick { candidates, .. } => {
-            candidates.iter().filter_map(|(_, code)| code.as_ref()).for_each(|code| reads(code, kept));
+            reads_all(candidates.iter().filter_map(|(_, code)| code.as_ref()), kept);
         }
     }
 }
@@ -98,7 +92,7 @@ fn assignment_reads(place: &PlaceCode, code: &Code, kept: &mut [bool]) {
         PlaceCode::Cell(cell) => kept[*cell] = true,
         PlaceCode::Element(array, indices) => {
             keep(array, kept);
-            indices.iter().for_each(|index| reads(index, kept));
+            reads_all(indices, kept);
         }
         PlaceCode::Local(_) | PlaceCode::Nowhere => {}
     }
@@ -116,11 +110,19 @@ pub(crate) fn reads(code: &Code, kept: &mut [bool]) {
         Code::Element(array, _) => keep(array, kept),
         Code::Of(who, places, _) => {
             reads(who, kept);
-            places.iter().flatten().for_each(|array| keep(array, kept));
+            for array in places.iter().flatten() {
+                keep(array, kept);
+            }
         }
         _ => {}
     }
-    code.parts().iter().for_each(|part| reads(part, kept));
+    reads_all(code.parts(), kept);
+}
+
+fn reads_all<'a>(codes: impl IntoIterator<Item = &'a Code>, kept: &mut [bool]) {
+    for code in codes {
+        reads(code, kept);
+    }
 }
 
 /// Between what numbers an expression is, if it always is a number of the width; of expressions over cells alone.
@@ -198,74 +200,6 @@ fn operated(operator: Operator, left: (i64, i64), right: (i64, i64)) -> Option<(
 
 fn truth(is_always: bool, is_never: bool) -> (i64, i64) {
     (i64::from(is_always), i64::from(!is_never))
-}
-
-/// A run in which cells were left out, with them: the same steps of the whole system. Nothing, if what was left out
-/// does not come back to what it was within some rounds, or a limit is reached.
-pub(crate) fn filled<S: State>(
-    whole: &Machine<'_>,
-    kept: &[bool],
-    evidence: &Evidence,
-    budget: &Budget,
-) -> Option<Evidence> {
-    let space: Space<'_, S> = Space::new(whole, Vec::new(), budget);
-    let is_same = |one: &[i64], other: &[i64]| {
-        let cells = kept.iter().zip(one.iter().zip(other)).all(|(kept, (one, other))| !kept || one == other);
-        // Where a run stands with respect to scopes is not part of the system.
-        cells && (kept.len()..one.len()).all(|at| at == whole.scope || one[at] == other[at])
-    };
-    let mut fields = evidence.fields.first()?.clone();
-    fields[whole.scope] = 0;
-    let mut states = vec![whole.layout.pack::<S>(&fields)?];
-    let mut labels = Vec::new();
-    let mut scratch = Scratch::default();
-    let mut unpacked = Vec::new();
-    let mut step = |states: &mut Vec<S>, labels: &mut Vec<_>, at: usize| -> Option<()> {
-        let (label, wanted) = (evidence.steps.get(at)?.label.clone()?, evidence.fields.get(at)?);
-        let mut found: Option<S> = None;
-        space.successors(states.last()?, None, &mut scratch, &mut |action, next| {
-            if found.is_some() || whole.layout.fault(&next).is_some() || space.label(action) != label {
-                return;
-            }
-            whole.layout.unpack(&next, &mut unpacked);
-            if is_same(&unpacked, wanted) {
-                found = Some(next);
-            }
-        });
-        states.push(found?);
-        labels.push(label);
-        Some(())
-    };
-    for at in 1..evidence.steps.len() {
-        step(&mut states, &mut labels, at)?;
-    }
-    let mut cycle = None;
-    if let Some(from) = evidence.cycle {
-        let mut begins = vec![from];
-        for _ in 0..MAX_ROUNDS {
-            let last = states.len() - 1;
-            cycle = begins.iter().copied().find(|begin| states[*begin] == states[last]);
-            if cycle.is_some() {
-                break;
-            }
-            begins.push(last);
-            for at in from + 1..evidence.steps.len() {
-                step(&mut states, &mut labels, at)?;
-            }
-        }
-        cycle?;
-    }
-    space.check().ok()?;
-    let mut fields = Vec::new();
-    let mut store = |state: &S| {
-        whole.layout.unpack(state, &mut fields);
-        store_of(whole, &fields)
-    };
-    let labels = std::iter::once(None).chain(labels.into_iter().map(Some));
-    let steps = states.iter().zip(labels).map(|(state, label)| Step { label, store: store(state) });
-    let steps = steps.collect();
-    let (leaves, searched) = (evidence.leaves.clone(), evidence.searched);
-    Some(Evidence { steps, cycle, leaves, searched, fields: Vec::new() })
 }
 
 /// The expression, or its only value; of expressions about whole stores.

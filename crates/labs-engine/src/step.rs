@@ -3,16 +3,18 @@
 //! Each changes the fields in place and writes down what was there, so that a successor costs what it changes.
 //! The rules are those of `paramcheck_labs::semantics::step`.
 
+use paramcheck_explore::pack::Layout;
+use paramcheck_explore::system::{Packed, State};
 use paramcheck_labs::model::TupleId;
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_labs::semantics::step::{Schedule, Semantics};
-
 use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
-use super::machine::{Agent, Hearers, Machine, Prepared, Tuple};
-use super::word::{NO_AGENT, fault, is_halt, is_number, is_true};
+use super::machine::{Agent, Hearers, Machine, Message, Pending, Prepared, Tuple};
+use super::word::{NO_AGENT, fault, index, is_halt, is_number, is_true, number};
 
 /// An unpacked state, what it was before the step that is being made, and memory for that step.
 #[derive(Clone, Debug, Default)]
@@ -34,13 +36,36 @@ enum Assigned {
     Local(usize),
 }
 
-/// Whether a step is made: not, if it is not possible.
-type Made = Result<bool, Fault>;
+/// The reason why a step has no successor state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Blocked {
+    Disabled,
+    /// It is enabled, and causes a runtime error.
+    Fault(Fault),
+    /// The budget is exhausted.
+    Stopped(Stop),
+}
+
+/// The result of trying a step. In any case the fields may have changed.
+pub(crate) type Fired = Result<(), Blocked>;
 
 impl Scratch {
     /// These fields, unchanged.
     pub(crate) fn of(fields: Vec<i64>) -> Scratch {
         Scratch { fields, ..Scratch::default() }
+    }
+
+    /// Unpacks a state. A scratch must be used with only one layout.
+    #[inline]
+    pub(crate) fn load(&mut self, layout: &Layout, state: &Packed) {
+        layout.unpack_values(state.words(), &mut self.fields);
+        self.changed.clear();
+    }
+
+    /// The [`index`] in a field.
+    #[inline]
+    pub(crate) fn index(&self, field: usize) -> usize {
+        index(self.fields[field])
     }
 
     /// Changes a field.
@@ -60,14 +85,9 @@ impl Scratch {
         }
     }
 
-    /// The word of a formula about the store, as of a link.
+    /// The word of an expression that chooses nothing: a formula or a link.
     #[inline]
     pub(crate) fn formula(&mut self, code: &Code, width: Width) -> i64 {
-        self.link(code, width)
-    }
-
-    #[inline]
-    fn link(&mut self, code: &Code, width: Width) -> i64 {
         if let Some(word) = code.constant() {
             return word;
         }
@@ -86,7 +106,7 @@ impl Scratch {
 
 /// The positions of the bits that are set.
 #[inline]
-fn bits(mut set: u64) -> impl Iterator<Item = usize> {
+pub(crate) fn ones(mut set: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let at = (set != 0).then_some(set.trailing_zeros() as usize)?;
         set &= set - 1;
@@ -105,43 +125,31 @@ fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: usize, sender: usiz
 }
 
 /// The fault, or that the step is not possible.
-fn halted(word: i64) -> Made {
-    match fault(word) {
-        Some(fault) => Err(fault),
-        None => Ok(false),
-    }
+fn halted(word: i64) -> Fired {
+    Err(fault(word).map_or(Blocked::Disabled, Blocked::Fault))
 }
 
 impl Machine<'_> {
-    /// Whether an agent has messages to send.
-    #[inline]
-    pub(crate) fn is_pending(&self, fields: &[i64], agent: &Agent) -> bool {
-        fields[agent.confirm] | fields[agent.propagate] != 0
-    }
-
-    /// An agent does what a triple says. `must_end` is polled while many messages are delivered. Once it returns
-    /// true, the step is abandoned and reported as impossible: the caller has to discard its result.
+    /// Fires a triple of an agent. `budget` is checked while many messages are delivered.
     pub(crate) fn act(
         &self,
         scratch: &mut Scratch,
-        number: usize,
+        actor: usize,
         triple: &Prepared,
-        must_end: &mut dyn FnMut() -> bool,
-    ) -> Made {
-        let agent = &self.agents[number];
+        budget: &Budget,
+    ) -> Fired {
+        let agent = &self.agents[actor];
         for (guard, is_positive) in &triple.guards {
             let word = scratch.word(guard, self.width());
             if is_halt(word) {
                 return halted(word);
             }
             if is_true(word) != *is_positive {
-                return Ok(false);
+                return Err(Blocked::Disabled);
             }
         }
-        if let Some(action) = &triple.action
-            && !self.execute(scratch, action)?
-        {
-            return Ok(false);
+        if let Some(action) = &triple.action {
+            self.execute(scratch, action)?;
         }
         for position in &triple.renewed {
             self.renew(scratch, agent.held[*position]);
@@ -151,8 +159,8 @@ impl Machine<'_> {
         let confirms = scratch.fields[agent.confirm] | triple.confirms;
         scratch.set(agent.confirm, confirms);
         if self.rules.schedule != Schedule::Free {
-            let next = if number + 1 == self.agents.len() { 0 } else { number + 1 };
-            scratch.set(self.turn, i64::try_from(next).unwrap_or(0));
+            let next = if actor + 1 == self.agents.len() { 0 } else { actor + 1 };
+            scratch.set(self.turn, number(next));
         }
         for (counter, location) in &triple.exit {
             scratch.set(*counter, *location);
@@ -161,9 +169,9 @@ impl Machine<'_> {
             self.join(scratch, agent, operand);
         }
         if self.rules.is_sync {
-            return self.deliver(scratch, must_end);
+            return self.deliver(scratch, budget);
         }
-        Ok(true)
+        Ok(())
     }
 
     /// Goes on where all operands have ended.
@@ -174,7 +182,7 @@ impl Machine<'_> {
         {
             let component = &agent.components[parent];
             let has_ended = |child: &usize| scratch.fields[agent.counter + child] == 0;
-            let here = usize::try_from(scratch.fields[agent.counter + parent]).unwrap_or(0);
+            let here = scratch.index(agent.counter + parent);
             let Some(joined) = component.joined[here].filter(|_| component.children.iter().all(has_ended))
             else {
                 return;
@@ -184,24 +192,21 @@ impl Machine<'_> {
         }
     }
 
-    fn execute(&self, scratch: &mut Scratch, action: &ActionCode) -> Made {
+    fn execute(&self, scratch: &mut Scratch, action: &ActionCode) -> Fired {
         scratch.locals.clear();
         scratch.locals.resize(action.locals, super::word::UNDEFINED);
         for statement in &action.statements {
-            let is_possible = match statement {
+            match statement {
                 StatementCode::Assign(all) => self.assign(scratch, all)?,
                 StatementCode::Pick { local, count, candidates } => {
                     self.pick(scratch, *local, *count, candidates)?
                 }
-            };
-            if !is_possible {
-                return Ok(false);
             }
         }
-        Ok(true)
+        Ok(())
     }
 
-    fn assign(&self, scratch: &mut Scratch, all: &[(PlaceCode, Code)]) -> Made {
+    fn assign(&self, scratch: &mut Scratch, all: &[(PlaceCode, Code)]) -> Fired {
         let width = self.width();
         if let [(PlaceCode::Cell(cell), code)] = all {
             let word = scratch.word(code, width);
@@ -209,7 +214,7 @@ impl Machine<'_> {
                 return halted(word);
             }
             scratch.set(*cell, word);
-            return Ok(true);
+            return Ok(());
         }
         scratch.assigned.clear();
         for (place, code) in all {
@@ -238,7 +243,7 @@ impl Machine<'_> {
                 (Assigned::Local(local), word) => scratch.locals[local] = word,
             }
         }
-        Ok(true)
+        Ok(())
     }
 
     fn pick(
@@ -247,7 +252,7 @@ impl Machine<'_> {
         local: usize,
         count: usize,
         candidates: &[(i64, Option<Code>)],
-    ) -> Made {
+    ) -> Fired {
         scratch.candidates.clear();
         for (candidate, condition) in candidates {
             let word = condition.as_ref().map_or(1, |condition| scratch.word(condition, self.width()));
@@ -259,14 +264,14 @@ impl Machine<'_> {
             }
         }
         if scratch.candidates.len() < count {
-            return Ok(false);
+            return Err(Blocked::Disabled);
         }
         for position in 0..count {
             let chosen = scratch.choices.choose(scratch.candidates.len() as u64);
-            let picked = scratch.candidates.remove(usize::try_from(chosen).unwrap_or(0));
+            let picked = scratch.candidates.remove(chosen as usize);
             scratch.locals[local + position] = picked;
         }
-        Ok(true)
+        Ok(())
     }
 
     /// Makes a copy the strictly newest.
@@ -292,19 +297,25 @@ impl Machine<'_> {
         scratch.set(copies[own].rank, newest);
     }
 
-    /// An agent sends what it has of one of its tuples, given by position: propagated, or as a question.
-    pub(crate) fn send(
+    /// The pending messages of one kind that an agent has.
+    pub(crate) fn pending(
         &self,
-        scratch: &mut Scratch,
-        sender: usize,
-        position: usize,
-        is_confirm: bool,
-    ) -> Result<(), Fault> {
-        let agent = &self.agents[sender];
+        fields: &[i64],
+        agent: usize,
+        message: Message,
+    ) -> impl Iterator<Item = Pending> + use<> {
+        let positions = ones(fields[self.agents[agent].pending(message)] as u64);
+        positions.map(move |position| Pending { agent, position, message })
+    }
+
+    /// Sends a message.
+    pub(crate) fn send(&self, scratch: &mut Scratch, sent: Pending) -> Result<(), Fault> {
+        let Pending { agent, position, message } = sent;
+        let agent = &self.agents[agent];
         let (tuple, own) = agent.held[position];
         let tuple = &self.tuples[tuple.index()];
         if tuple.is_wide() {
-            return self.send_wide(scratch, tuple, own, is_confirm);
+            return self.send_wide(scratch, tuple, own, message);
         }
         let copy = &tuple.copies[own];
         let ranks = tuple.ranks..tuple.ranks + tuple.copies.len();
@@ -315,24 +326,24 @@ impl Machine<'_> {
             newer |= u64::from(*known > rank) << at;
         }
         let may = match self.rules.semantics {
-            _ if !is_confirm => older,
+            _ if message == Message::Propagate => older,
             Semantics::Paper => u64::MAX,
             Semantics::Sliver => older | newer,
         };
         // Who hears it is known before anything is changed.
         let Hearers { always, sometimes } = tuple.hearers[own];
         let mut hearing = may & always;
-        for at in bits(may & sometimes) {
-            let word = scratch.link(tuple.link(own, at), self.width());
+        for at in ones(may & sometimes) {
+            let word = scratch.formula(tuple.link(own, at), self.width());
             if let Some(fault) = fault(word) {
                 return Err(fault);
             }
             hearing |= u64::from(is_true(word)) << at;
         }
-        let field = if is_confirm { agent.confirm } else { agent.propagate };
+        let field = agent.pending(message);
         let rest = scratch.fields[field] & !copy.bit;
         scratch.set(field, rest);
-        for at in bits(hearing) {
+        for at in ones(hearing) {
             let receiver = &tuple.copies[at];
             let pending = scratch.fields[receiver.propagate] | receiver.bit;
             scratch.set(receiver.propagate, pending);
@@ -341,7 +352,7 @@ impl Machine<'_> {
         if renewed == 0 {
             return Ok(());
         }
-        for at in bits(renewed) {
+        for at in ones(renewed) {
             take_over(scratch, tuple, at, own);
         }
         let ranked = |at: usize, before: i64| if renewed >> at & 1 == 1 { rank } else { before };
@@ -351,11 +362,15 @@ impl Machine<'_> {
         }
         // Where nobody is left of a rank, there would be a gap.
         if used & (used + 1) == 0 {
-            bits(renewed).for_each(|at| scratch.set(tuple.ranks + at, rank));
+            for at in ones(renewed) {
+                scratch.set(tuple.ranks + at, rank);
+            }
             return Ok(());
         }
         let mut closed = [0i64; 64];
-        bits(used).zip(0..).for_each(|(before, after)| closed[before] = after);
+        for (before, after) in ones(used).zip(0..) {
+            closed[before] = after;
+        }
         for at in 0..tuple.copies.len() {
             let before = ranked(at, scratch.fields[tuple.ranks + at]);
             scratch.set(tuple.ranks + at, closed[before as usize & 63]);
@@ -370,19 +385,21 @@ impl Machine<'_> {
         scratch: &mut Scratch,
         tuple: &Tuple,
         own: usize,
-        is_confirm: bool,
+        message: Message,
     ) -> Result<(), Fault> {
         let copy = &tuple.copies[own];
         let mut ranks = scratch.fields[tuple.ranks..tuple.ranks + tuple.copies.len()].to_vec();
         let rank = ranks[own];
-        let answers = |known: i64| is_confirm && (known > rank || self.rules.semantics == Semantics::Paper);
+        let answers = |known: i64| {
+            message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
+        };
         let mut hearing = Vec::new();
         for at in (0..ranks.len()).filter(|at| *at != own && (ranks[*at] < rank || answers(ranks[*at]))) {
-            let word = scratch.link(tuple.link(own, at), self.width());
+            let word = scratch.formula(tuple.link(own, at), self.width());
             fault(word).map_or(Ok(()), Err)?;
             hearing.extend(is_true(word).then_some(at));
         }
-        let field = if is_confirm { copy.confirm } else { copy.propagate };
+        let field = self.agents[copy.agent].pending(message);
         scratch.set(field, scratch.fields[field] & !copy.bit);
         for at in hearing {
             let receiver = &tuple.copies[at];
@@ -397,26 +414,24 @@ impl Machine<'_> {
         used.dedup();
         for (at, rank) in ranks.iter().enumerate() {
             let older = used.partition_point(|other| other < rank);
-            scratch.set(tuple.ranks + at, i64::try_from(older).unwrap_or(0));
+            scratch.set(tuple.ranks + at, number(older));
         }
         Ok(())
     }
 
     /// Sends messages until none is pending: of the lowest agent first, its questions before what it propagates.
-    fn deliver(&self, scratch: &mut Scratch, must_end: &mut dyn FnMut() -> bool) -> Made {
+    fn deliver(&self, scratch: &mut Scratch, budget: &Budget) -> Fired {
         let mut sent: u8 = 0;
-        loop {
+        while let Some(agent) = self.agents.iter().position(|agent| agent.is_pending(&scratch.fields)) {
             sent = sent.wrapping_add(1);
-            if sent == 0 && must_end() {
-                return Ok(false);
+            if sent == 0 {
+                budget.check().map_err(Blocked::Stopped)?;
             }
-            let pending = self.agents.iter().position(|agent| self.is_pending(&scratch.fields, agent));
-            let Some(number) = pending else { return Ok(true) };
-            let agent = &self.agents[number];
-            let (confirm, propagate) = (scratch.fields[agent.confirm], scratch.fields[agent.propagate]);
-            let is_confirm = confirm != 0;
-            let bits = if is_confirm { confirm } else { propagate };
-            self.send(scratch, number, bits.trailing_zeros() as usize, is_confirm)?;
+            let pending = |message| scratch.fields[self.agents[agent].pending(message)];
+            let message = if pending(Message::Confirm) == 0 { Message::Propagate } else { Message::Confirm };
+            let position = pending(message).trailing_zeros() as usize;
+            self.send(scratch, Pending { agent, position, message }).map_err(Blocked::Fault)?;
         }
+        Ok(())
     }
 }

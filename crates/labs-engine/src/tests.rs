@@ -1,5 +1,7 @@
 //! What the parts of the engine promise.
 
+use paramcheck_explore::answer::{Incomplete, Limits};
+use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::System;
 use paramcheck_labs::number::Width;
@@ -13,9 +15,9 @@ use super::Unfit;
 use super::analysis::analyse;
 use super::code::{Choices, Code, Context};
 use super::compile::Compiler;
-use super::engine::{Engine, Options, Outcome, Reason};
-use super::pack::Layout;
-use super::table::Table;
+use super::engine::{Engine, Outcome};
+use super::machine::value_set;
+use super::reduce::Reductions;
 use super::tabulate::Tabulator;
 use super::triples::{Texts, encode, table};
 use super::values::Values;
@@ -64,7 +66,7 @@ fn parallel_operands_do_not_multiply() {
     // Two per operand, and a copy of each first one that starts the others.
     assert_eq!((structure.triples.len(), structure.components.len()), (24, 9));
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
-    let counts = engine.explore(None, &Options::default(), &Budget::unlimited()).expect("it has states");
+    let counts = engine.explore(None, &Limits::new(&Budget::unlimited())).expect("it has states");
     // In each round all combinations of beginning, middle and end but for all at the end. The first round differs
     // from others where an operand is at its beginning.
     let round = 3u64.pow(8) - 1;
@@ -149,19 +151,17 @@ fn states_are_packed_one_to_one_and_never_cut_short() {
     gaps.add(3, 4);
     gaps.add(1_000, 1_000);
     let fields = [gaps.clone().or_undefined(true), Values::between(-3, 60_000), Values::one(9), gaps];
-    let layout = Layout::new(&fields).expect("it fits");
+    let layout = Layout::new(fields.iter().map(value_set));
     assert_eq!((layout.bits(), layout.words()), (3 + 16 + 2, 1));
     for all in [[UNDEFINED, -3, 9, 4], [3, 60_000, 9, -5], [1_000, 77, 9, 1_000], [-5, 0, 9, 3]] {
-        let state: [u64; 1] = layout.pack(&all).expect("there is room");
+        let mut state = layout.pack_values(&all).expect("there is room");
         let mut unpacked = Vec::new();
-        layout.unpack(&state, &mut unpacked);
+        layout.unpack_values(state.words(), &mut unpacked);
         assert_eq!(unpacked, all);
-        assert_eq!(layout.fault(&state), None);
-        let mut state = state;
         for (field, word) in [(0, 5), (0, 999), (1, -4), (1, 60_001), (2, 10), (3, UNDEFINED)] {
-            assert!(!layout.set(&mut state, field, word), "{field} {word}");
+            assert!(!layout.set_value(state.words_mut(), field, word), "{field} {word}");
         }
-        assert_eq!(layout.pack::<[u64; 1]>(&all), Some(state));
+        assert_eq!(layout.pack_values(&all), Some(state));
     }
 }
 
@@ -191,22 +191,6 @@ fn tables_have_the_words_of_their_expressions() {
 }
 
 #[test]
-fn a_table_numbers_states_as_they_come() {
-    let mut states: Table<[u64; 2]> = Table::new();
-    let state = |number: u64| [number, number.wrapping_mul(77)];
-    for number in 0..5_000 {
-        let state = state(number);
-        assert_eq!(states.add(&state, state.hash()), Some((number as u32, true)));
-    }
-    for number in (0..5_000).rev() {
-        let state = state(number);
-        assert_eq!(states.add(&state, state.hash()), Some((number as u32, false)));
-        assert_eq!(states.get(number as u32), &state);
-    }
-    assert_eq!(states.len(), 5_000);
-}
-
-#[test]
 fn limits_are_no_answers() {
     let text = "system { environment = e: 0  spawn = A: 2 }
         agent A { interface = x: 0  Behavior = e <-- (e + 1) % 20000; Behavior }
@@ -218,18 +202,19 @@ fn limits_are_no_answers() {
         }";
     let system = system(text);
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
-    let few = Options { max_states: 1_000, ..Options::default() };
+    let unlimited = Budget::unlimited();
+    let few = Limits { max_states: 1_000, ..Limits::new(&unlimited) };
     let stopped = Budget::unlimited();
     stopped.switch.stop(Stop::Time);
     for property in &system.properties {
-        let outcome = engine.decide(property, &Options::default(), &Budget::unlimited());
+        let outcome = engine.decide(property, Reductions::default(), &Limits::new(&Budget::unlimited()));
         assert!(matches!(outcome, Ok(Outcome::Holds(states)) if states >= 20_000), "{}", property.name);
-        let outcome = engine.decide(property, &few, &Budget::unlimited());
-        assert_eq!(outcome, Ok(Outcome::Unknown(Reason::States)), "{}", property.name);
-        let outcome = engine.decide(property, &Options::default(), &stopped);
+        let outcome = engine.decide(property, Reductions::default(), &few);
+        assert_eq!(outcome, Ok(Outcome::Unknown(Incomplete::States)), "{}", property.name);
+        let outcome = engine.decide(property, Reductions::default(), &Limits::new(&stopped));
         let is_stopped = matches!(
             outcome,
-            Ok(Outcome::Unknown(Reason::Stopped(Stop::Time))) | Err(super::Unfit::Stopped(Stop::Time))
+            Ok(Outcome::Unknown(Incomplete::Stopped(Stop::Time))) | Err(super::Unfit::Stopped(Stop::Time))
         );
         assert!(is_stopped, "{}: {outcome:?}", property.name);
     }
@@ -242,11 +227,14 @@ fn what_happens_for_ever_is_shown_by_a_shortest_way_round() {
         check { Nine = eventually e = 9  Zero = fairly_inf e = 0 }";
     let system = system(text);
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
-    let violated =
-        |at: usize| match engine.decide(&system.properties[at], &Options::default(), &Budget::unlimited()) {
-            Ok(Outcome::Violated(evidence)) => evidence,
-            other => panic!("{other:?}"),
-        };
+    let violated = |at: usize| match engine.decide(
+        &system.properties[at],
+        Reductions::default(),
+        &Limits::new(&Budget::unlimited()),
+    ) {
+        Ok(Outcome::Violated(evidence)) => evidence,
+        other => panic!("{other:?}"),
+    };
     let lasso = violated(0);
     let values = |position: usize| lasso.steps[position].store.cells[0];
     // 3 4 5 3 is the cycle; the way to it is 0 1 2 3.
@@ -293,7 +281,7 @@ fn what_was_found_is_not_lost_when_no_shorter_run_can_be_looked_for() {
         let (mut is_found, mut has_begun, mut were_open) = (false, false, 0);
         for looks in 0..60 {
             let budget = Budget::unlimited().with_work(looks);
-            let outcome = engine.decide(property, &Options::default(), &budget);
+            let outcome = engine.decide(property, Reductions::default(), &Limits::new(&budget));
             let is_violated = matches!(outcome, Ok(Outcome::Violated(_)));
             let is_lost = is_found && !is_violated || has_begun && outcome.is_err();
             assert!(!is_lost, "{}, {looks} looks: {outcome:?}", property.name);

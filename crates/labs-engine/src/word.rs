@@ -44,6 +44,18 @@ pub(crate) fn is_true(word: i64) -> bool {
     is_number(word) && word != 0
 }
 
+/// A word that is a location, a rank or the number of an agent.
+#[inline]
+pub(crate) fn index(word: i64) -> usize {
+    usize::try_from(word).unwrap_or_else(|_| unreachable!("such a word is never negative"))
+}
+
+/// A count or an index as a word.
+#[inline]
+pub(crate) fn number(of: usize) -> i64 {
+    i64::try_from(of).unwrap_or_else(|_| unreachable!("it counts what is in memory"))
+}
+
 /// The fault that a word is.
 pub(crate) fn fault(word: i64) -> Option<Fault> {
     Some(match word {

@@ -2,12 +2,13 @@
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck::cli::expected::{Case, Expectation};
+use paramcheck_explore::answer::Limits;
 use paramcheck_interface::Options;
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::explore::holds_in;
 use paramcheck_labs::semantics::run::Ending;
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_labs_engine::engine::{self, Engine};
+use paramcheck_labs_engine::engine::Engine;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::labs::{Goal, Violation, decide};
@@ -39,7 +40,7 @@ fn compare_counts(what: &str, system: &System, case: &Case, rules: Rules) {
     let budget = &Budget::unlimited();
     let ends = known::until(case, system).map(|property| &property.formula);
     let engine = Engine::new(system, rules, budget).unwrap();
-    let counts = engine.explore(ends, &engine::Options::default(), budget).unwrap();
+    let counts = engine.explore(ends, &Limits::new(budget)).unwrap();
     assert_eq!(counts.fault, None, "{what}");
     known::assert_counts(what, case, [counts.initial, counts.stores, counts.stuck_stores]);
 }

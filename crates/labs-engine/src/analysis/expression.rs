@@ -94,9 +94,9 @@ impl<'a> View<'a> {
             Expr::Local(at) => self.locals.get(*at).cloned().unwrap_or_else(Values::undefined),
             Expr::Picked(first, count, index) => {
                 let mut all = Values::none().or_undefined(self.value(index).is_undefined);
-                self.locals.iter().skip(*first).take(*count).for_each(|one| {
+                for one in self.locals.iter().skip(*first).take(*count) {
                     all.join(one);
-                });
+                }
                 all
             }
             Expr::Negative(inner) => {
@@ -146,7 +146,7 @@ impl<'a> View<'a> {
             Expr::Quantified { kind, body, .. } => self.within_quantifier(*kind, body, 1),
             Expr::Count { kind, body, .. } => {
                 let agents = self.variables.system.kinds[*kind].agents.len();
-                self.within_quantifier(*kind, body, i64::try_from(agents).unwrap_or(i64::MAX))
+                self.within_quantifier(*kind, body, crate::word::number(agents))
             }
         }
     }

@@ -16,8 +16,8 @@
 
 use paramcheck_text::index::Idx;
 
-use crate::machine::{Hearers, Machine, Tuple};
-use crate::step::Scratch;
+use crate::machine::{Hearers, Machine, Message, Pending, Tuple};
+use crate::step::{Scratch, ones};
 
 /// Where messages may be idle.
 pub(crate) struct Messages {
@@ -38,22 +38,15 @@ impl Messages {
         Some(Messages { is_complete: machine.tuples.iter().map(is_complete).collect() })
     }
 
-    /// Takes back what is idle.
+    /// Removes the idle messages.
     #[inline]
     pub(crate) fn settle(&self, machine: &Machine<'_>, scratch: &mut Scratch) {
-        for is_confirm in [false, true] {
-            for (number, agent) in machine.agents.iter().enumerate() {
-                let field = if is_confirm { agent.confirm } else { agent.propagate };
-                let pending = scratch.fields[field];
-                if pending == 0 {
-                    continue;
-                }
-                let mut kept = pending;
-                let mut left = pending;
-                while left != 0 {
-                    let position = left.trailing_zeros() as usize;
-                    left &= left - 1;
-                    if self.is_idle(machine, &scratch.fields, number, position, is_confirm) {
+        for message in [Message::Propagate, Message::Confirm] {
+            for (agent, own) in machine.agents.iter().enumerate() {
+                let field = own.pending(message);
+                let mut kept = scratch.fields[field];
+                for position in ones(kept as u64) {
+                    if self.is_idle(machine, &scratch.fields, Pending { agent, position, message }) {
                         kept &= !(1 << position);
                     }
                 }
@@ -62,35 +55,22 @@ impl Messages {
         }
     }
 
-    /// A message that is idle; what is propagated comes first.
-    pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<(usize, usize, bool)> {
-        for is_confirm in [false, true] {
-            for (number, agent) in machine.agents.iter().enumerate() {
-                let pending = fields[if is_confirm { agent.confirm } else { agent.propagate }];
-                let mut positions = (0..agent.held.len()).filter(|position| pending >> position & 1 == 1);
-                let idle = positions.find(|at| self.is_idle(machine, fields, number, *at, is_confirm));
-                if let Some(position) = idle {
-                    return Some((number, position, is_confirm));
-                }
-            }
-        }
-        None
+    /// An idle message. Propagations come first.
+    pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<Pending> {
+        let mut pending = [Message::Propagate, Message::Confirm].into_iter().flat_map(|message| {
+            (0..machine.agents.len()).flat_map(move |agent| machine.pending(fields, agent, message))
+        });
+        pending.find(|pending| self.is_idle(machine, fields, *pending))
     }
 
-    /// Whether a pending message is idle; of a question only where what is propagated idly was taken back.
-    fn is_idle(
-        &self,
-        machine: &Machine<'_>,
-        fields: &[i64],
-        agent: usize,
-        position: usize,
-        is_confirm: bool,
-    ) -> bool {
+    /// Whether a pending message is idle. For a query, the idle propagations must have been removed.
+    fn is_idle(&self, machine: &Machine<'_>, fields: &[i64], pending: Pending) -> bool {
+        let Pending { agent, position, message } = pending;
         let (number, own) = machine.agents[agent].held[position];
         let tuple = &machine.tuples[number.index()];
         let ranks = &fields[tuple.ranks..tuple.ranks + tuple.copies.len()];
         let rank = ranks[own];
-        if !is_confirm {
+        if message == Message::Propagate {
             let Hearers { always, sometimes } = tuple.hearers[own];
             let is_heard = |at: usize| (always | sometimes) >> at & 1 == 1;
             return !ranks.iter().enumerate().any(|(at, known)| *known < rank && is_heard(at));

@@ -109,10 +109,12 @@ pub(crate) fn joined(system: &System, values: &[Values]) -> Vec<Values> {
         for offset in 0..kind.cells {
             let cells = || kind.agents.clone().map(|agent| system.first_cells[Idx::new(agent)] + offset);
             let mut all = Values::none();
-            cells().for_each(|cell| {
+            for cell in cells() {
                 all.join(&values[cell]);
-            });
-            cells().for_each(|cell| joined[cell].clone_from(&all));
+            }
+            for cell in cells() {
+                joined[cell].clone_from(&all);
+            }
         }
     }
     joined
@@ -144,12 +146,14 @@ impl Symmetry {
             let words = |fields: &Vec<usize>| fields.iter().map(|field| scratch.fields[*field]).collect();
             let mut all: Vec<Vec<i64>> = agents.iter().map(words).collect();
             match self.turn {
-                Some(turn) => all.rotate_left(usize::try_from(scratch.fields[turn]).unwrap_or(0)),
+                Some(turn) => all.rotate_left(scratch.index(turn)),
                 None if all.is_sorted() => continue,
                 None => all.sort_unstable(),
             }
             for (fields, words) in agents.iter().zip(all) {
-                fields.iter().zip(words).for_each(|(field, word)| scratch.set(*field, word));
+                for (field, word) in fields.iter().zip(words) {
+                    scratch.set(*field, word);
+                }
             }
         }
         if let Some(turn) = self.turn {

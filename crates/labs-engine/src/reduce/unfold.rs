@@ -1,128 +1,178 @@
-//! Runs of the states that are left, made runs of the system again.
+//! Turns a run of a reduced or sliced state space into a run of the whole system.
 //!
-//! Before each step the messages are sent that count as sent. With
-//! symmetry agents are others each time a run goes round, so it goes round until they are the same.
+//! Each step is matched by a step of the system whose target has the same representative. Before it, the messages
+//! that count as sent are sent. After one round of a cycle, agents may be permuted and sliced cells may have other
+//! values, so the cycle is repeated until a state of the system recurs.
 
-use paramcheck_explore::legacy::TransitionSystem;
-use paramcheck_explore::system::State;
+use std::ops::ControlFlow;
 
-use super::Reduction;
-use crate::search::path::Path;
-use crate::space::Space;
+use paramcheck_explore::answer::Run;
+use paramcheck_explore::system::{Action, Halt, Packed, State};
+use paramcheck_labs::number::Fault;
+use paramcheck_temporal::system::End;
+
+use crate::Unfit;
+use crate::evidence::{Evidence, Step, store_of};
+use crate::machine::Machine;
 use crate::step::Scratch;
+use crate::successors::{Space, Target};
 
-/// How often a run goes round until agents are the same: more often than permutations of a dozen need.
+/// The maximum number of repetitions of a cycle. No permutation of a dozen agents has a greater order.
 const MAX_ROUNDS: usize = 200;
 
-/// A run of the system, and where its last state was before, if the run goes round.
-pub(crate) type Unfolded<S> = (Path<S>, Option<usize>);
-
-/// How a run ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Ending {
-    /// Anywhere.
-    Open,
-    /// Nothing more can happen.
-    Stuck,
-    /// In the state that it had at this position.
-    Round(usize),
-}
-
-/// The run of `space`, which leaves out nothing, for a run of what `reduction` leaves. `starts` are initial states.
-/// None, if the run is none of the system (an error of ours), or agents are not the same again within some rounds.
-pub(crate) fn unfold<S: State>(
-    space: &Space<'_, S>,
-    reduction: &Reduction,
-    starts: &[S],
-    run: &[(Option<u32>, S)],
-    ending: Ending,
-) -> Option<Unfolded<S>> {
-    let mut unfolding = Unfolding { space, reduction, scratch: Scratch::default(), run: Vec::new() };
-    let (_, first) = run.first()?;
-    let start = starts.iter().find(|start| unfolding.stands_for(start).as_ref() == Some(first))?;
-    unfolding.run.push((None, start.clone()));
-    let mut begin = 0;
-    for (position, (_, wanted)) in run.iter().enumerate() {
-        if position > 0 {
-            unfolding.step(wanted)?;
-        }
-        if ending == Ending::Round(position) {
-            unfolding.send_idle();
-            begin = unfolding.run.len() - 1;
+/// The run of `whole` that a run of `space` represents. `faulty` is a step with a runtime error after its end.
+///
+/// # Errors
+/// The budget is exhausted; or [`Unfit::NoRoom`], if no such run was found.
+pub(crate) fn unfold(
+    space: &Space<'_>,
+    whole: &Machine<'_>,
+    run: &Run,
+    faulty: Option<(Action, Fault)>,
+) -> Result<Evidence, Unfit> {
+    let mut unfolding = Unfolding { space, whole: Space::new(whole, None, space.budget), path: Vec::new() };
+    unfolding.start(&run.positions[0].0)?;
+    let mut cycle = None;
+    match run.end {
+        End::Open | End::Stops => unfolding.follow(run, 0..run.positions.len() - 1)?,
+        End::Loop(begin) => {
+            unfolding.follow(run, 0..begin)?;
+            cycle = Some(unfolding.repeat(run, begin)?);
         }
     }
-    if ending != Ending::Open {
-        unfolding.send_idle();
+    if run.end == End::Stops {
+        unfolding.send_idle()?;
     }
-    let Ending::Round(from) = ending else { return Some((unfolding.run, None)) };
-    let mut begins = vec![begin];
-    for _ in 0..MAX_ROUNDS {
-        let last = unfolding.run.len() - 1;
-        let is_same = |begin: &usize| unfolding.run[*begin].1 == unfolding.run[last].1;
-        if let Some(begin) = begins.iter().copied().find(is_same) {
-            return Some((unfolding.run, Some(begin)));
-        }
-        begins.push(last);
-        for (_, wanted) in &run[from + 1..] {
-            unfolding.step(wanted)?;
-        }
-        unfolding.send_idle();
+    let mut leaves = None;
+    if let Some((action, fault)) = faulty {
+        leaves = Some((space.label(unfolding.matching(action, &Err(fault))?.0), fault));
     }
-    None
+    let steps = unfolding.path.iter().map(|(action, state)| Step {
+        label: action.map(|action| space.label(action)),
+        store: store_of(whole, &fields(whole, state)),
+    });
+    Ok(Evidence { steps: steps.collect(), cycle, leaves, searched: None })
 }
 
-struct Unfolding<'a, 'm, S> {
-    space: &'a Space<'m, S>,
-    reduction: &'a Reduction,
-    scratch: Scratch,
-    run: Path<S>,
+fn fields(machine: &Machine<'_>, state: &Packed) -> Vec<i64> {
+    let mut fields = Vec::new();
+    machine.layout.unpack_values(state.words(), &mut fields);
+    fields
 }
 
-impl<S: State> Unfolding<'_, '_, S> {
-    /// The state that stands for a state.
-    fn stands_for(&self, state: &S) -> Option<S> {
+struct Unfolding<'a> {
+    space: &'a Space<'a>,
+    whole: Space<'a>,
+    /// The states of the whole system so far, each with the action that leads to it.
+    path: Vec<(Option<Action>, Packed)>,
+}
+
+impl Unfolding<'_> {
+    fn last(&self) -> &Packed {
+        &self.path[self.path.len() - 1].1
+    }
+
+    /// The state of `space` that represents these fields.
+    fn representative(&self, mut fields: Vec<i64>) -> Option<Packed> {
         let machine = self.space.machine;
-        if machine.layout.fault(state).is_some() {
-            return Some(state.clone());
+        for (cell, _) in machine.kept.iter().flatten().enumerate().filter(|(_, is_kept)| !**is_kept) {
+            fields[cell] = machine.layout.bounds(cell).0;
         }
-        let mut fields = Vec::new();
-        machine.layout.unpack(state, &mut fields);
         let mut scratch = Scratch::of(fields);
-        self.reduction.settle(machine, &mut scratch);
-        machine.layout.pack(&scratch.fields)
-    }
-
-    /// Sends what counts as sent, and makes a step to a state for which `wanted` stands.
-    fn step(&mut self, wanted: &S) -> Option<()> {
-        self.send_idle();
-        let (_, before) = self.run.last()?;
-        let mut made = Vec::new();
-        self.space.successors(before, None, &mut self.scratch, &mut |action, next| made.push((action, next)));
-        let (action, next) =
-            made.into_iter().find(|(_, next)| self.stands_for(next).as_ref() == Some(wanted))?;
-        self.run.push((Some(action), next));
-        Some(())
-    }
-
-    /// Sends idle messages until there is none.
-    fn send_idle(&mut self) {
-        let (space, machine) = (self.space, self.space.machine);
-        let mut fields = Vec::new();
-        while let Some((_, before)) =
-            self.run.last().filter(|(_, state)| machine.layout.fault(state).is_none())
-        {
-            machine.layout.unpack(before, &mut fields);
-            let Some((agent, position, is_confirm)) = self.reduction.idle(machine, &fields) else { return };
-            let wanted = space.message(agent, position, is_confirm);
-            let mut sent = None;
-            space.successors(before, None, &mut self.scratch, &mut |action, next| {
-                if action == wanted {
-                    sent = Some(next);
-                }
-            });
-            // Nothing happens any more where a scope is decided.
-            let Some(next) = sent else { return };
-            self.run.push((Some(wanted), next));
+        if let Some((reduction, _)) = &self.space.reduction {
+            reduction.settle(machine, &mut scratch);
         }
+        machine.layout.pack_values(&scratch.fields)
+    }
+
+    /// Begins the path in an initial state that `first` represents.
+    fn start(&mut self, first: &Packed) -> Result<(), Unfit> {
+        let starts = self.space.reduction.as_ref().map_or(std::slice::from_ref(first), |(_, starts)| starts);
+        let mut starts = starts.iter().map(|start| fields(self.space.machine, start));
+        let start = starts.find(|start| self.representative(start.clone()).as_ref() == Some(first));
+        let start = start.and_then(|start| self.whole.machine.layout.pack_values(&start));
+        self.path.push((None, start.ok_or_else(|| self.mismatch())?));
+        Ok(())
+    }
+
+    /// Takes the steps at these positions of `run`.
+    fn follow(&mut self, run: &Run, positions: std::ops::Range<usize>) -> Result<(), Unfit> {
+        for position in positions {
+            let next = match run.end {
+                End::Loop(begin) if position + 1 == run.positions.len() => begin,
+                _ => position + 1,
+            };
+            let Some(action) = run.positions[position].1 else { unreachable!("only the end has no step") };
+            let (action, target) = self.matching(action, &Ok(run.positions[next].0.clone()))?;
+            self.path.extend(target.map(|state| (Some(action), state)));
+        }
+        Ok(())
+    }
+
+    /// Goes around the cycle of `run` until a state recurs. Returns its first position in the path.
+    fn repeat(&mut self, run: &Run, begin: usize) -> Result<usize, Unfit> {
+        let mut rounds: Vec<usize> = Vec::new();
+        while rounds.len() <= MAX_ROUNDS {
+            self.send_idle()?;
+            if let Some(round) = rounds.iter().find(|round| self.path[**round].1 == *self.last()) {
+                return Ok(*round);
+            }
+            rounds.push(self.path.len() - 1);
+            self.follow(run, begin..run.positions.len())?;
+        }
+        Err(Unfit::NoRoom)
+    }
+
+    /// Sends the idle messages, and finds the step of the system that a step of `space` represents.
+    fn matching(&mut self, action: Action, wanted: &Target) -> Result<(Action, Target), Unfit> {
+        let (is_reduced, is_sliced) = (self.space.reduction.is_some(), self.space.machine.kept.is_some());
+        if !is_reduced && !is_sliced {
+            return Ok((action, wanted.clone()));
+        }
+        self.send_idle()?;
+        self.find_step(|own, target| {
+            // A reduction may permute agents. Without one the agent matters, because the run may have to be fair.
+            (is_reduced || own == action)
+                && match (target, wanted) {
+                    (Ok(state), Ok(wanted)) => {
+                        self.representative(fields(self.whole.machine, state)).as_ref() == Some(wanted)
+                    }
+                    _ => target == wanted,
+                }
+        })
+    }
+
+    fn send_idle(&mut self) -> Result<(), Unfit> {
+        let Some((reduction, _)) = &self.space.reduction else { return Ok(()) };
+        let machine = self.whole.machine;
+        while let Some(idle) = reduction.idle(machine, &fields(machine, self.last())) {
+            let (action, target) = self.find_step(|action, _| action == self.whole.action(idle))?;
+            // A link that causes a runtime error leaves the message pending.
+            let Ok(state) = target else { break };
+            self.path.push((Some(action), state));
+        }
+        Ok(())
+    }
+
+    /// The first wanted step from the end of the path.
+    fn find_step(&self, is_wanted: impl Fn(Action, &Target) -> bool) -> Result<(Action, Target), Unfit> {
+        let mut found = None;
+        let expanded = self.whole.expand(self.last(), &mut Scratch::default(), &mut |action, target| {
+            if !is_wanted(action, &target) {
+                return ControlFlow::Continue(());
+            }
+            found = Some((action, target));
+            ControlFlow::Break(())
+        });
+        found.ok_or_else(|| match expanded.halt {
+            Some(Halt::Stopped(stop)) => Unfit::Stopped(stop),
+            Some(Halt::NoRoom) => Unfit::NoRoom,
+            _ => self.mismatch(),
+        })
+    }
+
+    fn mismatch(&self) -> Unfit {
+        assert!(self.space.machine.kept.is_some(), "a reduced run represents a run of the system");
+        Unfit::NoRoom
     }
 }

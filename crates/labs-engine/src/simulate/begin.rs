@@ -9,7 +9,7 @@ use paramcheck_text::random::Random;
 
 use crate::Unfit;
 use crate::code::Code;
-use crate::engine::initial;
+use crate::initial;
 use crate::machine::Machine;
 use crate::slice::reads;
 use crate::step::Scratch;
@@ -49,7 +49,9 @@ impl Beginnings {
     /// There are none, or an assumption has no value.
     pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unfit> {
         let mut parts = Vec::new();
-        machine.assumptions.iter().for_each(|one| take_apart(one, &mut parts));
+        for one in &machine.assumptions {
+            take_apart(one, &mut parts);
+        }
         let cells = machine.system.initial.len();
         let mut groups: Vec<Group> = Vec::new();
         for part in parts {
@@ -61,7 +63,9 @@ impl Beginnings {
                 groups.into_iter().partition(|group| group.cells.iter().any(|cell| read[*cell]));
             let mut one = Group { cells: Vec::new(), parts: Vec::new(), listed: None };
             for group in touched {
-                group.cells.iter().for_each(|cell| read[*cell] = true);
+                for cell in &group.cells {
+                    read[*cell] = true;
+                }
                 one.parts.extend(group.parts);
             }
             one.cells = (0..cells).filter(|cell| read[*cell]).collect();
@@ -92,14 +96,18 @@ impl Beginnings {
         budget: &Budget,
     ) -> Result<(), Unfit> {
         scratch.fields = initial::fields(machine);
-        self.free.iter().for_each(|cell| by_chance(machine, *cell, scratch, chance));
+        for cell in &self.free {
+            by_chance(machine, *cell, scratch, chance);
+        }
         for group in &self.groups {
             if let Some(listed) = &group.listed {
                 let width = group.cells.len().max(1);
                 let count = listed.len() / width;
-                let chosen = usize::try_from(chance.below(count.max(1) as u64)).unwrap_or(0);
+                let chosen = chance.below(count.max(1) as u64) as usize;
                 let words = listed.iter().skip(chosen * width);
-                group.cells.iter().zip(words).for_each(|(cell, word)| scratch.fields[*cell] = *word);
+                for (cell, word) in group.cells.iter().zip(words) {
+                    scratch.fields[*cell] = *word;
+                }
                 continue;
             }
             let mut tries = 0;
@@ -111,7 +119,9 @@ impl Beginnings {
                     budget.check().map_err(Unfit::Stopped)?;
                 }
                 tries += 1;
-                group.cells.iter().for_each(|cell| by_chance(machine, *cell, scratch, chance));
+                for cell in &group.cells {
+                    by_chance(machine, *cell, scratch, chance);
+                }
                 if is_allowed(machine, &group.parts, scratch)? {
                     break;
                 }
@@ -130,8 +140,16 @@ fn by_chance(machine: &Machine<'_>, cell: usize, scratch: &mut Scratch, chance: 
 /// The parts of a formula that must all hold.
 fn take_apart<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
     match code {
-        Code::And(both) => both.iter().for_each(|one| take_apart(one, parts)),
-        Code::Forall(all) => all.iter().for_each(|one| take_apart(one, parts)),
+        Code::And(both) => {
+            for one in both.iter() {
+                take_apart(one, parts);
+            }
+        }
+        Code::Forall(all) => {
+            for one in all {
+                take_apart(one, parts);
+            }
+        }
         _ => parts.push(code),
     }
 }

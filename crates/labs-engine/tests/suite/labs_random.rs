@@ -1,5 +1,6 @@
 //! Random systems of agents: the packed engine, and the rules on process terms.
 
+use paramcheck_explore::answer::Limits;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::check::{Answer, decide};
@@ -7,7 +8,7 @@ use paramcheck_labs::semantics::explore::{NoSpace, Space, explore, holds_in};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics, State, Stepper};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_labs_engine::Unfit;
-use paramcheck_labs_engine::engine::{Engine, Evidence, Options, Outcome};
+use paramcheck_labs_engine::engine::{Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
 use paramcheck_labs_engine::simulate::End;
@@ -67,14 +68,15 @@ fn engine_and_rules_agree_on_random_systems() {
             Err(NoSpace::TooMany) => continue,
             Err(error) => {
                 let engine = Engine::new(&system, rules, &Budget::unlimited()).expect("it fits");
-                let counts = engine.explore(None, &Options::default(), &Budget::unlimited());
+                let counts = engine.explore(None, &Limits::new(&Budget::unlimited()));
                 assert!(matches!(counts, Err(Unfit::Assumption(_))), "{what}{error:?} {counts:?}");
                 continue;
             }
         };
         let engine = Engine::new(&system, rules, &Budget::unlimited()).expect("it fits");
-        let options = Options { threads: 1 + (seed % 2) as usize, ..Options::default() };
-        let counts = engine.explore(None, &options, &Budget::unlimited());
+        let budget = Budget::unlimited();
+        let limits = Limits { threads: 1 + (seed % 2) as usize, ..Limits::new(&budget) };
+        let counts = engine.explore(None, &limits);
         if space.initial == 0 {
             assert_eq!(counts, Err(Unfit::NoInitialState), "{what}");
             continue;
@@ -93,9 +95,8 @@ fn engine_and_rules_agree_on_random_systems() {
             let what = format!("{what}{}", property.name);
             let expected = decide(&system, &space, property, &rules);
             for reductions in REDUCTIONS {
-                let options = Options { reductions, ..options };
                 let what = format!("{what}, {reductions:?}");
-                let outcome = engine.decide(property, &options, &Budget::unlimited());
+                let outcome = engine.decide(property, reductions, &limits);
                 let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));
                 symmetric += u64::from(reductions.symmetry && is_symmetric(&system, property, &rules));
                 match (&expected, &outcome) {
@@ -279,7 +280,9 @@ fn assert_bounded(
     rules: Rules,
 ) {
     const STEPS: u64 = 3;
-    let outcome = engine.decide_within(property, STEPS, &Options::default(), &Budget::unlimited());
+    let budget = Budget::unlimited();
+    let limits = Limits { depth: Some(STEPS as usize), ..Limits::new(&budget) };
+    let outcome = engine.decide(property, Reductions::default(), &limits);
     if matches!(property.modality, Modality::Fairly | Modality::FairlyInfinite) {
         assert_eq!(outcome, Err(Unfit::Unbounded), "{what}");
         return;

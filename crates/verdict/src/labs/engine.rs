@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
@@ -9,7 +10,7 @@ use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs_engine::Unfit;
-use paramcheck_labs_engine::engine::{self, Counts, Engine, Evidence, Outcome};
+use paramcheck_labs_engine::engine::{Counts, Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -80,15 +81,11 @@ pub(super) fn reductions(options: &Options<'_>) -> Reductions {
     Reductions { messages: options.reduction.is_none() || is("messages"), symmetry: is("symmetry") }
 }
 
-fn search_options(options: &Options<'_>) -> engine::Options {
+fn limits<'a>(options: &Options<'_>, job: Option<Job<'a>>, budget: &'a Budget) -> Limits<'a> {
     // The tables of a single process are bounded by the supervisor, through the budget.
-    let memory = options.cluster.and(options.memory);
-    engine::Options {
-        threads: options.threads,
-        max_states: options.state_limit(),
-        memory: memory.map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX)),
-        reductions: reductions(options),
-    }
+    let memory =
+        options.cluster.and(options.memory).map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX));
+    Limits { threads: options.threads, max_states: options.state_limit(), memory, job, ..Limits::new(budget) }
 }
 
 /// The name of the job includes everything that can differ between two searches of one call.
@@ -107,10 +104,8 @@ pub fn count(
     budget: &Budget,
 ) -> Result<Explored, NoStart> {
     let system = fitted(system, rules)?;
-    let counted = Engine::new(&system, rules, budget).and_then(|mut engine| {
-        engine.work_on(job(&system, rules, options));
-        engine.explore(None, &search_options(options), budget)
-    });
+    let limits = limits(options, job(&system, rules, options), budget);
+    let counted = Engine::new(&system, rules, budget).and_then(|engine| engine.explore(None, &limits));
     Ok(match counted {
         Ok(counts) => {
             let incomplete = counts.incomplete.map(|reason| limit(reason, options));
@@ -148,7 +143,7 @@ fn all_unknown<'g>(goals: &[Goal<'g>], why: &Unknown) -> Claims<'g> {
 /// is complete.
 pub(super) fn stores(system: &System, rules: Rules, ends: Option<&Expr>, budget: &Budget) -> Option<usize> {
     let engine = Engine::new(system, rules, budget).ok()?;
-    let counts = engine.explore(ends, &engine::Options::default(), budget).ok()?;
+    let counts = engine.explore(ends, &Limits::new(budget)).ok()?;
     counts.incomplete.is_none().then_some(usize::try_from(counts.stores).ok()?)
 }
 
@@ -181,7 +176,6 @@ pub(super) fn unknown(unfit: Unfit) -> Result<Unknown, NoStart> {
         Unfit::Formula => {
             "the formula is too large: its quantifiers range over too many combinations of agents"
         }
-        Unfit::Automaton => "the automaton of the formula is too large; check its parts one by one",
         Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => {
             "the system is too large to be explored"
         }
@@ -189,10 +183,13 @@ pub(super) fn unknown(unfit: Unfit) -> Result<Unknown, NoStart> {
     Ok(Unknown::new(Reason::Unsupported, text))
 }
 
-fn limit(reason: engine::Reason, options: &Options<'_>) -> Unknown {
+fn limit(reason: Incomplete, options: &Options<'_>) -> Unknown {
     match reason {
-        engine::Reason::States => Unknown::state_limit(options.state_limit()),
-        engine::Reason::Stopped(stop) => stop.into(),
+        Incomplete::States | Incomplete::Steps => Unknown::state_limit(options.state_limit()),
+        Incomplete::Stopped(stop) => stop.into(),
+        Incomplete::Formula | Incomplete::NoRoom => {
+            Unknown::new(Reason::Unsupported, format!("{reason}; check its parts one by one"))
+        }
     }
 }
 
@@ -248,14 +245,10 @@ impl Search<'_> {
         {
             return Ok(Claim::Proved(Proof::Values, 0));
         }
-        let options = search_options(&self.options);
         let steps = self.options.max_steps.filter(|_| !property.modality.is_unbounded());
-        self.engine.work_on(self.job.map(|job| job.part(format!("{property:?}"))));
-        let outcome = match steps {
-            None => self.engine.decide(property, &options, budget),
-            Some(steps) => self.engine.decide_within(property, steps as u64, &options, budget),
-        };
-        Ok(match outcome {
+        let job = self.job.map(|job| job.part(format!("{property:?}")));
+        let limits = Limits { depth: steps, ..limits(&self.options, job, budget) };
+        Ok(match self.engine.decide(property, reductions(&self.options), &limits) {
             Err(Unfit::NoRoom) => Claim::Bug(Bug::new(Unfit::NoRoom)),
             Err(unfit) => Claim::Unknown(unknown(unfit)?),
             Ok(Outcome::Holds(states)) => Claim::Holds(property, states),
@@ -284,10 +277,9 @@ impl Search<'_> {
         {
             return Ok(claim);
         }
-        self.engine.work_on(None);
         if max_steps.is_none()
             && let Ok(Counts { states, stuck_stores: 0, incomplete: None, fault: None, .. }) =
-                self.engine.explore(None, &search_options(&self.options), budget)
+                self.engine.explore(None, &limits(&self.options, None, budget))
         {
             return Ok(Claim::Proved(Proof::Explored, states));
         }

@@ -1,9 +1,8 @@
 //! Initial states: every combination of initial values that the assumptions allow.
 
-use paramcheck_explore::system::State;
+use paramcheck_explore::system::Packed;
 use paramcheck_text::limits::Budget;
 
-use super::Monitor;
 use crate::Unfit;
 use crate::machine::Machine;
 use crate::step::Scratch;
@@ -14,7 +13,7 @@ const PACE: u64 = 1 << 12;
 
 /// The fields of a state with nothing pending, all else as in the beginning; the values of cells are to come.
 pub(crate) fn fields(machine: &Machine<'_>) -> Vec<i64> {
-    let mut fields = vec![0; machine.scope + 1];
+    let mut fields = vec![0; machine.layout.field_count()];
     for agent in &machine.agents {
         fields[agent.counter] = agent.initial;
     }
@@ -44,20 +43,14 @@ pub(crate) fn is_allowed(machine: &Machine<'_>, scratch: &mut Scratch) -> Result
 }
 
 /// The initial states, each once, and whether there are more than `max`: then these are not all.
-pub(super) fn states<S: State>(
+pub(crate) fn states(
     machine: &Machine<'_>,
-    monitor: Option<&Monitor>,
     max: usize,
     budget: &Budget,
-) -> Result<(Vec<S>, bool), Unfit> {
-    let mut states: Vec<S> = Vec::new();
+) -> Result<(Vec<Packed>, bool), Unfit> {
+    let mut states = Vec::new();
     each(machine, budget, |scratch| {
-        if let Some(monitor) = monitor {
-            scratch.fields[machine.scope] = 0;
-            monitor.advance(machine, scratch);
-        }
-        states.push(machine.layout.pack(&scratch.fields).ok_or(Unfit::NoRoom)?);
-        scratch.changed.clear();
+        states.push(machine.layout.pack_values(&scratch.fields).ok_or(Unfit::NoRoom)?);
         Ok(states.len() <= max)
     })?;
     let is_cut = states.len() > max;
@@ -81,7 +74,7 @@ pub(crate) fn each(
     let mut tried = 0;
     loop {
         if tried % PACE == 0 || machine.is_large() {
-            budget.check().map_err(Unfit::Stopped)?;
+            budget.check()?;
         }
         tried += 1;
         if is_allowed(machine, &mut scratch)? && !each(&mut scratch)? {

@@ -1,0 +1,125 @@
+//! The search that decides each modality.
+
+use paramcheck_explore::answer::{Answer, Fault, Incomplete, Limits, Report, Run};
+use paramcheck_explore::breadth_first::breadth_first;
+use paramcheck_explore::closed::closed_set;
+use paramcheck_explore::fair::fair_cycle;
+use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::monitor::Avoids;
+use paramcheck_explore::product::Product;
+use paramcheck_explore::safety::bad_prefix;
+use paramcheck_explore::system::{Goal, Packed};
+use paramcheck_labs::model::Modality;
+use paramcheck_labs::number;
+use paramcheck_temporal::letter::holds;
+use paramcheck_temporal::system::End;
+
+use crate::atoms::{Atoms, CONDITION};
+use crate::monitors::{Deadline, Scope, Starves};
+use crate::successors::{Space, id_of};
+
+/// The number of operators and operands of a condition that make one unit of a goal's weight.
+const PARTS_PER_WEIGHT: usize = 16;
+
+/// The result of a search.
+pub(super) struct Found {
+    pub(super) report: Report,
+    /// The size of the closed set in which the counterexample ends.
+    pub(super) closed: Option<usize>,
+}
+
+/// Searches for a counterexample in the runs of at most [`Limits::depth`] steps.
+pub(super) fn search(
+    space: &mut Space<'_>,
+    atoms: &Atoms,
+    modality: &Modality,
+    limits: &Limits<'_>,
+) -> Found {
+    let report = match (modality, limits.depth) {
+        (Modality::Ltl(temporal), _) => ltl(&*space, &temporal.formula, limits),
+        (Modality::Scope { is_open, within, .. }, _) => {
+            scopes(space, Scope { is_open: *is_open, within }, limits)
+        }
+        (Modality::Eventually { is_finally }, Some(steps)) => {
+            space.observe_dead();
+            let monitor = Deadline { steps, is_finally: *is_finally };
+            let report = bad_prefix(&Product::new(&*space, &monitor), limits);
+            // A state counts once for each length of the runs that reach it.
+            let mut report = Report { states: report.pairs, ..report };
+            if report.answer == Answer::Holds && report.depth >= Some(Deadline::MAX_STEPS) {
+                report.answer = Answer::Unknown(Incomplete::States);
+            }
+            report
+        }
+        _ => return of_condition(space, atoms, modality, limits),
+    };
+    Found { report, closed: None }
+}
+
+fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Report {
+    if limits.depth.is_some() {
+        space.observe_dead();
+    }
+    let report = bad_prefix(&Product::new(&*space, &scope), limits);
+    // A bounded run cannot stay in a scope forever.
+    if report.answer == Answer::Holds && scope.is_liveness() && limits.depth.is_none() {
+        return fair_cycle(&Product::new(&*space, &Starves(scope)), limits);
+    }
+    report
+}
+
+/// Decides a modality whose only atom is [`CONDITION`].
+fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limits: &Limits<'_>) -> Found {
+    let until = matches!(modality, Modality::Eventually { .. } | Modality::Fairly).then_some(CONDITION);
+    // A step may take long, so the initial states are judged first.
+    let mut open = Vec::new();
+    for state in std::mem::take(&mut space.initial) {
+        let answer = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {
+            Err(stop) => Answer::Unknown(stop.into()),
+            Ok(Ok(true)) if until.is_some() => continue,
+            Ok(Ok(holds)) if holds || *modality != Modality::Always => {
+                open.push(state);
+                continue;
+            }
+            Ok(_) => refuted(space, Run { positions: vec![(state, None)], end: End::Open }),
+        };
+        return Found { report: Report { answer, states: 0, pairs: 0, depth: None }, closed: None };
+    }
+    space.initial = open;
+    let monitor = Avoids(until);
+    let product = Product::new(&*space, &monitor);
+    match modality {
+        Modality::Always => Found { report: invariant(space, atoms, limits), closed: None },
+        Modality::Eventually { .. } => Found { report: fair_cycle(&product, limits), closed: None },
+        _ => {
+            let found = closed_set(&product, CONDITION, limits);
+            Found { report: found.report, closed: found.size }
+        }
+    }
+}
+
+fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
+    let goal = Goal::new(|state, _| Some(condition(space, state) != Ok(true)));
+    let mut reached = breadth_first(space, &[goal.weighing(atoms.size() / PARTS_PER_WEIGHT)], limits);
+    let answer = match (reached.goals[0].run.take(), reached.fault.take(), reached.incomplete) {
+        (Some(run), ..) => refuted(space, run),
+        (None, Some(fault), _) => Answer::Fault(fault),
+        (None, None, Some(incomplete)) => Answer::Unknown(incomplete),
+        (None, None, None) => Answer::Holds,
+    };
+    Report { answer, states: reached.states, pairs: reached.states, depth: Some(reached.depth) }
+}
+
+/// The verdict for a run in whose last state the condition is false, or causes a runtime error.
+fn refuted(space: &Space<'_>, run: Run) -> Answer {
+    match condition(space, &run.positions[run.positions.len() - 1].0) {
+        Err(fault) => Answer::Fault(Fault { id: id_of(fault), run, action: None }),
+        Ok(_) => Answer::Violated(run),
+    }
+}
+
+#[inline]
+fn condition(space: &Space<'_>, state: &Packed) -> Result<bool, number::Fault> {
+    let mut letter = [0];
+    space.evaluate(state, &mut letter).map(|()| holds(&letter, CONDITION))
+}

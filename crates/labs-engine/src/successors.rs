@@ -1,0 +1,347 @@
+//! The state space of a machine, as the searches of `paramcheck_explore` see it.
+//!
+//! The actions of agents are numbered first, then their messages. The units of fairness are the agents.
+
+use std::ops::ControlFlow;
+
+use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
+use paramcheck_labs::model::{AgentId, TupleId};
+use paramcheck_labs::number::Fault;
+use paramcheck_labs::semantics::step::{Fairness, Label, Schedule};
+use paramcheck_temporal::letter::set;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::Unfit;
+use super::atoms::{Atoms, PackedCells};
+use super::code::Code;
+use super::machine::{Machine, Message, Pending};
+use super::monitors::DEAD;
+use super::reduce::Reduction;
+use super::step::{Blocked, Scratch, ones};
+use super::word::is_true;
+
+/// The number of choices of a step between two checks of the budget.
+pub(crate) const CHOICES_PER_CHECK: usize = 1 << 10;
+
+/// The runtime errors, by their [`FaultId`].
+const FAULTS: [Fault; 4] = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
+
+/// The number by which searches know a runtime error.
+pub(crate) fn id_of(fault: Fault) -> FaultId {
+    let position = FAULTS.iter().position(|known| *known == fault);
+    FaultId(position.unwrap_or_else(|| unreachable!("all faults are listed")) as u32)
+}
+
+/// The runtime error that a search reports by this number.
+pub(crate) fn fault_of(id: FaultId) -> Fault {
+    FAULTS[id.0 as usize]
+}
+
+/// The result of a step.
+pub(crate) type Target = Result<Packed, Fault>;
+
+/// The states of a machine that are reachable from given ones.
+pub(crate) struct Space<'a> {
+    pub(crate) machine: &'a Machine<'a>,
+    pub(crate) initial: Vec<Packed>,
+    /// Whether initial states are missing, because there are more than the state limit allows.
+    pub(crate) is_cut: bool,
+    /// The map from states to their representatives, and the initial states before it was applied.
+    pub(crate) reduction: Option<(Reduction, Vec<Packed>)>,
+    /// A condition under which a state has no steps.
+    pub(crate) ends: Option<&'a Code>,
+    atoms: Option<&'a Atoms>,
+    kinds: Vec<AtomKind>,
+    has_dead_atom: bool,
+    /// Bounds the work in one state, whose steps may have very many choices.
+    pub(crate) budget: &'a Budget,
+}
+
+impl<'a> Space<'a> {
+    pub(crate) fn new(machine: &'a Machine<'a>, atoms: Option<&'a Atoms>, budget: &'a Budget) -> Self {
+        Space {
+            machine,
+            initial: Vec::new(),
+            is_cut: false,
+            reduction: None,
+            ends: None,
+            atoms,
+            kinds: vec![AtomKind::State; atoms.map_or(0, |atoms| atoms.codes.len())],
+            has_dead_atom: false,
+            budget,
+        }
+    }
+
+    /// Adds the atom [`DEAD`].
+    pub(crate) fn observe_dead(&mut self) {
+        self.kinds.resize(DEAD.0 as usize + 1, AtomKind::State);
+        self.has_dead_atom = true;
+    }
+
+    /// Replaces each state by its representative.
+    pub(crate) fn reduce(&mut self, reduction: Reduction) -> Result<(), Unfit> {
+        let (machine, mut scratch) = (self.machine, Scratch::default());
+        let mut settled = Vec::with_capacity(self.initial.len());
+        for state in &self.initial {
+            machine.check_if_large(self.budget)?;
+            scratch.load(&machine.layout, state);
+            reduction.settle(machine, &mut scratch);
+            settled.push(machine.layout.pack_values(&scratch.fields).ok_or(Unfit::NoRoom)?);
+        }
+        settled.sort_unstable();
+        settled.dedup();
+        self.reduction = Some((reduction, std::mem::replace(&mut self.initial, settled)));
+        Ok(())
+    }
+
+    /// Calls `each` with every enabled step, until it breaks.
+    pub(crate) fn expand(
+        &self,
+        state: &Packed,
+        scratch: &mut Scratch,
+        each: &mut dyn FnMut(Action, Target) -> ControlFlow<()>,
+    ) -> Expanded {
+        scratch.load(&self.machine.layout, state);
+        if self.ends.is_some_and(|ends| is_true(scratch.formula(ends, self.machine.width()))) {
+            return Expanded::complete(0);
+        }
+        let mut successors = Successors { space: self, state, scratch, each, expanded: Expanded::default() };
+        // A halt is recorded in `expanded`.
+        let _ = successors.all();
+        successors.expanded
+    }
+
+    /// Whether a state has no steps.
+    ///
+    /// # Errors
+    /// The search for a first step was cut short.
+    pub(crate) fn is_dead(&self, state: &Packed, scratch: &mut Scratch) -> Result<bool, Halt> {
+        match self.expand(state, scratch, &mut |_, _| ControlFlow::Break(())) {
+            Expanded { enabled: 0, halt: Some(halt) } => Err(halt),
+            expanded => Ok(expanded.is_dead()),
+        }
+    }
+
+    /// Adds the conditions that hold in a state to `letter`.
+    #[inline]
+    pub(crate) fn evaluate(&self, state: &Packed, letter: &mut [u64]) -> Result<(), Fault> {
+        let cells = PackedCells { layout: &self.machine.layout, words: state.words() };
+        self.atoms.map_or(Ok(()), |atoms| atoms.evaluate(&cells, letter))
+    }
+
+    /// The meaning of an action.
+    pub(crate) fn label(&self, action: Action) -> Label {
+        let (action, agents) = (action as usize, self.machine.agents.len());
+        let Some(message) = action.checked_sub(agents) else { return Label::Act(AgentId::new(action)) };
+        let tuples = self.machine.tuples.len();
+        let (agent, tuple) = (AgentId::new(message / 2 / tuples), TupleId::new(message / 2 % tuples));
+        if message % 2 == 0 { Label::Confirm(agent, tuple) } else { Label::Propagate(agent, tuple) }
+    }
+
+    /// The action that sends a message.
+    pub(crate) fn action(&self, Pending { agent, position, message }: Pending) -> Action {
+        let tuple = self.machine.agents[agent].held[position].0.index();
+        let number = (agent * self.machine.tuples.len() + tuple) * 2 + message as usize;
+        (self.machine.agents.len() + number) as Action
+    }
+}
+
+/// Generates the successors of one state.
+struct Successors<'a, 'b> {
+    space: &'a Space<'b>,
+    state: &'a Packed,
+    scratch: &'a mut Scratch,
+    each: &'a mut dyn FnMut(Action, Target) -> ControlFlow<()>,
+    expanded: Expanded,
+}
+
+impl Successors<'_, '_> {
+    fn all(&mut self) -> ControlFlow<()> {
+        let machine = self.space.machine;
+        let agents = machine.agents.len();
+        let turn = self.scratch.index(machine.turn);
+        match machine.rules.schedule {
+            Schedule::Free => (0..agents).try_for_each(|agent| self.acts_of(agent))?,
+            Schedule::StrictTurns if agents > 0 => self.acts_of(turn)?,
+            Schedule::StrictTurns => {}
+            Schedule::RoundRobin => {
+                for agent in (turn..agents).chain(0..turn) {
+                    if self.expanded.enabled > 0 || machine.agents[agent].is_pending(&self.scratch.fields) {
+                        break;
+                    }
+                    self.acts_of(agent)?;
+                }
+            }
+        }
+        if !machine.rules.is_sync {
+            (0..agents).try_for_each(|agent| self.messages_of(agent))?;
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// The steps of an agent's behavior. It has none while it has messages to send.
+    fn acts_of(&mut self, number: usize) -> ControlFlow<()> {
+        let Space { machine, budget, .. } = *self.space;
+        let agent = &machine.agents[number];
+        if agent.is_pending(&self.scratch.fields) {
+            return ControlFlow::Continue(());
+        }
+        let mut last: Option<Target> = None;
+        for (counter, component) in (agent.counter..).zip(&agent.components) {
+            for triple in &component.offers[self.scratch.index(counter)] {
+                let triple = &agent.triples[*triple];
+                self.scratch.choices.reset();
+                for choice in 1.. {
+                    if choice % CHOICES_PER_CHECK == 0 || machine.is_large() {
+                        self.check_budget()?;
+                    }
+                    let fired = machine.act(self.scratch, number, triple, budget);
+                    if let Some(target) = self.target(fired)?
+                        && last.as_ref() != Some(&target)
+                    {
+                        last = Some(target.clone());
+                        self.emit(number as Action, target)?;
+                    }
+                    if !triple.chooses || !self.scratch.choices.next() {
+                        break;
+                    }
+                }
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn messages_of(&mut self, agent: usize) -> ControlFlow<()> {
+        let machine = self.space.machine;
+        let pending = Message::ALL.map(|message| self.scratch.fields[machine.agents[agent].pending(message)]);
+        let any = pending[0] | pending[1];
+        if any != 0 && machine.is_large() {
+            self.check_budget()?;
+        }
+        for position in ones(any as u64) {
+            for message in Message::ALL {
+                if pending[message as usize] >> position & 1 == 1 {
+                    let sent = Pending { agent, position, message };
+                    let fired = machine.send(self.scratch, sent).map_err(Blocked::Fault);
+                    if let Some(target) = self.target(fired)? {
+                        self.emit(self.space.action(sent), target)?;
+                    }
+                }
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// The result of the step that was just tried, if it is enabled. Restores the fields.
+    #[inline]
+    fn target(&mut self, fired: Result<(), Blocked>) -> ControlFlow<(), Option<Target>> {
+        let target = match fired {
+            Ok(()) => Some(Ok(self.packed()?)),
+            Err(Blocked::Disabled) => None,
+            Err(Blocked::Fault(fault)) => Some(Err(fault)),
+            Err(Blocked::Stopped(stop)) => return self.halt(Halt::Stopped(stop)),
+        };
+        self.scratch.undo();
+        ControlFlow::Continue(target)
+    }
+
+    /// The representative of the current fields.
+    #[inline]
+    fn packed(&mut self) -> ControlFlow<(), Packed> {
+        let machine = self.space.machine;
+        if let Some((reduction, _)) = &self.space.reduction {
+            reduction.settle(machine, self.scratch);
+        }
+        let mut next = self.state.clone();
+        let (words, Scratch { fields, changed, .. }) = (next.words_mut(), &*self.scratch);
+        let fits = changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[*field]));
+        if fits { ControlFlow::Continue(next) } else { self.halt(Halt::NoRoom) }
+    }
+
+    #[inline]
+    fn emit(&mut self, action: Action, target: Target) -> ControlFlow<()> {
+        self.expanded.enabled += 1;
+        if let Err(fault) = target {
+            self.expanded.halt.get_or_insert(Halt::Fault(Some(action), id_of(fault)));
+        }
+        (self.each)(action, target)
+    }
+
+    fn check_budget(&mut self) -> ControlFlow<()> {
+        self.space.budget.check().map_or_else(|stop| self.halt(Halt::Stopped(stop)), ControlFlow::Continue)
+    }
+
+    fn halt<T>(&mut self, halt: Halt) -> ControlFlow<(), T> {
+        self.scratch.undo();
+        self.expanded.halt = Some(halt);
+        ControlFlow::Break(())
+    }
+}
+
+impl TransitionSystem for Space<'_> {
+    type State = Packed;
+    type Scratch = Scratch;
+
+    fn initial(&self) -> Vec<Packed> {
+        self.initial.clone()
+    }
+
+    fn successors(
+        &self,
+        state: &Packed,
+        _last: Option<Action>,
+        scratch: &mut Scratch,
+        each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
+    ) -> Expanded {
+        self.expand(state, scratch, &mut |action, target| {
+            target.map_or(ControlFlow::Continue(()), |next| each(action, next))
+        })
+    }
+
+    fn hints(&self) -> Hints {
+        let layout = &self.machine.layout;
+        let weight = layout.bits() as usize / 16 + self.machine.agents.len();
+        Hints { words: layout.words(), spare_bits: layout.spare_bits(), weight }
+    }
+}
+
+impl Labelled for Space<'_> {
+    type Unit = AgentId;
+
+    fn atoms(&self) -> &[AtomKind] {
+        &self.kinds
+    }
+
+    fn strength(&self, _: &AgentId) -> Strength {
+        match self.machine.rules.fairness {
+            Fairness::None => Strength::Unfair,
+            Fairness::Weak => Strength::Weak,
+            Fairness::Strong => Strength::Strong,
+        }
+    }
+
+    fn state_atoms(&self, state: &Packed, scratch: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
+        self.machine.check_if_large(self.budget).map_err(Halt::Stopped)?;
+        self.evaluate(state, letter).map_err(|fault| Halt::Fault(None, id_of(fault)))?;
+        if self.has_dead_atom && self.is_dead(state, scratch)? {
+            set(letter, DEAD);
+        }
+        Ok(())
+    }
+
+    fn steps(
+        &self,
+        state: &Packed,
+        scratch: &mut Scratch,
+        each: &mut dyn FnMut(Step<'_, Packed, AgentId>),
+    ) -> Expanded {
+        let is_fair = self.machine.rules.fairness != Fairness::None;
+        self.expand(state, scratch, &mut |action, target| {
+            let agent = is_fair.then(|| self.label(action).agent());
+            each(Step { action, target: target.as_ref().ok(), atoms: &[], units: agent.as_slice() });
+            ControlFlow::Continue(())
+        })
+    }
+}
