@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
 use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
+use paramcheck_explore::answer::Limits;
 use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
@@ -84,8 +85,7 @@ fn successors_listed_until_the_budget_ends_are_not_inserted() {
     let system = labs("attack-ranges.labs");
     let engine = packed::Engine::new(&system, Rules::default(), &Budget::unlimited()).unwrap();
     // About half a million successors of the initial state.
-    let counts =
-        engine.explore(None, &answer::Limits { threads: 2, ..answer::Limits::new(&work(500)) }).unwrap();
+    let counts = engine.explore(None, &Limits { threads: 2, ..Limits::new(&work(500)) }).unwrap();
     assert_eq!((counts.states, counts.incomplete), (1, Some(Stop::Work.into())));
 }
 

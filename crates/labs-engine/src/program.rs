@@ -33,7 +33,6 @@ use paramcheck_emulation::triple::TripleId;
 
 use super::machine::{Machine, Tuple};
 use super::triples::{self, NotEncoded, encode};
-use super::values::Values;
 use super::{Unfit, analysis};
 
 mod act;
@@ -106,7 +105,7 @@ impl From<Unfit> for NotProgrammed {
     fn from(reason: Unfit) -> Self {
         match reason {
             Unfit::Foreign => NotProgrammed::Foreign,
-            Unfit::Formula | Unfit::Automaton => NotProgrammed::Formula,
+            Unfit::Formula => NotProgrammed::Formula,
             Unfit::Stopped(stop) => NotProgrammed::Stopped(stop),
             Unfit::Assumption(fault) => NotProgrammed::Assumption(fault),
             Unfit::Unbounded => NotProgrammed::Unbounded,

@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::question::{Condition, Demand, Moment};
+use paramcheck_explore::answer::Limits;
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::check::{Answer, decide};
@@ -14,8 +15,9 @@ use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs::{Parameters, load};
 use paramcheck_labs_engine::Unfit;
-use paramcheck_labs_engine::engine::{Engine, Options, Outcome};
+use paramcheck_labs_engine::engine::{Engine, Outcome};
 use paramcheck_labs_engine::program::{AgentProgram, Goal, NotProgrammed, program};
+use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::Budget;
 
 use super::{known, random};
@@ -209,7 +211,9 @@ fn bounded(
         return;
     }
     let engine = Engine::new(system, rules, &Budget::unlimited()).expect("it fits");
-    let outcome = engine.decide_within(property, steps as u64, &Options::default(), &Budget::unlimited());
+    let budget = Budget::unlimited();
+    let outcome =
+        engine.decide(property, Reductions::NONE, &Limits { depth: Some(steps), ..Limits::new(&budget) });
     let is_violated = match outcome {
         Ok(Outcome::Violated(_)) => true,
         Ok(Outcome::Holds(_) | Outcome::Within(..)) => false,

@@ -140,13 +140,8 @@ fn by_chance(machine: &Machine<'_>, cell: usize, scratch: &mut Scratch, chance: 
 /// The parts of a formula that must all hold.
 fn take_apart<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
     match code {
-        Code::And(both) => {
-            for one in both.iter() {
-                take_apart(one, parts);
-            }
-        }
-        Code::Forall(all) => {
-            for one in all {
+        Code::And(_) | Code::Forall(_) => {
+            for one in code.parts() {
                 take_apart(one, parts);
             }
         }

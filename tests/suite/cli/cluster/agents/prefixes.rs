@@ -126,8 +126,8 @@ fn examples_have_the_same_answers_within_steps() {
 }
 
 #[test]
-fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
-    let mut found = [(0, 1), (1, 0)].map(|(one, other)| {
+fn a_violation_takes_precedence_over_an_equally_near_fault() {
+    let found = [(0, 1), (1, 0)].map(|(one, other)| {
         let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
         let system = load(&with_checks(COUNTERS, &check));
         let answer = |cluster: Option<&dyn Cluster>| {
@@ -137,8 +137,7 @@ fn of_a_fault_and_a_violation_as_near_the_same_is_taken() {
         assert_eq!(simulate(2, 1, |cluster| answer(Some(cluster))), [&*plain; 2]);
         plain
     });
-    found.sort();
-    assert_eq!(found, ["fault in 3", "violated in 3"]);
+    assert_eq!(found, ["violated in 3"; 2]);
 }
 
 /// A random system, with safety properties in `ltl` beside its own.
