@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
-use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_explore::answer::Limits;
+use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;

@@ -9,12 +9,11 @@ use paramcheck_labs::semantics::evaluate::Value;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs::semantics::run::changes;
 use paramcheck_labs::semantics::step::{Label, Outcome, Rules, State, Stepper};
-use paramcheck_reference::Incomplete;
-use paramcheck_reference::LabelId;
+use paramcheck_reference::graph::{Cut, Graph, Numbering};
 use paramcheck_reference::lts::{Lts, Transition};
+use paramcheck_reference::{Incomplete, LabelId};
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase};
-use rustc_hash::FxHashMap;
+use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::Unfit;
 
@@ -39,70 +38,57 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
     let initial = initial_values(system, &rules, max_states, budget).map_err(unfit)?;
     let mut pace = budget.pace();
     let initial = initial.into_iter().map(|cells| pace().map(|()| stepper.initial(cells)));
-    let initial: Vec<State> = initial.collect::<Result<_, _>>().map_err(Unfit::Stopped)?;
-    let mut growing = Growing {
-        labels: [("tau".to_owned(), LabelId::new(0))].into_iter().collect(),
-        lts: Lts::new(
-            std::iter::once("tau".to_owned()).collect(),
-            system.agents.indices().map(|agent| system.agent_name(agent)).collect(),
-        ),
-        known: FxHashMap::default(),
-        nodes: Vec::new(),
-        max_states,
-        is_full: false,
-    };
-    match initial.as_slice() {
+    let initial: Vec<State> = initial.collect::<Result<_, _>>()?;
+    let first = match initial.as_slice() {
         [] => return Err(Unfit::NoInitialState),
-        [only] => growing.state(system, &mut stepper, Node::At(only.clone())),
-        _ => growing.state(system, &mut stepper, Node::Begin),
+        [only] => Node::At(only.clone()),
+        _ => Node::Begin,
     };
-    let mut next = 0;
-    let mut limit = None;
-    while let Some(node) = growing.nodes.get(next).cloned() {
-        if let Err(stop) = budget.check() {
-            limit = Some(Incomplete::Stopped(stop));
-            break;
-        }
-        let (mut transitions, mut stop) = (Vec::new(), None);
-        let mut goes_on = || {
-            stop = stop.or_else(|| pace().err());
-            stop.is_none()
+    let (mut labels, mut expanded) = (Numbering::from_iter(["tau".to_owned()]), 0);
+    let (graph, cut) = Graph::explore_partly([first], max_states, |node, each| {
+        budget.check().map_err(Incomplete::Stopped)?;
+        budget.progress.set(expanded);
+        expanded += 1;
+        let mut step = |label: String, agent: Option<u32>, target: Node| -> Result<(), Stop> {
+            pace()?;
+            each((LabelId::new(labels.insert_full(label).0), agent), target);
+            Ok(())
         };
-        match &node {
-            Node::Fault => {}
-            Node::Begin => {
-                for state in initial.iter().take_while(|_| goes_on()) {
-                    let label = chosen(system, &state.store.cells);
-                    transitions.extend(growing.transition(
-                        system,
-                        &mut stepper,
-                        label,
-                        &[],
-                        Node::At(state.clone()),
-                    ));
-                }
-            }
-            Node::At(state) => {
-                for (label, outcome) in stepper.successors(state).into_iter().take_while(|_| goes_on()) {
-                    let agent = actor(&label).index() as u32;
-                    let words = words(system, state, &label, &outcome);
-                    let after = outcome.map_or(Node::Fault, Node::At);
-                    transitions.extend(growing.transition(system, &mut stepper, words, &[agent], after));
-                }
-            }
+        let listed = match node {
+            Node::Fault => Ok(()),
+            Node::Begin => initial.iter().try_for_each(|state| {
+                step(chosen(system, &state.store.cells), None, Node::At(state.clone()))
+            }),
+            Node::At(state) => stepper.successors(state).into_iter().try_for_each(|(label, outcome)| {
+                let words = words(system, state, &label, &outcome);
+                step(words, Some(label.agent().index() as u32), outcome.map_or(Node::Fault, Node::At))
+            }),
+        };
+        match listed.err().or(stepper.stop()) {
+            Some(stop) => Err(Incomplete::Stopped(stop)),
+            None if stepper.is_cut() => Err(Incomplete::States(max_states)),
+            None => Ok(()),
         }
-        let stop = stop.or(stepper.stop());
-        if stop.is_some() || growing.is_full || stepper.is_cut() {
-            limit = Some(stop.map_or(Incomplete::States(max_states), Incomplete::Stopped));
-            growing.lts.expand_partly(transitions);
-            break;
-        }
-        growing.lts.expand(transitions);
-        next += 1;
-        budget.progress.set(growing.nodes.len() as u64);
+    });
+    let agents = system.agents.indices().map(|agent| system.agent_name(agent));
+    let mut lts = Lts::new(labels.into_iter().collect(), agents.collect());
+    for node in &graph.states {
+        lts.add_state(has_ended(system, &mut stepper, node));
     }
-    growing.lts.incomplete = limit;
-    Ok(growing.lts)
+    for (source, steps) in graph.transitions.iter().enumerate().take(graph.expanded + 1) {
+        let transitions = steps.iter().map(|((label, agent), target)| Transition {
+            label: *label,
+            target: *target as u32,
+            agents: lts.agent_set(agent.as_slice()),
+        });
+        let transitions = transitions.collect();
+        if source < graph.expanded { lts.expand(transitions) } else { lts.expand_partly(transitions) }
+    }
+    lts.incomplete = cut.map(|cut| match cut {
+        Cut::States => Incomplete::States(max_states),
+        Cut::Failed(incomplete) => incomplete,
+    });
+    Ok(lts)
 }
 
 fn unfit(reason: NoSpace) -> Unfit {
@@ -111,51 +97,6 @@ fn unfit(reason: NoSpace) -> Unfit {
         NoSpace::Stopped(stop) => Unfit::Stopped(stop),
         NoSpace::Fault(fault) => Unfit::Assumption(fault),
         NoSpace::Foreign => Unfit::Foreign,
-    }
-}
-
-struct Growing {
-    lts: Lts,
-    labels: FxHashMap<String, LabelId>,
-    known: FxHashMap<Node, u32>,
-    nodes: Vec<Node>,
-    max_states: usize,
-    is_full: bool,
-}
-
-impl Growing {
-    fn state(&mut self, system: &System, stepper: &mut Stepper<'_>, node: Node) -> Option<u32> {
-        if let Some(id) = self.known.get(&node) {
-            return Some(*id);
-        }
-        if self.nodes.len() >= self.max_states {
-            self.is_full = true;
-            return None;
-        }
-        let id = self.lts.add_state(has_ended(system, stepper, &node));
-        self.known.insert(node.clone(), id);
-        self.nodes.push(node);
-        Some(id)
-    }
-
-    fn transition(
-        &mut self,
-        system: &System,
-        stepper: &mut Stepper<'_>,
-        label: String,
-        agents: &[u32],
-        after: Node,
-    ) -> Option<Transition> {
-        let target = self.state(system, stepper, after)?;
-        let label = match self.labels.get(&label) {
-            Some(id) => *id,
-            None => {
-                let id = self.lts.labels.push(label.clone());
-                self.labels.insert(label, id);
-                id
-            }
-        };
-        Some(Transition { label, target, agents: self.lts.agent_set(agents) })
     }
 }
 
@@ -168,15 +109,9 @@ fn has_ended(system: &System, stepper: &mut Stepper<'_>, node: &Node) -> bool {
     system.agents.indices().all(|agent| is_done(stepper, agent))
 }
 
-fn actor(label: &Label) -> AgentId {
-    match label {
-        Label::Act(agent) | Label::Propagate(agent, _) | Label::Confirm(agent, _) => *agent,
-    }
-}
-
 /// What happens, with the values that change; those of the one who acts come without its name.
 fn words(system: &System, before: &State, label: &Label, outcome: &Outcome) -> String {
-    let name = system.agent_name(actor(label));
+    let name = system.agent_name(label.agent());
     let tuple = |tuple: &paramcheck_labs::model::TupleId| {
         let names = &system.tuples[*tuple].variables;
         itertools::join(names.iter().map(|name| &system.names[*name].text), ", ")
@@ -191,7 +126,7 @@ fn words(system: &System, before: &State, label: &Label, outcome: &Outcome) -> S
         Ok(after) => {
             let changes = changes(&before.store, &after.store);
             itertools::join(
-                changes.iter().map(|(at, value)| cell(system, Some(actor(label)), *at, *value)),
+                changes.iter().map(|(at, value)| cell(system, Some(label.agent()), *at, *value)),
                 ", ",
             )
         }
