@@ -15,6 +15,8 @@ use paramcheck_nets::instance::net::{Marking, Net};
 use paramcheck_nets_export::instance::{decode, encode};
 use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::alphabet::Alphabet;
+use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::process::not_encoded;
@@ -70,10 +72,28 @@ pub fn judge(
     if run.loop_start.is_some_and(|begin| !is_fair(net, &run.trace, begin, fairness)) {
         return not_violated("is not fair");
     }
-    match atoms.is_violated_by(&run.trace, run.loop_start) {
-        Some(true) => Truth::Violated,
-        Some(false) => not_violated("satisfies the property"),
-        None => Truth::Undecided("the property is too expensive to evaluate".to_owned()),
+    let alphabet = Alphabet::new(atoms.kinds()).keeping_last();
+    let Trace { steps, markings } = &run.trace;
+    let (count, end) = match run.loop_start {
+        Some(begin) => (steps.len(), End::Loop(begin)),
+        None => (markings.len(), if net.is_dead(&last) { End::Stops } else { End::Open }),
+    };
+    let mut positions = Vec::new();
+    for (at, marking) in markings[..count].iter().enumerate() {
+        let mut of_marking = alphabet.empty();
+        if atoms.of_marking(marking, &mut of_marking).is_none() {
+            return Truth::Undecided("the property is too expensive to evaluate".to_owned());
+        }
+        let of_step = steps.get(at).map(|step| {
+            let mut letter = alphabet.empty();
+            atoms.of_step(step, &mut letter);
+            letter
+        });
+        positions.push((of_marking, of_step));
+    }
+    match alphabet.value(atoms.formula(), &Run { positions, end }) {
+        Some(false) => Truth::Violated,
+        Some(true) | None => not_violated("satisfies the property"),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The atoms of an LTL property in one instance, and the property's value on a trace.
+//! The atoms of an LTL property in one instance.
 //!
 //! Everything here works on plain markings, so that it can check the counterexamples of a search. A run that has
 //! ended keeps its last step.
@@ -7,15 +7,13 @@ use std::convert::Infallible;
 
 use indexmap::IndexSet;
 
-use crate::explore::trace::Trace;
 use crate::instance::marking::{ErrorCheck, Marking};
 use crate::instance::net::{ComponentId, Move, Net, NetTransition};
 use paramcheck_model::component::{StateId, TransitionId};
 use paramcheck_model::property::{Atom, Component, Owner, Port, Property};
 use paramcheck_model::system::System;
-use paramcheck_temporal::evaluate::{Prefix, Word};
 use paramcheck_temporal::formula::{Atom as Bit, Formula};
-use paramcheck_temporal::letter::{Letter, holds, set, words};
+use paramcheck_temporal::letter::set;
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::index::IndexVec;
 
@@ -86,17 +84,18 @@ impl<'a> Atoms<'a> {
         self.net
     }
 
-    pub(super) fn kinds(&self) -> &[Kind] {
+    /// The kind of each atom.
+    pub fn kinds(&self) -> &[Kind] {
         &self.kinds
     }
 
     /// The property's formula, over the bits of letters.
-    pub(super) fn formula(&self) -> &Formula<Bit> {
+    pub fn formula(&self) -> &Formula<Bit> {
         &self.formula
     }
 
     /// Sets the atoms that hold in `marking`. Returns `None` if one is too expensive to evaluate.
-    pub(super) fn of_marking(&self, marking: &Marking, letter: &mut [u64]) -> Option<()> {
+    pub fn of_marking(&self, marking: &Marking, letter: &mut [u64]) -> Option<()> {
         for (bit, atom) in (0..).map(Bit).zip(&self.atoms) {
             let is_true = match atom {
                 Prepared::Error(check) => check.holds(self.net, marking)?,
@@ -112,7 +111,7 @@ impl<'a> Atoms<'a> {
     }
 
     /// Sets the atoms that `step` makes true, as the next step or as the last one.
-    pub(super) fn of_step(&self, step: &NetTransition, letter: &mut [u64]) {
+    pub fn of_step(&self, step: &NetTransition, letter: &mut [u64]) {
         for (bit, atom) in (0..).map(Bit).zip(&self.atoms) {
             let is_true = match atom {
                 Prepared::Fires(wanted) => step.moves.iter().any(|one| wanted.has_move(one)),
@@ -123,43 +122,6 @@ impl<'a> Atoms<'a> {
                 set(letter, bit);
             }
         }
-    }
-
-    /// Whether the formula is false on `trace`, which has been replayed. The trace repeats from `loop_start`, or ends
-    /// in a dead marking, or is a prefix that must be bad however it continues. Returns `None` if an atom is too
-    /// expensive to evaluate.
-    pub fn is_violated_by(&self, trace: &Trace, loop_start: Option<usize>) -> Option<bool> {
-        let count = trace.steps.len();
-        // The first round of a cycle is entered by another step than the later rounds, so it is unrolled.
-        let repeated = loop_start.map_or(count..count + 1, |begin| begin..count);
-        let (mut letters, mut is_step, mut last) = (Vec::new(), Vec::new(), self.letter(|_, _| false));
-        for at in (0..count).chain(repeated) {
-            let mut next = self.letter(|_, _| false);
-            if let Some(step) = trace.steps.get(at) {
-                self.of_step(step, &mut next);
-            }
-            let mut letter =
-                self.letter(|bit, kind| holds(if kind == Kind::Last { &last } else { &next }, bit));
-            self.of_marking(&trace.markings[at], &mut letter)?;
-            letters.push(letter);
-            is_step.push(at < count);
-            last = next;
-        }
-        Some(if loop_start.is_some() || self.net.is_dead(&trace.markings[count]) {
-            !Word { letters, back: count, is_step }.satisfies(&self.formula)
-        } else {
-            let step_atoms = self.letter(|_, kind| kind == Kind::Step);
-            Prefix { letters, step_atoms }.value(&self.formula) == Some(false)
-        })
-    }
-
-    /// The letter of the atoms that are `wanted`.
-    fn letter(&self, wanted: impl Fn(Bit, Kind) -> bool) -> Letter {
-        let mut letter = vec![0; words(self.kinds.len())];
-        for (bit, _) in (0..).map(Bit).zip(&self.kinds).filter(|(bit, kind)| wanted(*bit, **kind)) {
-            set(&mut letter, bit);
-        }
-        letter
     }
 }
 
