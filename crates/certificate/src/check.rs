@@ -6,14 +6,39 @@
 //! the argument why a document that passes is a proof.
 //!
 //! Invariant: nothing here is shared with the engine. The imports are the model, the limits and the
-//! document; the table of invariant kinds ([`kind`]), the evaluation of errors ([`formula`]) and the
-//! meaning of interactions ([`question`]) are written a second time on purpose.
+//! document; the table of invariant kinds, the evaluation of errors and the meaning of interactions are
+//! written a second time on purpose.
+//!
+//! # Reading order
+//!
+//! Each module uses only those before it. The paper's method, traps and mutexes without quantified interactions:
+//!
+//! 1. [`base`]: places, parts of sets, net transitions, names.
+//! 2. [`rejection`]: the ways in which a certificate fails.
+//! 3. [`kind`]: when a set of places is an invariant, and which markings it refutes.
+//! 4. [`formula`]: errors and their states.
+//! 5. [`premises`]: what is required of the model.
+//! 6. [`question`]: what the interactions of one rule do to a marking and to a set.
+//! 7. [`unobserved`]: states that need not be distinguished.
+//! 8. [`resolve`]: a proof, with ids for names.
+//! 9. [`extension`]: the one trait through which the modules after `closure` take part.
+//! 10. [`table`]: the join of two groups of atoms.
+//! 11. [`closure`]: the induction over rules, and the check at the root.
+//!
+//! The rest is not needed for such a proof:
+//!
+//! 12. [`collective`]: interactions with `all` and `some`.
+//! 13. [`terms`]: structural formulas.
+//! 14. [`pairs`]: exclusive views.
+//! 15. [`cases`]: proofs by cases.
+//! 16. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
+mod base;
 mod cases;
 mod closure;
 mod collective;
+mod extension;
 mod formula;
-mod intern;
 mod kind;
 pub mod live;
 mod pairs;
@@ -27,11 +52,12 @@ mod unobserved;
 
 use rustc_hash::FxHashSet;
 
+use self::base::{Combination, Move, Names};
+use self::extension::{Extensions, Stack};
 use self::formula::Formula;
 use self::pairs::Used;
-use self::question::{Combination, Followed, Move, Question};
+use self::question::Question;
 use self::rejection::Section;
-use self::resolve::Names;
 use crate::data::{self, Certificate, Proof};
 use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId, TypeId};
@@ -73,17 +99,11 @@ pub fn check(
         }
         let views = table.only(&claim.views).map_err(|problem| Rejection::Dropped { index, problem })?;
         let section = Section::Dropped(index);
-        checker.check(
-            section,
-            Formula::single_pattern(),
-            Some(combination),
-            (before, &views),
-            &claim.proof,
-        )?;
+        checker.check(section, Formula::single_pattern(), Some(combination), before, &views, &claim.proof)?;
     }
     match whole {
         Some(formula) => {
-            checker.check(Section::Main, formula, None, (&dropped, &exclusive), &certificate.proof)
+            checker.check(Section::Main, formula, None, &dropped, &exclusive, &certificate.proof)
         }
         None => checker.check_cases(error, certificate, &dropped),
     }
@@ -174,8 +194,8 @@ fn resolve_move(
     given: &data::Move,
 ) -> Result<Move, String> {
     let component = names.component(&given.component)?;
-    let from = resolve::state(system, component, &given.from)?;
-    let to = resolve::state(system, component, &given.to)?;
+    let from = base::state(system, component, &given.from)?;
+    let to = base::state(system, component, &given.to)?;
     if !system.types[component].transitions_on(port).any(|(_, t)| (t.from, t.to) == (from, to)) {
         let port = &system.ports[port];
         return Err(format!("`{}` has no transition {} -{port}-> {}", given.component, given.from, given.to));
@@ -215,7 +235,7 @@ impl Checker<'_> {
                 table = pairs::check(self.system, &self.names, case.pairs.as_ref(), gone, self.budget)?;
             }
             let known = table.only(&case.views).map_err(reject)?;
-            self.check(Section::Case(index), Formula::new(formula)?, None, (gone, &known), &case.proof)?;
+            self.check(Section::Case(index), Formula::new(formula)?, None, gone, &known, &case.proof)?;
         }
         Ok(())
     }
@@ -228,16 +248,30 @@ impl Checker<'_> {
         section: Section,
         formula: Formula,
         suspect: Option<&Combination>,
-        (dropped, exclusive): (&[Combination], &Used),
+        dropped: &[Combination],
+        exclusive: &Used,
         proof: &Proof,
     ) -> Result<(), Rejection> {
         self.budget.check()?;
-        let malformed = |fault| Rejection::Proof { section, fault };
-        let offers = &self.offers;
-        let question = Question { system: self.system, formula, suspect, dropped, exclusive, offers };
-        let followed = Followed::by(&question, self.budget)?;
-        let followed = followed.as_ref();
-        let resolved = resolve::resolve(&question, &self.names, followed, proof).map_err(malformed)?;
-        closure::check(&question, followed, &resolved, section, self.budget)
+        let question = Question {
+            system: self.system,
+            section,
+            allows_nearer: self.system.has_collectives(),
+            formula,
+            suspect,
+            dropped,
+            excluded: &exclusive.excluded(),
+            offers: &self.offers,
+        };
+        let resolved = resolve::resolve(&question, &self.names, proof)?;
+        let mut extensions = Extensions {
+            markings: Stack::new(resolved.configurations.len()),
+            sets: Stack::new(resolved.sets.len()),
+        };
+        // Collectives come first: they add to the error state, which terms read.
+        collective::extend(&mut extensions, &question, &resolved, proof, self.budget)?;
+        terms::extend(&mut extensions, &question, &resolved, proof, self.budget)?;
+        exclusive.extend(&mut extensions, section, proof)?;
+        closure::check(&question, &resolved, extensions, self.budget)
     }
 }

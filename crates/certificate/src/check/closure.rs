@@ -4,23 +4,22 @@
 //! the components it creates, and of guesses for borrowed parameters that no child knows are formed
 //! by joining one [`Table`] per atom. What remains over the head's parameters must be covered.
 //!
-//! Invariant: no combination is lost. A row disappears only where a dropped transition is enabled or an
-//! exclusive view is there (such a marking is not reachable), or where the error cannot come true any more.
+//! Invariant: no combination is lost. A row disappears only where its marking is known to be unreachable, or where
+//! the error cannot come true any more.
 
-mod collective;
-mod structure;
+use std::collections::hash_map;
 
 use rustc_hash::{FxHashMap, FxHashSet};
-use smallvec::smallvec;
 
-use super::collective::{Scale, Summary};
+use super::base::{Interner, Meter, Place, parameter_types, unpassed_parameters};
+use super::extension::{Context, End, Extensions, Marking, NO_NOTES, Noted, Notes, Site};
+use super::formula::ErrorStates;
 use super::kind::Kind;
 use super::premises;
-use super::question::{Followed, Item, Question};
-use super::rejection::{Fault, Nearest, Rejection, Section};
-use super::resolve::{Claim, PartId, Resolved, Set, SetId, parameter_types, unpassed_parameters};
-use super::table::{BLANK, Entry, EntrySetId, Joiner, Meter, Plan, Rows, Shown, Store, Table};
-use super::terms::Event;
+use super::question::{Item, Question};
+use super::rejection::{Fault, Nearest, Rejection};
+use super::resolve::{Claim, PartId, Resolved, Set, SetId, Shape};
+use super::table::{Cell, Entry, EntrySetId, Plan, Rows, Store, Table};
 use paramcheck_model::component::TypeId;
 use paramcheck_model::rule::{Atom, InstanceAtom, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -30,14 +29,16 @@ use paramcheck_text::limits::{Budget, Stop};
 ///
 /// # Errors
 /// [`Fault::NotClosed`] or [`Fault::NotRefuted`] for the first failure, [`Rejection::Stopped`].
-pub(super) fn check(
-    question: &Question<'_>,
-    followed: Option<&Followed<'_>>,
-    resolved: &Resolved,
-    section: Section,
-    budget: &Budget,
+pub(super) fn check<'a>(
+    question: &'a Question<'a>,
+    resolved: &'a Resolved,
+    extensions: Extensions<'a>,
+    budget: &'a Budget,
 ) -> Result<(), Rejection> {
-    let mut closure = Closure::new(question, followed, resolved, section, budget)?;
+    let errors = ErrorStates::new(&question.formula);
+    let context = Context { question, parts: &resolved.parts, errors, meter: Meter::new(budget) };
+    let store = Store { context, extensions, entries: Interner::default(), entry_sets: Interner::default() };
+    let mut closure = Closure::new(question, resolved, store);
     for rule in premises::occurring_rules(question.system) {
         closure.check_rule(rule)?;
     }
@@ -89,112 +90,70 @@ impl Occurrences {
     }
 }
 
-/// Configurations with the same predicate, places and error state.
-type Covers = FxHashMap<(PredicateId, Shown), Vec<usize>>;
+/// Rows that are not merged yet.
+type RowList = Vec<(Cell, FxHashSet<EntrySetId>)>;
 
 struct Closure<'a> {
     question: &'a Question<'a>,
-    followed: Option<&'a Followed<'a>>,
     resolved: &'a Resolved,
-    section: Section,
-    store: Store,
-    meter: Meter<'a>,
+    store: Store<'a>,
     /// Per predicate its configurations, as rows.
     configurations: IndexVec<PredicateId, Rows>,
-    /// The configurations by what must be equal for one to cover a marking.
-    covers: Covers,
-    /// The listed sets, by all but their summaries.
-    alike: FxHashMap<Set, Vec<SetId>>,
-    /// The terms of each configuration, and those of no component at all.
-    terms: Vec<u32>,
-    nothing: u32,
+    /// The positions of the listed configurations, by what must be equal for one to cover a marking.
+    by_marking: FxHashMap<(PredicateId, Marking), Vec<usize>>,
+    /// The positions of the listed sets, which may differ in their notes.
+    by_shape: FxHashMap<Set, Vec<SetId>>,
 }
 
 impl<'a> Closure<'a> {
-    fn new(
-        question: &'a Question<'a>,
-        followed: Option<&'a Followed<'a>>,
-        resolved: &'a Resolved,
-        section: Section,
-        budget: &'a Budget,
-    ) -> Result<Self, Rejection> {
-        let mut store = Store::new(question);
-        let terms = structure::listed(question, resolved, &mut store)
-            .map_err(|fault| Rejection::Proof { section, fault })?;
+    fn new(question: &'a Question<'a>, resolved: &'a Resolved, mut store: Store<'a>) -> Self {
         let mut configurations: IndexVec<PredicateId, Rows> =
             question.system.predicates.iter().map(|_| Rows::default()).collect();
-        let mut covers = Covers::default();
-        let mut alike: FxHashMap<Set, Vec<SetId>> = FxHashMap::default();
-        let mut summaries = Vec::new();
-        for (id, mut set) in (0..).zip(resolved.sets.iter().cloned()) {
-            summaries.push(store.summaries.intern(std::mem::take(&mut set.summary)));
-            alike.entry(set).or_default().push(id);
+        let mut by_marking: FxHashMap<_, Vec<usize>> = FxHashMap::default();
+        let mut by_shape: FxHashMap<_, Vec<SetId>> = FxHashMap::default();
+        for (id, set) in resolved.sets.iter().enumerate() {
+            by_shape.entry(set.clone()).or_default().push(id);
         }
+        let notes = store.extensions.sets.listed.clone();
         for (position, configuration) in resolved.configurations.iter().enumerate() {
-            let error = store.errors.number(question, configuration.error.clone());
-            let entries = configuration.refuting.iter().map(|claim| {
-                let set = resolved.sets.get(claim.set);
-                let (kind, parts, initial) = (set.kind, set.parts.clone(), set.initial);
-                Entry { kind, parts, initial, marked: claim.marked, summary: summaries[claim.set as usize] }
-            });
-            let entries = store.entry_set(entries);
-            let shown = Shown::bare(configuration.places.clone(), error);
-            covers.entry((configuration.predicate, shown.clone())).or_default().push(position);
-            let ready = store.summaries.intern(configuration.ready.clone());
-            let shown = Shown { ready, seen: configuration.seen.clone(), terms: terms[position], ..shown };
-            configurations[configuration.predicate].entry(shown).or_default().insert(entries);
+            let entries =
+                store.entry_set(configuration.refuting.iter().map(|&Claim { set, marked, .. }| Entry {
+                    shape: resolved.sets[set].shape.clone(),
+                    marked,
+                    notes: notes[set],
+                }));
+            let error = store.context.errors.number(configuration.error.clone());
+            let marking = Marking { places: configuration.places.clone(), error };
+            by_marking.entry((configuration.predicate, marking.clone())).or_default().push(position);
+            let cell = Cell { marking, notes: store.extensions.markings.listed[position] };
+            configurations[configuration.predicate].entry(cell).or_default().insert(entries);
         }
-        let mut meter = Meter::new(budget);
-        let nothing = store.terms.leaf(None, &mut meter)?;
-        Ok(Closure {
-            question,
-            followed,
-            resolved,
-            section,
-            store,
-            meter,
-            configurations,
-            covers,
-            alike,
-            terms,
-            nothing,
-        })
-    }
-
-    fn fault(&self, fault: Fault) -> Rejection {
-        Rejection::Proof { section: self.section, fault: Box::new(fault) }
+        Closure { question, resolved, store, configurations, by_marking, by_shape }
     }
 
     fn check_rule(&mut self, rule_id: RuleId) -> Result<(), Rejection> {
         let rule = &self.question.system.rules[rule_id];
         let mut items = self.question.items(rule_id);
-        let mut result = self.fold(rule_id, rule, &mut items)?;
-        self.end(&mut result, rule)?;
-        let heads: Vec<VariableId> = (0..rule.parameter_count).map(VariableId::new).collect();
-        if !items.is_empty() || result.variables != heads {
+        let Table { variables, rows } = self.fold(rule_id, rule, &mut items)?;
+        if !items.is_empty() || !variables.into_iter().eq((0..rule.parameter_count).map(VariableId::new)) {
             let problem = "some variable has no owner".to_owned();
             return Err(Rejection::Model { rule: rule.label.clone(), problem });
         }
+        let end = End::Rule(rule_id);
+        let rows = self.map_rows(
+            rows,
+            |store, marking, notes| store.extensions.markings.end(&mut store.context, end, marking, notes),
+            |store, shape, notes| store.extensions.sets.end(&mut store.context, end, shape, notes),
+        )?;
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
-        for (shown, entry_sets) in result.rows {
-            let ready = shown.ready;
-            let Some(seen) = self.question.exclusive.of_node(rule.head, &shown.seen) else { continue };
-            let key = (rule.head, Shown::bare(shown.places, shown.error));
-            let mut candidates = self.covers.get(&key).cloned().unwrap_or_default();
-            if let Some(followed) = self.followed {
-                candidates.extend(self.with_nearer_error(&key));
-                let (ready, wants_step) =
-                    (self.store.summaries.get(ready), self.question.formula.has_deadlock(false));
-                let listed = |candidate: usize| &self.resolved.configurations[candidate].ready;
-                candidates
-                    .retain(|&one| followed.ready.stands_for(rule.head, listed(one), ready, wants_step));
-            }
-            candidates.retain(|&one| self.resolved.configurations[one].seen.is_within(&seen));
-            self.keep_above(&mut candidates, shown.terms)?;
+        for (cell, entry_sets) in rows {
+            let candidates = self.candidates(rule.head, &cell)?;
             for entries in entry_sets {
-                self.meter.tick()?;
-                let available =
-                    available.entry(entries).or_insert_with(|| self.available(rule.head, entries));
+                self.store.context.meter.tick()?;
+                let available = match available.entry(entries) {
+                    hash_map::Entry::Occupied(known) => known.into_mut(),
+                    hash_map::Entry::Vacant(new) => new.insert(self.available(rule.head, entries)?),
+                };
                 let follows = |candidate: &usize| {
                     let claims = &self.resolved.configurations[*candidate].refuting;
                     claims.iter().all(|claim| available.supports(claim))
@@ -206,51 +165,66 @@ impl<'a> Closure<'a> {
                         let unfounded = claims.filter(is_unfounded).map(|claim| claim.position).collect();
                         Nearest { configuration: *candidate, unfounded }
                     });
-                    return Err(self.fault(self.not_closed(rule, &key.1, nearest)));
+                    return Err(self.not_closed(rule, &cell.marking, nearest));
                 }
             }
         }
         Ok(())
     }
 
-    /// The listed sets, with counts, that a set of entries over the head's parameters amounts to.
-    fn available(&self, predicate: PredicateId, entries: EntrySetId) -> Available {
-        let mut available = Available::default();
-        for number in self.store.entry_sets.get(entries) {
-            let entry = self.store.entries.get(*number);
-            let (kind, parts, initial) = (entry.kind, entry.parts.clone(), entry.initial);
-            // A set that is not listed cannot be claimed: nothing is lost by leaving it out.
-            let alike = self.alike.get(&Set { predicate, kind, parts, initial, summary: Summary::new() });
-            let has_all_values = |set: &SetId| {
-                let mut both =
-                    self.store.summaries.get(entry.summary).iter().zip(&self.resolved.sets.get(*set).summary);
-                both.all(|(actual, listed)| Scale::Set(kind).is_within(actual, listed))
-            };
-            for set in alike.into_iter().flatten().copied().filter(has_all_values) {
-                if kind.is_lower_bound() {
-                    let best = available.bounds.entry(set).or_insert(entry.marked);
-                    *best = entry.marked.max(*best);
-                } else {
-                    available.counts.insert((set, entry.marked));
+    /// The listed configurations that cover `cell`, provided that their claims follow.
+    fn candidates(&mut self, head: PredicateId, cell: &Cell) -> Result<Vec<usize>, Stop> {
+        let Store { context, extensions, .. } = &mut self.store;
+        let nearer = self.question.nearer_state(context.errors.get(cell.marking.error));
+        let nearer = nearer.map(|state| context.errors.number(state));
+        let mut candidates = Vec::new();
+        for error in [cell.marking.error].into_iter().chain(nearer) {
+            let key = (head, Marking { places: cell.marking.places.clone(), error });
+            for &position in self.by_marking.get(&key).into_iter().flatten() {
+                context.meter.tick()?;
+                if extensions.markings.covers(head, &cell.marking, position, cell.notes) {
+                    candidates.push(position);
                 }
             }
         }
-        available
+        Ok(candidates)
     }
 
-    fn not_closed(&self, rule: &Rule, shown: &Shown, nearest: Option<Nearest>) -> Fault {
+    /// The listed sets, with counts, that a set of entries over the head's parameters amounts to.
+    fn available(&mut self, predicate: PredicateId, entries: EntrySetId) -> Result<Available, Stop> {
+        let mut available = Available::default();
+        for number in self.store.entry_sets.get(entries) {
+            let Entry { shape, marked, notes } = self.store.entries.get(*number);
+            // A set that is not listed cannot be claimed: nothing is lost by leaving it out.
+            for &set in self.by_shape.get(&Set { predicate, shape: shape.clone() }).into_iter().flatten() {
+                self.store.context.meter.tick()?;
+                if !self.store.extensions.sets.covers(predicate, shape, set, *notes) {
+                    continue;
+                }
+                if shape.kind.is_lower_bound() {
+                    let best = available.bounds.entry(set).or_insert(*marked);
+                    *best = (*best).max(*marked);
+                } else {
+                    available.counts.insert((set, *marked));
+                }
+            }
+        }
+        Ok(available)
+    }
+
+    fn not_closed(&self, rule: &Rule, marking: &Marking, nearest: Option<Nearest>) -> Rejection {
         let system = self.question.system;
-        Fault::NotClosed {
+        self.question.section.reject(Fault::NotClosed {
             rule: rule.label.clone(),
             predicate: system.predicates[rule.head].name.clone(),
-            places: shown
+            places: marking
                 .places
                 .iter()
-                .map(|(component, state)| system.state_name(*component, *state))
+                .map(|&(component, state)| system.state_name(component, state))
                 .collect(),
-            error: self.store.errors.get(shown.error).clone(),
+            error: self.store.context.errors.get(marking.error).clone(),
             nearest,
-        }
+        })
     }
 
     /// Joins the tables of all atoms, choosing each time the one after which the fewest variables have
@@ -264,24 +238,15 @@ impl<'a> Closure<'a> {
         let is_parameter = |variable: VariableId| variable.index() < rule.parameter_count;
         let everything = self.unit();
         let mut waiting = Vec::new();
-        let mut atoms = self.atom_tables(rule_id, rule)?;
-        if let Some(followed) = self.followed {
-            for (at, table) in atoms.iter_mut().enumerate() {
-                *table =
-                    self.with_factors(followed, (rule_id, (at < rule.atoms.len()).then_some(at)), table)?;
-            }
-        }
+        let atoms = self.atom_tables(rule_id, rule)?;
         let occurrences = Occurrences::of(&atoms);
         for table in atoms {
-            self.meter.check()?;
+            self.store.context.meter.check()?;
             // First what an atom can be relieved of by itself.
             let is_elsewhere = |variable| occurrences.is_beside(variable, &table.variables);
-            let plan = Plan::new(&[], &table.variables, items, |v| is_parameter(v) || is_elsewhere(v));
-            waiting.push(if plan.is_idle() {
-                table
-            } else {
-                self.join(rule_id, &everything, &table, &plan)?
-            });
+            let plan =
+                Plan::new(rule_id, &[], &table.variables, items, |v| is_parameter(v) || is_elsewhere(v));
+            waiting.push(if plan.is_idle() { table } else { self.store.join(&everything, &table, &plan)? });
         }
         let mut result = everything;
         let mut occurrences = Occurrences::of(&waiting);
@@ -289,7 +254,7 @@ impl<'a> Closure<'a> {
         while !waiting.is_empty() {
             let mut best: Option<((usize, usize), usize)> = None;
             for (chosen, table) in waiting.iter().enumerate() {
-                self.meter.check()?;
+                self.store.context.meter.check()?;
                 let is_elsewhere = |variable| occurrences.is_beside(variable, &table.variables);
                 let is_needed = |variable| is_parameter(variable) || is_elsewhere(variable);
                 let (width, done) = Plan::cost(&result.variables, &table.variables, items, is_needed);
@@ -302,47 +267,26 @@ impl<'a> Closure<'a> {
             let table = waiting.remove(chosen);
             occurrences.remove(&table);
             let is_needed = |variable| is_parameter(variable) || occurrences.is_beside(variable, &[]);
-            let mut plan = Plan::new(&result.variables, &table.variables, items, is_needed);
+            let mut plan = Plan::new(rule_id, &result.variables, &table.variables, items, is_needed);
             if !waiting.is_empty() {
-                plan.aim_at(
-                    rule.parameter_count,
-                    self.resolved.sets.iter().filter(|set| set.predicate == rule.head),
-                );
+                let listed = self.resolved.sets.iter().filter(|set| set.predicate == rule.head);
+                plan.aim_at(rule.parameter_count, listed.map(|set| &set.shape));
             }
-            result = self.join(rule_id, &result, &table, &plan)?;
-            self.close_gap(&mut result, positions.remove(chosen), &positions)?;
-            let views = self.question.exclusive;
-            if views.has_pieces() {
-                // More atoms take no view away.
-                result.rows.retain(|shown, _| views.of_node(rule.head, &shown.seen).is_some());
-            }
+            positions.remove(chosen);
+            let (before, after) = positions.split_at(chosen);
+            plan.join.run =
+                Some((before.last().map_or(0, |at| at + 1), after.first().map_or(usize::MAX, |at| at - 1)));
+            result = self.store.join(&result, &table, &plan)?;
         }
-        match self.followed {
-            Some(followed) => self.finished(followed, rule_id, &result),
-            None => Ok(result),
-        }
-    }
-
-    fn join(&mut self, rule: RuleId, left: &Table, right: &Table, plan: &Plan) -> Result<Table, Stop> {
-        let (question, parts) = (self.question, &self.resolved.parts);
-        let mut joiner = Joiner { question, parts, rule, store: &mut self.store, meter: &mut self.meter };
-        joiner.join(left, right, plan)
+        Ok(result)
     }
 
     /// The table of no atom at all: one row, and the empty set of every kind in use.
     fn unit(&mut self) -> Table {
-        let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.kind).collect();
-        let entries = kinds.into_iter().map(|kind| Entry {
-            kind,
-            parts: smallvec![],
-            initial: 0,
-            marked: 0,
-            summary: BLANK,
-        });
-        let entries = self.store.entry_set(entries);
-        let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let shown = Shown { terms: self.nothing, ..Shown::bare(smallvec![], error) };
-        let rows = Rows::from_iter([(shown, FxHashSet::from_iter([entries]))]);
+        let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.shape.kind).collect();
+        let entries = self.store.entry_set(kinds.into_iter().map(|kind| entry(kind, &[], 0, 0)));
+        let error = self.store.context.errors.number(self.question.formula.empty_state());
+        let rows = Rows::from_iter([(cell(&[], error), FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
 
@@ -350,98 +294,132 @@ impl<'a> Closure<'a> {
     fn atom_tables(&mut self, rule_id: RuleId, rule: &Rule) -> Result<Vec<Table>, Stop> {
         let mut tables = Vec::new();
         for (at, atom) in rule.atoms.iter().enumerate() {
-            let mut table = match atom {
-                Atom::Instance(instance) => self.instance_table(rule_id, at, instance)?,
-                Atom::Predicate(call) => self.predicate_table(rule, at, call),
+            let rows = match atom {
+                Atom::Instance(instance) => self.instance_rows(rule_id, instance),
+                Atom::Predicate(call) => self.predicate_rows(rule, call),
             };
-            self.happen(&mut table, || Event::Atom(at, atom.variables().to_vec()))?;
-            tables.push(table);
+            tables.push(
+                self.enter(&Site { rule: rule_id, atom: Some(at), variables: atom.variables() }, rows)?,
+            );
         }
-        let unpassed: Vec<VariableId> = unpassed_parameters(self.question.system, rule).collect();
-        tables.extend(unpassed.into_iter().map(|variable| self.guess_table(rule_id, rule, variable)));
+        for variable in unpassed_parameters(self.question.system, rule) {
+            let rows = self.guessed_rows(rule_id, rule, variable);
+            tables.push(self.enter(&Site { rule: rule_id, atom: None, variables: &[variable] }, rows)?);
+        }
         Ok(tables)
     }
 
-    /// The configurations of a predicate, its parameters named as the atom does. Another rule may pass
-    /// the predicate a component of a type that this one never has; such configurations don't count.
-    /// (That the types of a variable are all that it can have is a premise, see `premises`.)
-    fn predicate_table(&self, rule: &Rule, at: usize, call: &PredicateAtom) -> Table {
-        let fits = |shown: &Shown| {
-            let mut arguments = call.arguments.iter().zip(&shown.places);
+    /// The table of an atom with these rows. Extensions see the real places, the table their representatives.
+    fn enter(&mut self, site: &Site<'_>, rows: RowList) -> Result<Table, Stop> {
+        let unobserved = &self.resolved.unobserved;
+        let rows = self.map_rows(
+            rows,
+            |store, marking, below| {
+                let notes = store.extensions.markings.enter(&mut store.context, site, marking, below);
+                for place in &mut marking.places {
+                    *place = unobserved.shown(place.0, place.1);
+                }
+                notes
+            },
+            |store, shape, below| store.extensions.sets.enter(&mut store.context, site, shape, below),
+        )?;
+        Ok(Table { variables: site.variables.to_vec(), rows })
+    }
+
+    /// Gives each marking and each set new notes, or leaves it out.
+    fn map_rows(
+        &mut self,
+        old: impl IntoIterator<Item = (Cell, FxHashSet<EntrySetId>)>,
+        of_marking: impl Fn(&mut Store<'a>, &mut Marking, Notes) -> Noted<Notes>,
+        of_set: impl Fn(&mut Store<'a>, &mut Shape, Notes) -> Noted<Notes>,
+    ) -> Result<Rows, Stop> {
+        let (store, mut rows) = (&mut self.store, Rows::default());
+        let mut entries: FxHashMap<u32, Option<Entry>> = FxHashMap::default();
+        let mut entry_sets: FxHashMap<EntrySetId, EntrySetId> = FxHashMap::default();
+        for (Cell { mut marking, notes }, old_sets) in old {
+            store.context.meter.tick()?;
+            let Some(notes) = of_marking(store, &mut marking, notes)? else { continue };
+            let row = rows.entry(Cell { marking, notes }).or_default();
+            if store.extensions.sets.is_empty() {
+                row.extend(old_sets);
+                continue;
+            }
+            for old in old_sets {
+                store.context.meter.tick()?;
+                if let hash_map::Entry::Vacant(new) = entry_sets.entry(old) {
+                    let numbers = store.entry_sets.get(old).clone();
+                    for &number in &numbers {
+                        if let hash_map::Entry::Vacant(new) = entries.entry(number) {
+                            let mut entry = store.entries.get(number).clone();
+                            let notes = of_set(store, &mut entry.shape, entry.notes)?;
+                            new.insert(notes.map(|notes| Entry { notes, ..entry }));
+                        }
+                    }
+                    new.insert(store.entry_set(numbers.iter().filter_map(|number| entries[number].clone())));
+                }
+                row.insert(entry_sets[&old]);
+            }
+        }
+        Ok(rows)
+    }
+
+    /// The configurations of a predicate. Another rule may pass the predicate a component of a type that this
+    /// one never has; such configurations don't count. (That the types of a variable are all that it can have is
+    /// a premise, see `premises`.)
+    fn predicate_rows(&self, rule: &Rule, call: &PredicateAtom) -> RowList {
+        let fits = |cell: &Cell| {
+            let mut arguments = call.arguments.iter().zip(&cell.marking.places);
             arguments.all(|(variable, (component, _))| {
                 premises::has_type(&rule.variables[*variable].types, *component)
             })
         };
-        let all = self.configurations[call.predicate].iter();
-        let fitting = all.filter(|(shown, _)| fits(shown));
-        let rows = fitting
-            .map(|(shown, entries)| (Shown { seen: shown.seen.at(at), ..shown.clone() }, entries.clone()))
-            .collect();
-        Table { variables: call.arguments.clone(), rows }
+        let fitting = self.configurations[call.predicate].iter().filter(|(cell, _)| fits(cell));
+        fitting.map(|(cell, entries)| (cell.clone(), entries.clone())).collect()
     }
 
-    /// What a component created here can show: any of its initial states, any current state.
-    fn instance_table(&mut self, rule: RuleId, at: usize, instance: &InstanceAtom) -> Result<Table, Stop> {
+    /// The rows of a component created here: any of its initial states, any current state.
+    fn instance_rows(&mut self, rule: RuleId, instance: &InstanceAtom) -> RowList {
         let component = instance.component;
         let definition = &self.question.system.types[component];
         let choices = self.choices(rule, instance.variable, component, true);
-        let mut rows = Rows::default();
+        let mut rows = RowList::new();
         let moving: FxHashSet<_> = definition.internal_transitions().map(|(_, t)| t.from).collect();
         for (state, current) in definition.states.enumerate() {
             let can_move_alone = moving.contains(&state);
-            let formula = &self.question.formula;
-            let error = formula.component_state(component, state, current.is_final, can_move_alone);
-            let error = self.store.errors.number(self.question, error);
-            if !self.store.errors.is_possible(error) {
+            let error =
+                self.question.formula.component_state(component, state, current.is_final, can_move_alone);
+            let error = self.store.context.errors.number(error);
+            if !self.store.context.errors.is_possible(error) {
                 continue;
             }
-            let creator = self.question.system.rules[rule].head;
-            let terms = self.store.terms.leaf(Some((creator, (component, state))), &mut self.meter)?;
-            for initial in &instance.initial {
-                let entries = choices.iter().filter_map(|(kind, id)| {
-                    let part = self.resolved.parts.get(*id);
+            let entry_sets = instance.initial.iter().map(|initial| {
+                self.store.entry_set(choices.iter().filter_map(|&(kind, id)| {
+                    let part = self.resolved.parts.get(id);
                     let (start, now) = (part.weight(*initial), part.weight(state));
                     let (initial, marked) = (kind.initial_of(start), kind.marked_of(start, now));
-                    let entry = Entry { kind: *kind, parts: smallvec![*id], initial, marked, summary: BLANK };
-                    kind.is_useful(initial, marked).then_some(entry)
-                });
-                let entries = self.store.entry_set(entries);
-                let seen = self.question.exclusive.of_component(rule, instance, state).at(at);
-                let shown = Shown {
-                    places: smallvec![self.resolved.unobserved.shown(component, state)],
-                    error,
-                    seen,
-                    ready: BLANK,
-                    terms,
-                };
-                rows.entry(shown).or_default().insert(entries);
-            }
+                    kind.is_useful(initial, marked).then(|| entry(kind, &[id], initial, marked))
+                }))
+            });
+            rows.push((cell(&[(component, state)], error), entry_sets.collect()));
         }
-        Ok(Table { variables: vec![instance.variable], rows })
+        rows
     }
 
-    /// What a component created elsewhere can show: any type the parameter can be, any state. It is
-    /// counted where it is created.
-    fn guess_table(&mut self, rule_id: RuleId, rule: &Rule, variable: VariableId) -> Table {
+    /// The rows of a component created elsewhere: any type the parameter can be, any state. It is counted where
+    /// it is created.
+    fn guessed_rows(&mut self, rule_id: RuleId, rule: &Rule, variable: VariableId) -> RowList {
         let system = self.question.system;
-        let error = self.store.errors.number(self.question, self.question.formula.empty_state());
-        let mut rows = Rows::default();
-        for component in parameter_types(system, rule.head, variable.index()) {
-            let choices = self.choices(rule_id, variable, *component, false);
-            let entries = choices
-                .into_iter()
-                .map(|(kind, id)| Entry { kind, parts: smallvec![id], initial: 0, marked: 0, summary: BLANK })
-                .filter(|entry| entry.kind.is_useful(0, 0));
-            let entries = self.store.entry_set(entries);
-            for state in system.types[*component].states.indices() {
-                let shown = Shown {
-                    terms: self.nothing,
-                    ..Shown::bare(smallvec![self.resolved.unobserved.shown(*component, state)], error)
-                };
-                rows.entry(shown).or_default().insert(entries);
+        let error = self.store.context.errors.number(self.question.formula.empty_state());
+        let mut rows = RowList::new();
+        for &component in parameter_types(system, rule.head, variable.index()) {
+            let choices = self.choices(rule_id, variable, component, false).into_iter();
+            let useful = choices.filter(|(kind, _)| kind.is_useful(0, 0));
+            let entries = self.store.entry_set(useful.map(|(kind, id)| entry(kind, &[id], 0, 0)));
+            for state in system.types[component].states.indices() {
+                rows.push((cell(&[(component, state)], error), FxHashSet::from_iter([entries])));
             }
         }
-        Table { variables: vec![variable], rows }
+        rows
     }
 
     /// The listed choices for what a set contains of a component; of one created here, its internal
@@ -462,30 +440,40 @@ impl<'a> Closure<'a> {
     }
 
     /// Whether every configuration of the root that is an error is refuted.
-    fn check_root(&self) -> Result<(), Rejection> {
-        let root = self.question.system.root;
+    fn check_root(&mut self) -> Result<(), Rejection> {
+        let Store { context, extensions: Extensions { markings, sets }, .. } = &mut self.store;
         for (position, configuration) in self.resolved.configurations.iter().enumerate() {
-            if configuration.predicate != root {
+            if configuration.predicate != self.question.system.root {
                 continue;
             }
-            // What is still pending ends here.
-            let enabled = self.followed.map(|all| all.ready.hits_at_root(Scale::Ready, &configuration.ready));
-            let error = self.question.enabling(&configuration.error, &enabled.unwrap_or_default());
-            let holds = |formula| self.store.terms.holds(self.terms[position], formula);
-            if !error.is_some_and(|error| self.question.formula.holds(&error, holds)) {
+            let error = context.errors.number(configuration.error.clone());
+            let mut marking = Marking { error, ..Marking::default() };
+            // An extension rules the marking out unless the error holds with the atoms that it evaluates.
+            if markings.end(context, End::Instance, &mut marking, markings.listed[position])?.is_none()
+                || !self.question.formula.holds(context.errors.get(marking.error), |_| true)
+            {
                 continue;
             }
-            let is_refuted = configuration.refuting.iter().any(|claim| {
-                let set = self.resolved.sets.get(claim.set);
-                set.kind.refutes(set.initial, claim.marked)
-                    && self.followed.is_none_or(|all| {
-                        all.sets.hits_at_root(Scale::Set(set.kind), &set.summary).is_empty()
-                    })
-            });
+            let mut is_refuted = false;
+            for claim in &configuration.refuting {
+                let mut shape = self.resolved.sets[claim.set].shape.clone();
+                is_refuted |= shape.kind.refutes(shape.initial, claim.marked)
+                    && sets.end(context, End::Instance, &mut shape, sets.listed[claim.set])?.is_some();
+            }
             if !is_refuted {
-                return Err(self.fault(Fault::NotRefuted { configuration: position }));
+                return Err(self.question.section.reject(Fault::NotRefuted { configuration: position }));
             }
         }
         Ok(())
     }
+}
+
+/// A cell without notes.
+fn cell(places: &[Place], error: u32) -> Cell {
+    Cell { marking: Marking { places: places.into(), error }, notes: NO_NOTES }
+}
+
+/// An entry without notes.
+fn entry(kind: Kind, parts: &[PartId], initial: i64, marked: i64) -> Entry {
+    Entry { shape: Shape { kind, parts: parts.into(), initial }, marked, notes: NO_NOTES }
 }

@@ -8,6 +8,9 @@
 
 use std::sync::Arc;
 
+use rustc_hash::FxHashMap;
+
+use super::base::Interner;
 use super::rejection::Rejection;
 use crate::data::ErrorState;
 use paramcheck_model::component::{StateId, TypeId};
@@ -16,7 +19,7 @@ use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 
 /// An error, ready to be evaluated.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Formula {
     /// The formula in negation normal form, postfix.
     program: Vec<Operation>,
@@ -109,15 +112,7 @@ impl Formula {
             Visit(&'a ErrorFormula, bool),
             Emit(Operation),
         }
-        let mut result = Formula {
-            program: Vec::new(),
-            groups: Vec::new(),
-            pattern_count: 0,
-            sums: Vec::new(),
-            counts: Vec::new(),
-            structures: Vec::new(),
-            mentions_deadlock: false,
-        };
+        let mut result = Formula::default();
         let mut tasks = vec![Task::Visit(formula, true)];
         while let Some(task) = tasks.pop() {
             let (formula, positive) = match task {
@@ -204,12 +199,8 @@ impl Formula {
     pub(super) fn single_pattern() -> Formula {
         Formula {
             program: vec![Operation::Literal { atom: Atom::Pattern(0), positive: true }],
-            groups: Vec::new(),
             pattern_count: 1,
-            sums: Vec::new(),
-            counts: Vec::new(),
-            structures: Vec::new(),
-            mentions_deadlock: false,
+            ..Formula::default()
         }
     }
 
@@ -227,8 +218,6 @@ impl Formula {
     /// The error state of nothing at all.
     pub(super) fn empty_state(&self) -> ErrorState {
         ErrorState {
-            live: false,
-            unfinished: false,
             patterns: vec![false; self.pattern_count],
             counts: vec![0; self.sums.len()],
             ..ErrorState::default()
@@ -349,6 +338,49 @@ impl Formula {
         }
         // A postfix program leaves exactly one value; in doubt everything is an error.
         values.pop().unwrap_or(true)
+    }
+}
+
+/// The error states of one proof, numbered, with their sums cached.
+pub(super) struct ErrorStates<'a> {
+    formula: &'a Formula,
+    states: Interner<ErrorState>,
+    sums: FxHashMap<(u32, u32), u32>,
+    possible: Vec<bool>,
+}
+
+impl<'a> ErrorStates<'a> {
+    pub(super) fn new(formula: &'a Formula) -> Self {
+        ErrorStates { formula, states: Interner::default(), sums: FxHashMap::default(), possible: Vec::new() }
+    }
+
+    /// The number of `state`.
+    pub(super) fn number(&mut self, state: ErrorState) -> u32 {
+        let number = self.states.intern(state);
+        if number as usize == self.possible.len() {
+            self.possible.push(self.formula.can_hold(self.states.get(number), |_| true));
+        }
+        number
+    }
+
+    /// The state with this number.
+    pub(super) fn get(&self, number: u32) -> &ErrorState {
+        self.states.get(number)
+    }
+
+    /// Whether the error may still come true (true when in doubt).
+    pub(super) fn is_possible(&self, number: u32) -> bool {
+        self.possible[number as usize]
+    }
+
+    /// The number of the sum of two states.
+    pub(super) fn add(&mut self, left: u32, right: u32) -> u32 {
+        if let Some(sum) = self.sums.get(&(left, right)) {
+            return *sum;
+        }
+        let number = self.number(self.formula.add(self.get(left), self.get(right)));
+        self.sums.insert((left, right), number);
+        number
     }
 }
 

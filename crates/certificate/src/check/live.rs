@@ -1,9 +1,12 @@
 //! The checker for live properties: does this document prove that every fair run of every instance has it?
 //!
-//! Runs that end are left to the checker of [`safety`]. For the others the document is [`read`], rules are [`cut`]
-//! into junctions of two parts, and each is gone over once ([`closure`]): whichever of its [`steps`] go on firing
-//! ([`choose`]), the [`facts`] contradict each other, or a ranking falls, or a listed configuration has no other
-//! facts and [`claims`] than follow. `docs/certificate-live.md` says why that is a proof.
+//! Runs that end are left to the checker of safety. For the others, rules are cut into junctions of two parts, and
+//! each junction is checked once. Whichever of its steps fire forever, the facts of the outline contradict each
+//! other, or a ranking falls, or a listed configuration claims only what follows. `docs/certificate-live.md` explains
+//! why that is a proof.
+//!
+//! Reading order: [`graph`], [`question`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],
+//! [`safety`], [`closure`].
 //!
 //! Nothing here is shared with the engine, and nothing is searched for.
 
@@ -11,8 +14,9 @@ mod choose;
 mod claims;
 mod closure;
 mod cut;
-mod facts;
 mod graph;
+mod outline;
+mod question;
 mod read;
 mod safety;
 mod steps;
@@ -20,27 +24,16 @@ mod steps;
 use std::cell::Cell;
 
 use self::graph::Graph;
-use self::read::{Reader, Together};
-use super::rejection::{Fault, Rejection, Section};
-use super::resolve::Names;
+use self::question::Question;
+use self::read::Reader;
+use super::base::Names;
+use super::rejection::{Rejection, Section};
 use super::{FORMAT, compare, premises};
 use crate::data::VERSION;
-use crate::data::live::{LiveCertificate, Precision};
-use paramcheck_model::component::TypeId;
-use paramcheck_model::live::{Fairness, Live, NamedLive, print};
-use paramcheck_model::rule::RuleId;
+use crate::data::live::LiveCertificate;
+use paramcheck_model::live::{Fairness, NamedLive, print};
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
-
-/// How much work a document may cause, in comparisons. A short one can ask for exponentially much.
-const MAX_WORK: usize = 2_000_000_000;
-
-/// How many slots, claims and the like one collection may hold.
-const MAX_HELD: usize = 1 << 22;
-
-/// How much work is done between two looks at the budget.
-const WORK_PER_CHECK: usize = 1 << 14;
+use paramcheck_text::limits::Budget;
 
 /// Checks that `certificate` proves `live` of every instance of `system`, on all runs that are as fair as
 /// `granted`. The certificate may assume less. For what stays possible, `granted` plays no part.
@@ -76,8 +69,9 @@ pub fn check(
         graphs: &graphs,
         fairness: reader.fairness(&live.form, certificate.fairness.as_ref())?,
         precision: certificate.precision,
-        never: read::each("never", &certificate.never, |one| reader.together(one))?,
-        preferred: read::each("preferred", &certificate.preferred, |one| reader.together(one))?,
+        never: Section::Main.read_each("never", &certificate.never, |one| reader.together(one))?,
+        preferred: Section::Main
+            .read_each("preferred", &certificate.preferred, |one| reader.together(one))?,
         budget,
         work: Cell::new(0),
     };
@@ -98,46 +92,4 @@ pub fn statement(system: &System, live: &NamedLive, granted: &Fairness) -> Strin
         declared => format!(", under `{declared}`"),
     };
     format!("`{}` ({}) holds in every instance of {}{under}", live.name, live.text, system.name())
-}
-
-/// What is to be proved, and by which means.
-struct Question<'a> {
-    system: &'a System,
-    form: &'a Live,
-    /// Those that occur in some tree.
-    rules: Vec<RuleId>,
-    graphs: &'a IndexVec<TypeId, Graph>,
-    /// What the proof assumes.
-    fairness: Fairness,
-    precision: Precision,
-    never: Vec<Together>,
-    preferred: Vec<Together>,
-    budget: &'a Budget,
-    work: Cell<usize>,
-}
-
-impl Question<'_> {
-    /// Whether a run that violates the property has a component that waits in vain.
-    fn has_waiter(&self) -> bool {
-        matches!(self.form, Live::Response { .. } | Live::PossibleEach(_))
-    }
-
-    /// Counts work, and looks at the budget now and then.
-    fn spend(&self, work: usize) -> Result<(), Rejection> {
-        let after = self.work.get().saturating_add(work).saturating_add(1);
-        if self.work.replace(after) / WORK_PER_CHECK != after / WORK_PER_CHECK {
-            self.budget.check()?;
-        }
-        if after > MAX_WORK { Err(Stop::Work.into()) } else { Ok(()) }
-    }
-}
-
-/// Gives up if so many items of this size are too much to keep.
-fn hold(count: usize, size: usize) -> Result<(), Rejection> {
-    if count.saturating_mul(size + 1) > MAX_HELD { Err(Stop::Work.into()) } else { Ok(()) }
-}
-
-fn malformed(item: impl Into<String>, problem: impl Into<String>) -> Rejection {
-    let fault = Box::new(Fault::Malformed { item: item.into(), problem: problem.into() });
-    Rejection::Proof { section: Section::Main, fault }
 }

@@ -1,44 +1,22 @@
 //! Exclusive views: reads those of the document, and checks that no reachable marking has one.
 //!
-//! [`excerpt`] finds all ways in which a few components can stand in an instance, [`induction`] tries all their
-//! states and steps. What goes out is [`Used`]: how the proof of the error recognises the views that it uses.
+//! [`view`] defines them. [`excerpt`] finds all ways in which a few components can stand in an instance,
+//! and [`induction`] tries all their states and steps. The result is [`Used`], which extends the proof of the error.
 
 mod excerpt;
 mod induction;
 mod used;
+mod view;
 
-use super::question::Combination;
+use self::view::{MAX_WIDTH, Relation, View};
+use super::base::{self, Combination, Meter, Names};
 use super::rejection::Rejection;
-use super::resolve::{self, Names};
-use super::table::Meter;
 use crate::data::pairs::{self as data, Pairs};
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::rule::{PredicateId, RuleId, VariableId};
+use paramcheck_model::rule::VariableId;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-pub(super) use used::{Seen, Used};
-
-/// How many components a view may have.
-const MAX_WIDTH: usize = 3;
-
-/// A variable of a rule, and the type of its component.
-type Class = (RuleId, VariableId, TypeId);
-
-/// See [`data::Relation`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Relation {
-    Ordered,
-    Within(PredicateId),
-    Bound,
-}
-
-/// A view with ids for names.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct View {
-    relation: Relation,
-    places: Vec<(Class, StateId)>,
-}
+pub(super) use self::used::Used;
 
 /// Views that no reachable marking has, each with whether the proof of the error uses it.
 #[derive(Default)]
@@ -104,7 +82,7 @@ fn read(system: &System, names: &Names<'_>, view: &data::View) -> Result<View, S
         let Some(variable) = rule.variables.indices().find(is_meant) else {
             return Err(format!("rule {} has no `{}({})`", place.rule, place.component, place.variable));
         };
-        places.push(((id, variable, component), resolve::state(system, component, &place.state)?));
+        places.push(((id, variable, component), base::state(system, component, &place.state)?));
     }
     if let (Relation::Bound, [(one, _), (other, _)]) = (relation, places.as_slice())
         && (one.0 != other.0 || one.1 == other.1)

@@ -10,8 +10,8 @@
 
 use rustc_hash::FxHashSet;
 
+use super::base::parameter_types;
 use super::rejection::Rejection;
-use super::resolve::parameter_types;
 use paramcheck_model::collective::MAX_PICKED;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};

@@ -4,82 +4,43 @@
 //! enabled, or one that was dropped (then the marking is not reachable). For a set of places: whether
 //! every transition that is left keeps the invariant. Both are answered here, from the model alone.
 
+use std::collections::BTreeMap;
+
 use rustc_hash::FxHashSet;
 use smallvec::{SmallVec, smallvec};
 
-use super::collective::{Collectives, Variant};
+use super::base::{Combination, Part, Place};
 use super::formula::Formula;
 use super::kind::Kind;
-use super::pairs::Used;
-use super::rejection::Rejection;
-use super::resolve::{Part, Place};
-use crate::data::{Choices, ErrorState};
+use super::rejection::Section;
+use crate::data::ErrorState;
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::error::structure::Relation;
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
-use paramcheck_text::limits::Budget;
-
-/// A transition of a component type that takes part in an interaction: type, state left, state entered.
-pub(super) type Move = (TypeId, StateId, StateId);
 
 /// How many transitions have which pre and post, ascending.
 type Ways = SmallVec<[((i64, i64), u128); 2]>;
 
-/// A net transition that a rule stands for: an interaction with a transition for every participant.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Combination {
-    /// The rule.
-    pub(super) rule: RuleId,
-    /// The interaction.
-    pub(super) interaction: InteractionId,
-    /// The transitions of the named participants, then of the picked ones.
-    pub(super) moves: Vec<Move>,
-    /// In place of these, an `all` by its position and a transition that somebody of it takes.
-    pub(super) choice: Option<(usize, Move)>,
-}
-
-/// The choices of collectives that one proof follows.
-pub(super) struct Followed<'a> {
-    /// For sets: all that are not dropped.
-    pub(super) sets: Collectives<'a>,
-    /// For markings: all, if the error speaks of deadlock; the suspect; the dropped ones.
-    pub(super) ready: Collectives<'a>,
-}
-
-impl<'a> Followed<'a> {
-    /// `None` for a model without collectives.
-    ///
-    /// # Errors
-    /// See [`Collectives::new`].
-    pub(super) fn by(question: &Question<'a>, budget: &Budget) -> Result<Option<Self>, Rejection> {
-        let Question { system, formula, suspect, dropped, .. } = question;
-        if !system.has_collectives() {
-            return Ok(None);
-        }
-        let mut ready: Vec<_> =
-            dropped.iter().filter_map(|one| Variant::of(system, Choices::Dropped, one)).collect();
-        ready.extend(suspect.and_then(|one| Variant::of(system, Choices::Suspect, one)));
-        if formula.has_deadlock(true) || formula.has_deadlock(false) {
-            ready.extend(Variant::steps(system, &[], budget)?);
-        }
-        let sets = Collectives::new(system, &Variant::steps(system, dropped, budget)?, budget)?;
-        Ok(Some(Followed { sets, ready: Collectives::new(system, &ready, budget)? }))
-    }
-}
+/// Per rule and list of its variables, the places at which their components are known never to be together.
+pub(super) type Excluded = BTreeMap<(RuleId, Vec<VariableId>), FxHashSet<Vec<Place>>>;
 
 /// An error and what was dropped.
 pub(super) struct Question<'a> {
     /// The model.
     pub(super) system: &'a System,
+    /// The proof in the certificate that answers this question.
+    pub(super) section: Section,
+    /// Whether a configuration may cover markings of another error state: see [`Question::nearer_state`].
+    pub(super) allows_nearer: bool,
     /// The error.
     pub formula: Formula,
     /// Whose pre-places being marked somewhere is the error; `None` where the error is the model's.
     pub(super) suspect: Option<&'a Combination>,
     /// The dropped interactions, each once.
     pub(super) dropped: &'a [Combination],
-    /// The views that no reachable marking has.
-    pub(super) exclusive: &'a Used,
+    /// Places that no reachable marking has together.
+    pub(super) excluded: &'a Excluded,
     /// Which places offer which ports.
     pub(super) offers: &'a FxHashSet<(TypeId, StateId, PortId)>,
 }
@@ -114,9 +75,9 @@ pub(super) enum Item {
         /// Their ports and variables.
         named: Vec<(PortId, VariableId)>,
     },
-    /// Have a `bound` view.
-    Bound {
-        /// The places of each such view.
+    /// Mark places that exclude each other.
+    Excluded {
+        /// Each such list of places.
         places: FxHashSet<Vec<Place>>,
     },
     /// Make a pattern occur.
@@ -162,7 +123,9 @@ impl Question<'_> {
             let named = rule.interactions.iter().map(|interaction| interaction.participants.clone());
             items.extend(named.map(|named| (named.iter().map(|one| one.1).collect(), Item::Tie { named })));
         }
-        items.extend(self.exclusive.items(rule_id));
+        for ((_, variables), places) in self.excluded.iter().filter(|((rule, _), _)| *rule == rule_id) {
+            items.push((variables.clone(), Item::Excluded { places: places.clone() }));
+        }
         match self.suspect {
             Some(suspect)
                 if suspect.rule == rule_id && !rule.interactions[suspect.interaction].is_collective() =>
@@ -185,13 +148,16 @@ impl Question<'_> {
         items
     }
 
-    /// The error state of a marking that enables these choices as well; `None` if it is not reachable.
-    pub(super) fn enabling(&self, state: &ErrorState, enabled: &[Option<Choices>]) -> Option<ErrorState> {
-        enabled.iter().try_fold(state.clone(), |state, choices| match choices {
-            None => Some(self.formula.add(&state, &self.formula.live_state())),
-            Some(Choices::Suspect) => Some(self.formula.add(&state, &self.formula.pattern_state(0))),
-            Some(Choices::Dropped) => None,
-        })
+    /// An error state that may stand for `state` because it is nearer to the error: the suspect is enabled, or
+    /// no step is. This is the order of readiness, applied to collectives that have ended already.
+    pub(super) fn nearer_state(&self, state: &ErrorState) -> Option<ErrorState> {
+        let mut nearer = self.allows_nearer.then(|| state.clone())?;
+        if self.suspect.is_some() {
+            nearer.patterns.fill(true);
+        } else if !self.formula.has_deadlock(false) {
+            nearer.live = false;
+        }
+        (nearer != *state).then_some(nearer)
     }
 
     /// What `item` does where its variables' components are at `places`.
@@ -206,8 +172,8 @@ impl Question<'_> {
                 };
                 if places.iter().zip(ports).all(offered) { Effect::Live } else { Effect::Nothing }
             }
-            Item::Bound { places: listed } if listed.contains(places) => Effect::Impossible,
-            Item::Bound { .. } | Item::Tie { .. } => Effect::Nothing,
+            Item::Excluded { places: listed } if listed.contains(places) => Effect::Impossible,
+            Item::Excluded { .. } | Item::Tie { .. } => Effect::Nothing,
             Item::Pattern { bit, matches } => {
                 let all = places.iter().zip(matches).all(|(place, matching)| matching.contains(place));
                 if all { Effect::Pattern(*bit) } else { Effect::Nothing }

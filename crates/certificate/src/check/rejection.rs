@@ -121,6 +121,29 @@ pub enum Section {
     Case(usize),
 }
 
+impl Section {
+    /// The rejection of this proof.
+    pub(super) fn reject(self, fault: Fault) -> Rejection {
+        Rejection::Proof { section: self, fault: Box::new(fault) }
+    }
+
+    /// Reads each item of the list called `list`, and rejects the proof at the first malformed one.
+    pub(super) fn read_each<T, U>(
+        self,
+        list: &str,
+        items: impl IntoIterator<Item = T>,
+        mut read: impl FnMut(T) -> Result<U, String>,
+    ) -> Result<Vec<U>, Rejection> {
+        let malformed =
+            |at, problem| self.reject(Fault::Malformed { item: format!("{list}[{at}]"), problem });
+        items
+            .into_iter()
+            .enumerate()
+            .map(|(at, item)| read(item).map_err(|problem| malformed(at, problem)))
+            .collect()
+    }
+}
+
 impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,10 +1,10 @@
 //! Terms as the checker computes them: what markings show of formulas that speak of structure.
 //!
-//! Listed terms come in by [`read`], components by [`Terms::leaf`]. [`Terms::join`] and [`Terms::after`] take them
-//! through a rule. A marking has one term per formula; such a *row* has a number.
+//! Listed terms come in by [`read`], and the [`Extension`] takes them through a rule. A marking has one term per
+//! formula; its note is the number of that *row*.
 //!
 //! Nothing is simplified by the order: a quantifier keeps every choice that is not decided. The order
-//! ([`Terms::is_below`]) is used once, where a listed configuration has to cover a marking. All operations are
+//! ([`Automaton::is_below`]) is used once, where a listed configuration has to cover a marking. All operations are
 //! monotone in it, for any terms, also forged ones.
 
 mod literal;
@@ -15,18 +15,48 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::intern::Interner;
-use super::table::Meter;
-use literal::{Known, Open};
+use self::literal::{Component, Event, Known, Open};
+use super::base::{Interner, Meter};
+use super::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
+use super::question::{Item, Question};
+use super::rejection::Rejection;
+use super::resolve::Resolved;
+use crate::data::Proof;
 use paramcheck_model::error::structure::{StructuralFormula, Subformula, SubformulaId};
 use paramcheck_model::error::wsks::Order;
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Stop;
+use paramcheck_model::rule::{Atom, Ownership, PredicateId, VariableId};
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Stop};
 
-pub(super) use literal::{Component, Event};
-
-/// The number of the row without terms: that of every marking, if the error has no such formula.
-pub(super) const NO_TERMS: u32 = 0;
+/// Reads the terms that `proof` lists, and adds the extension that follows them if the error has structural formulas.
+///
+/// # Errors
+/// A malformed term; [`Rejection::Stopped`].
+pub(super) fn extend(
+    extensions: &mut Extensions<'_>,
+    question: &Question<'_>,
+    resolved: &Resolved,
+    proof: &Proof,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    let automata = question.formula.structures().iter().map(Automaton::new).collect();
+    let mut terms = Terms {
+        automata,
+        rows: Interner::default(),
+        events: Interner::default(),
+        successors: FxHashMap::default(),
+    };
+    // The first row is the blank note.
+    terms.leaf(None, &mut Meter::new(budget))?;
+    let configurations = resolved.configurations.iter().zip(&proof.configurations);
+    let listed = question.section.read_each("configurations", configurations, |(one, listed)| {
+        terms.read(question.system, &proof.terms, one.predicate, &listed.error.terms)
+    })?;
+    if !terms.automata.is_empty() {
+        extensions.markings.push(terms, listed);
+    }
+    Ok(())
+}
 
 /// A term; its subformula is known from where it stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -49,57 +79,94 @@ struct Node {
 }
 
 /// The terms of all formulas of an error.
-pub(super) struct Terms {
+struct Terms {
     automata: Vec<Automaton>,
     rows: Interner<Vec<Term>>,
     events: Interner<Event>,
+    /// The row that follows a row after an event.
+    successors: FxHashMap<(Note, u32), Note>,
 }
 
 impl Terms {
-    pub(super) fn new(formulas: &[Arc<StructuralFormula>]) -> Self {
-        let mut rows = Interner::default();
-        rows.intern(Vec::new());
-        Terms { automata: formulas.iter().map(Automaton::new).collect(), rows, events: Interner::default() }
-    }
-
     /// The row of a component where it is created, or of nothing.
-    pub(super) fn leaf(&mut self, component: Option<Component>, meter: &mut Meter<'_>) -> Result<u32, Stop> {
+    fn leaf(&mut self, component: Option<Component>, meter: &mut Meter<'_>) -> Result<Note, Stop> {
         let row = self.automata.iter_mut().map(|one| one.leaf(one.formula.whole, component, 0, meter));
         Ok(self.rows.intern(row.collect::<Result<_, _>>()?))
     }
 
-    /// The row of two groups of atoms of one rule.
-    pub(super) fn join(&mut self, left: u32, right: u32, meter: &mut Meter<'_>) -> Result<u32, Stop> {
-        let both = self.rows.get(left).iter().zip(self.rows.get(right));
+    /// The row that follows `row` after `event`.
+    fn after(&mut self, row: Note, event: Event, meter: &mut Meter<'_>) -> Result<Note, Stop> {
+        let number = self.events.intern(event);
+        if let Some(known) = self.successors.get(&(row, number)) {
+            return Ok(*known);
+        }
+        let (terms, event) = (self.automata.iter_mut().zip(self.rows.get(row)), self.events.get(number));
+        let next =
+            terms.map(|(one, term)| one.after(*term, (number, event), meter)).collect::<Result<_, _>>()?;
+        let next = self.rows.intern(next);
+        self.successors.insert((row, number), next);
+        Ok(next)
+    }
+
+    /// `row`, unless the error cannot come true any more with these terms.
+    fn if_possible(&self, context: &Context<'_>, marking: &Marking, row: Note) -> Noted {
+        let is_open = |formula: usize| self.rows.get(row)[formula] != Term::Decided(false);
+        Ok(context.question.formula.can_hold(context.errors.get(marking.error), is_open).then_some(row))
+    }
+}
+
+impl Extension<Marking> for Terms {
+    fn enter(&mut self, context: &mut Context<'_>, site: &Site<'_>, marking: &Marking, below: Note) -> Noted {
+        let Some(at) = site.atom else { return Ok(Some(BLANK)) };
+        let rule = &context.question.system.rules[site.rule];
+        let row = match rule.atoms[at] {
+            Atom::Instance(_) => self.leaf(Some((rule.head, marking.places[0])), &mut context.meter)?,
+            Atom::Predicate(_) => below,
+        };
+        let row = self.after(row, Event::Atom(at, site.variables.to_vec()), &mut context.meter)?;
+        self.if_possible(context, marking, row)
+    }
+
+    fn join(&mut self, context: &mut Context<'_>, join: &Join, marking: &Marking, notes: [Note; 2]) -> Noted {
+        let Context { question, meter, .. } = context;
+        let both = self.rows.get(notes[0]).iter().zip(self.rows.get(notes[1]));
         let row =
             self.automata.iter_mut().zip(both).map(|(one, (left, right))| one.join(*left, *right, meter));
         let row = row.collect::<Result<_, _>>()?;
-        Ok(self.rows.intern(row))
+        let mut row = self.rows.intern(row);
+        for (positions, item) in &join.items {
+            let Item::Tie { named } = item else { continue };
+            let types = positions.iter().map(|position| &question.system.types[marking.places[*position].0]);
+            if types.zip(named).all(|(component, (port, _))| component.transitions_on(*port).next().is_some())
+            {
+                row = self.after(row, Event::Interaction(named.clone()), meter)?;
+            }
+        }
+        row = self.after(row, Event::Keep(join.kept.clone()), meter)?;
+        if let Some((first, last)) = join.run {
+            row = self.after(row, Event::Run(first, last), meter)?;
+        }
+        self.if_possible(context, marking, row)
     }
 
-    /// What becomes of a row by `event`.
-    pub(super) fn after(&mut self, row: u32, event: &Event, meter: &mut Meter<'_>) -> Result<u32, Stop> {
-        let number = self.events.find(event).unwrap_or_else(|| self.events.intern(event.clone()));
-        let terms = self.automata.iter_mut().zip(self.rows.get(row));
-        let row =
-            terms.map(|(one, term)| one.after(*term, (number, event), meter)).collect::<Result<_, _>>()?;
-        Ok(self.rows.intern(row))
+    fn end(&mut self, context: &mut Context<'_>, end: End, marking: &mut Marking, row: Note) -> Noted {
+        let Question { system, formula, .. } = context.question;
+        let End::Rule(rule) = end else {
+            let holds = |formula: usize| self.automata[formula].holds(self.rows.get(row)[formula]);
+            return Ok(formula.holds(context.errors.get(marking.error), holds).then_some(row));
+        };
+        let head = system.rules[rule].head;
+        let parameters = system.predicates[head].parameters.iter().enumerate();
+        let borrowed = parameters.filter(|(_, parameter)| parameter.ownership == Ownership::Borrowed);
+        let event = Event::End(head, borrowed.map(|(at, _)| VariableId::new(at)).collect());
+        let row = self.after(row, event, &mut context.meter)?;
+        self.if_possible(context, marking, row)
     }
 
-    /// Whether each term of `low` is at most that of `high`.
-    pub(super) fn is_below(&mut self, low: u32, high: u32) -> bool {
-        let both = self.rows.get(low).iter().zip(self.rows.get(high));
+    /// Each actual term must be at most the listed one.
+    fn covers(&mut self, _: PredicateId, _: &Marking, listed: Note, actual: Note) -> bool {
+        let both = self.rows.get(actual).iter().zip(self.rows.get(listed));
         self.automata.iter_mut().zip(both).all(|(one, (low, high))| one.is_below(*low, *high))
-    }
-
-    /// Whether a formula may still come true.
-    pub(super) fn can_hold(&self, row: u32, formula: usize) -> bool {
-        self.rows.get(row)[formula] != Term::Decided(false)
-    }
-
-    /// Whether a formula holds in a whole instance.
-    pub(super) fn holds(&self, row: u32, formula: usize) -> bool {
-        self.automata[formula].holds(self.rows.get(row)[formula])
     }
 }
 

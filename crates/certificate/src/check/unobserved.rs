@@ -6,9 +6,9 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::base::Place;
 use super::premises::occurring_rules;
 use super::question::{Item, Question};
-use super::resolve::Place;
 use crate::data::{Proof, UNOBSERVED};
 use paramcheck_model::component::{StateId, TypeId};
 
@@ -31,7 +31,7 @@ impl Unobserved {
             match item {
                 Item::Pattern { matches, .. } => observed.extend(matches.into_iter().flatten()),
                 Item::Interaction { .. } | Item::Tie { .. } => {}
-                Item::Bound { .. } => return Self::default(),
+                Item::Excluded { .. } => return Self::default(),
             }
         }
         let first = question.system.types.enumerate().filter_map(|(component, definition)| {

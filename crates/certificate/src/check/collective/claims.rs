@@ -14,7 +14,7 @@ impl Collectives<'_> {
     ///
     /// # Errors
     /// What is malformed: terms that are not asked of the predicate, or numbers that are no value.
-    pub(in crate::check) fn read(
+    pub(super) fn read(
         &self,
         scale: Scale,
         predicate: PredicateId,

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::check::base::{Combination, Move};
 use crate::check::premises::occurring_rules;
-use crate::check::question::{Combination, Move};
 use crate::check::rejection::Rejection;
 use crate::data::Choices;
 use paramcheck_model::collective::{Beyond, Quantifier, Region, Side};
@@ -42,7 +42,7 @@ impl Offer {
 
 /// A collective, perhaps with fewer transitions for its participants.
 #[derive(Clone, Debug)]
-pub(in crate::check) struct Variant {
+pub(super) struct Variant {
     of: Option<Choices>,
     rule: RuleId,
     /// Of the named participants, then of the quantified ones.
@@ -73,12 +73,14 @@ impl Variant {
     }
 
     fn doing(mut self, moves: &[Move]) -> Variant {
-        self.single().into_iter().zip(moves).for_each(|(at, one)| self.offers[at].moves = vec![*one]);
+        for (at, one) in self.single().into_iter().zip(moves) {
+            self.offers[at].moves = vec![*one];
+        }
         self
     }
 
     /// The choices that `combination` stands for, if it is of a collective.
-    pub(in crate::check) fn of(system: &System, of: Choices, combination: &Combination) -> Option<Variant> {
+    pub(super) fn of(system: &System, of: Choices, combination: &Combination) -> Option<Variant> {
         let mut variant =
             Variant::whole(system, combination.rule, combination.interaction).doing(&combination.moves);
         if let Some((all, one)) = combination.choice {
@@ -93,7 +95,7 @@ impl Variant {
     ///
     /// # Errors
     /// [`Rejection::Stopped`].
-    pub(in crate::check) fn steps(
+    pub(super) fn steps(
         system: &System,
         dropped: &[Combination],
         budget: &Budget,
@@ -181,7 +183,7 @@ pub(super) struct Task {
 }
 
 /// The keys and tasks of some variants.
-pub(in crate::check) struct Collectives<'a> {
+pub(super) struct Collectives<'a> {
     pub(super) system: &'a System,
     pub(super) keys: IndexVec<PredicateId, Vec<Key>>,
     pub(super) tasks: IndexVec<RuleId, Vec<Task>>,
@@ -194,11 +196,7 @@ pub(in crate::check) struct Collectives<'a> {
 impl<'a> Collectives<'a> {
     /// # Errors
     /// [`Rejection::Model`] if two `all` cover one component, [`Rejection::Stopped`].
-    pub(in crate::check) fn new(
-        system: &'a System,
-        variants: &[Variant],
-        budget: &Budget,
-    ) -> Result<Self, Rejection> {
+    pub(super) fn new(system: &'a System, variants: &[Variant], budget: &Budget) -> Result<Self, Rejection> {
         let mut all = Collectives {
             system,
             keys: system.predicates.iter().map(|_| Vec::new()).collect(),
@@ -216,7 +214,7 @@ impl<'a> Collectives<'a> {
             let key = all.keys[predicate][position].clone();
             for &rule in &rules {
                 if key.is_pending() {
-                    all.pending(rule, (predicate, position), &key)?;
+                    all.pending(rule, predicate, position, &key)?;
                 } else if system.rules[rule].head == predicate {
                     let parameters = (0..system.rules[rule].parameter_count).map(VariableId::new).collect();
                     let task = all.task(rule, &key, parameters, |_, _| true)?;
@@ -259,7 +257,8 @@ impl<'a> Collectives<'a> {
     fn pending(
         &mut self,
         rule: RuleId,
-        (predicate, position): (PredicateId, usize),
+        predicate: PredicateId,
+        position: usize,
         key: &Key,
     ) -> Result<(), Rejection> {
         for (from, atom) in self.system.rules[rule].atoms.iter().enumerate() {

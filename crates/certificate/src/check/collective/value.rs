@@ -8,7 +8,7 @@ use crate::data::UNBOUNDED;
 
 /// What is summed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(in crate::check) enum Scale {
+pub(super) enum Scale {
     /// Places of a set of this kind.
     Set(Kind),
     /// Participants that are ready, in `pre`: none, or some.
@@ -17,7 +17,7 @@ pub(in crate::check) enum Scale {
 
 /// A value. Kinds that compare with the initial marking keep the change in `post`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in crate::check) struct Value {
+pub(super) struct Value {
     pub picked: u32,
     pub pre: i64,
     pub post: i64,
@@ -29,11 +29,11 @@ impl Value {
 }
 
 /// Sets of values: per key of a predicate, or per task of a rule.
-pub(in crate::check) type Summary = Vec<Vec<Value>>;
+pub(super) type Summary = Vec<Vec<Value>>;
 
 impl Scale {
     /// All sums of a value of each, in which no `some` is picked twice.
-    pub(in crate::check) fn times(self, left: &[Value], right: &[Value]) -> Vec<Value> {
+    pub(super) fn times(self, left: &[Value], right: &[Value]) -> Vec<Value> {
         let mut sums: Vec<Value> = Vec::new();
         for one in left {
             let others = right.iter().filter(|other| other.picked & one.picked == 0);
@@ -74,7 +74,7 @@ impl Scale {
     }
 
     /// Whether each of `few` has a match in `many`: a value that is a hit with whatever makes it one.
-    pub(in crate::check) fn is_within(self, few: &[Value], many: &[Value]) -> bool {
+    pub(super) fn is_within(self, few: &[Value], many: &[Value]) -> bool {
         let is_match = |one: &Value, worse: &Value| match self {
             Scale::Ready => one.pre <= worse.pre,
             Scale::Set(Kind::AtLeast(_)) => one.pre <= worse.pre && worse.post <= one.post,

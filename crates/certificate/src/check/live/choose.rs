@@ -7,12 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::claims::Unions;
 use super::cut::{Context, Junction};
-use super::facts::{Facts, Motion, Slot, Tuple};
 use super::graph::{Edges, only, states_in};
-use super::read::Bound;
+use super::outline::{Motion, Outline, Slot, Tuple};
+use super::question::{Bound, Question, hold};
 use super::steps::{self, Step};
-use super::{Question, hold};
-use crate::check::Rejection;
+use crate::check::rejection::Rejection;
 use crate::data::live::Precision;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::live::Strength;
@@ -27,7 +26,7 @@ const WORK_PER_CHOICE: usize = 32;
 type Places = Vec<(usize, TypeId, StateId)>;
 
 /// Facts, and steps that do to rankings what those do that fire.
-pub(super) type Choice = (Facts, BTreeSet<usize>);
+pub(super) type Choice = (Outline, BTreeSet<usize>);
 
 /// A step, over the slots of the junction.
 struct Placed {
@@ -45,20 +44,24 @@ struct Placed {
 
 impl Placed {
     /// What it takes and gives of those that move, unless it can't fire late in the run.
-    fn firing(&self, facts: &Facts) -> Option<[Tuple; 2]> {
-        if self.is_dead { None } else { Some([moving(facts, &self.before)?, moving(facts, &self.after)?]) }
+    fn firing(&self, outline: &Outline) -> Option<[Tuple; 2]> {
+        if self.is_dead {
+            None
+        } else {
+            Some([moving(outline, &self.before)?, moving(outline, &self.after)?])
+        }
     }
 }
 
 /// Those of `places` whose components move, provided that all types fit and the others stay just there. Late in
 /// the run, that tuple is marked exactly when all the places are.
-fn moving(facts: &Facts, places: &Places) -> Option<Tuple> {
+fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
     let fits = |&(at, component, state): &(usize, TypeId, StateId)| {
-        let slot = &facts.slots[at];
+        let slot = &outline.slots[at];
         slot.component == component && (slot.is_moving() || slot.motion == Motion::Stays(state))
     };
     let tuple =
-        places.iter().filter(|place| facts.slots[place.0].is_moving()).map(|place| (place.0, place.2));
+        places.iter().filter(|place| outline.slots[place.0].is_moving()).map(|place| (place.0, place.2));
     places.iter().all(fits).then(|| tuple.collect())
 }
 
@@ -107,7 +110,7 @@ impl<'a> Chooser<'a> {
         for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
             for (component, edges) in &mut chooser.outside[*slot] {
                 let open = system.types[*component].transitions.iter().filter(|one| context.may_fire(one));
-                open.for_each(|one| *edges |= question.graphs[*component].edge(one.from, one.to));
+                *edges |= open.fold(0, |all, one| all | question.graphs[*component].edge(one.from, one.to));
             }
         }
         let mut first = BTreeMap::new();
@@ -150,58 +153,62 @@ impl<'a> Chooser<'a> {
     }
 
     /// All choices, given what the parts know together.
-    pub(super) fn choices(&self, mut facts: Facts) -> Result<BTreeSet<Choice>, Rejection> {
-        self.question.spend(WORK_PER_CHOICE + facts.size() + self.steps.len() + self.never.len())?;
-        let outside = facts
+    pub(super) fn choices(&self, mut outline: Outline) -> Result<BTreeSet<Choice>, Rejection> {
+        self.question.spend(WORK_PER_CHOICE + outline.size() + self.steps.len() + self.never.len())?;
+        let outside = outline
             .slots
             .iter()
             .zip(&self.outside)
             .map(|(slot, by_type)| by_type.get(&slot.component).copied());
         // A borrower may have reckoned with a type that this rule never passes.
         let Some(mut edges) = outside.collect::<Option<Vec<Edges>>>() else { return Ok(BTreeSet::new()) };
-        let Some(open) = self.open_steps(&mut facts) else { return Ok(BTreeSet::new()) };
-        let Some(forced) = self.look_ahead(&mut facts)? else { return Ok(BTreeSet::new()) };
+        let Some(open) = self.open_steps(&mut outline) else { return Ok(BTreeSet::new()) };
+        let Some(forced) = self.look_ahead(&mut outline)? else { return Ok(BTreeSet::new()) };
         // Per open step, last first: the edges that later steps or the context may still add.
         let mut to_come = Vec::new();
         for (at, _) in open.iter().rev() {
             to_come.push(edges.clone());
-            self.steps[*at].edges.iter().for_each(|(slot, edge)| edges[*slot] |= edge);
+            for (slot, edge) in &self.steps[*at].edges {
+                edges[*slot] |= edge;
+            }
         }
-        if !self.is_possible(&facts, 0..edges.len(), &edges) {
+        if !self.is_possible(&outline, 0..edges.len(), &edges) {
             return Ok(BTreeSet::new());
         }
-        let mut choices = BTreeSet::from([(facts, BTreeSet::new())]);
+        let mut choices = BTreeSet::from([(outline, BTreeSet::new())]);
         for ((at, firing), edges) in open.iter().zip(to_come.iter().rev()) {
             let step = &self.steps[*at];
-            let is_possible = |facts: &Facts| self.is_possible(facts, firing[0].iter().map(|it| it.0), edges);
-            for (mut facts, fired) in std::mem::take(&mut choices) {
-                self.question.spend(WORK_PER_CHOICE + facts.size())?;
-                hold(choices.len(), facts.size())?;
-                let with = self.fire(facts.clone(), step, firing);
+            let is_possible =
+                |outline: &Outline| self.is_possible(outline, firing[0].iter().map(|it| it.0), edges);
+            for (mut outline, fired) in std::mem::take(&mut choices) {
+                self.question.spend(WORK_PER_CHOICE + outline.size())?;
+                hold(choices.len(), outline.size())?;
+                let with = self.fire(outline.clone(), step, firing);
                 if is_possible(&with) {
                     choices.insert((with, fired.iter().copied().chain(step.effect).collect()));
                 }
-                if !forced.contains(at) && self.omit(&mut facts, step, &firing[0]) && is_possible(&facts) {
-                    choices.insert((facts, fired));
+                if !forced.contains(at) && self.omit(&mut outline, step, &firing[0]) && is_possible(&outline)
+                {
+                    choices.insert((outline, fired));
                 }
             }
         }
-        Ok(choices.into_iter().map(|(facts, fired)| (facts.restricted(&self.kept), fired)).collect())
+        Ok(choices.into_iter().map(|(outline, fired)| (outline.restricted(&self.kept), fired)).collect())
     }
 
     /// The steps that may fire. Adds what holds whichever of them do; none if that is a contradiction.
-    fn open_steps(&self, facts: &mut Facts) -> Option<Vec<(usize, [Tuple; 2])>> {
+    fn open_steps(&self, outline: &mut Outline) -> Option<Vec<(usize, [Tuple; 2])>> {
         let mut open = Vec::new();
         for places in &self.never {
-            if moving(facts, places).is_some_and(|tuple| !facts.owe(&tuple, self.keeps_tuples)) {
+            if moving(outline, places).is_some_and(|tuple| !outline.owe(&tuple, self.keeps_tuples)) {
                 return None;
             }
         }
         for (at, step) in self.steps.iter().enumerate() {
-            let Some(before) = moving(facts, &step.before) else { continue };
-            if let Some(firing) = step.firing(facts) {
+            let Some(before) = moving(outline, &step.before) else { continue };
+            if let Some(firing) = step.firing(outline) {
                 open.push((at, firing));
-            } else if !self.omit(facts, step, &before) {
+            } else if !self.omit(outline, step, &before) {
                 return None;
             }
         }
@@ -209,46 +216,51 @@ impl<'a> Chooser<'a> {
     }
 
     /// The step fires again and again.
-    fn fire(&self, mut facts: Facts, step: &Placed, [before, after]: &[Tuple; 2]) -> Facts {
-        facts.see(before, self.keeps_tuples);
-        facts.see(after, self.keeps_tuples);
+    fn fire(&self, mut outline: Outline, step: &Placed, [before, after]: &[Tuple; 2]) -> Outline {
+        outline.see(before, self.keeps_tuples);
+        outline.see(after, self.keeps_tuples);
         for (slot, edge) in &step.edges {
-            facts.slots[*slot].touched |= edge;
+            outline.slots[*slot].touched |= edge;
         }
         let is_disabled =
-            before.iter().any(|(slot, state)| facts.slots[*slot].marked().is_some_and(|it| it != *state));
-        facts.activity = facts.activity.max(2 * step.priority + usize::from(!is_disabled));
-        facts
+            before.iter().any(|(slot, state)| outline.slots[*slot].marked().is_some_and(|it| it != *state));
+        outline.activity = outline.activity.max(2 * step.priority + usize::from(!is_disabled));
+        outline
     }
 
     /// The step, which is enabled whenever `before` is marked, stops firing. `false` if that is not fair.
-    fn omit(&self, facts: &mut Facts, step: &Placed, before: &Tuple) -> bool {
+    fn omit(&self, outline: &mut Outline, step: &Placed, before: &Tuple) -> bool {
         match step.strength {
-            Strength::Strong => facts.owe(before, self.keeps_tuples),
+            Strength::Strong => outline.owe(before, self.keeps_tuples),
             Strength::Weak => !before.is_empty(),
             Strength::Progress | Strength::Unfair => true,
         }
     }
 
     /// Whether nothing owed is seen, and those of `slots` that move can go round with the edges that are `to_come`.
-    fn is_possible(&self, facts: &Facts, mut slots: impl Iterator<Item = usize>, to_come: &[Edges]) -> bool {
+    fn is_possible(
+        &self,
+        outline: &Outline,
+        mut slots: impl Iterator<Item = usize>,
+        to_come: &[Edges],
+    ) -> bool {
         let can_go_round = |at: usize| {
-            let Slot { component, visited, avoided, touched, .. } = facts.slots[at];
+            let Slot { component, visited, avoided, touched, .. } = outline.slots[at];
             self.question.graphs[component].has_tour(touched | to_come[at], visited, avoided)
         };
-        slots.all(|at| !facts.slots[at].is_moving() || can_go_round(at)) && !facts.has_clash()
+        slots.all(|at| !outline.slots[at].is_moving() || can_go_round(at)) && !outline.has_clash()
     }
 
     /// For what stays possible, all that can fire after the marking does so again and again. Gives the steps that
     /// are found to; none if one of them can't.
-    fn look_ahead(&self, facts: &mut Facts) -> Result<Option<BTreeSet<usize>>, Rejection> {
+    fn look_ahead(&self, outline: &mut Outline) -> Result<Option<BTreeSet<usize>>, Rejection> {
         let mut forced = BTreeSet::new();
         if !self.question.form.is_possibility() {
             return Ok(Some(forced));
         }
-        let start: Vec<_> = facts.slots.iter().map(Slot::marked).collect();
+        let start: Vec<_> = outline.slots.iter().map(Slot::marked).collect();
         let mut newest = vec![start.clone()];
-        for (at, slot) in facts.slots.iter().enumerate() {
+        for (at, slot) in outline.slots.iter().enumerate() {
             newest.extend(states_in(slot.ahead).map(|state| changed(&start, &[(at, slot.component, state)])));
         }
         let mut reached: BTreeSet<_> = newest.iter().cloned().collect();
@@ -260,13 +272,13 @@ impl<'a> Chooser<'a> {
                     if step
                         .before
                         .iter()
-                        .any(|it| (facts.slots[it.0].component, marking[it.0]) != (it.1, Some(it.2)))
+                        .any(|it| (outline.slots[it.0].component, marking[it.0]) != (it.1, Some(it.2)))
                     {
                         continue;
                     }
                     if forced.insert(at) {
-                        let Some([_, after]) = step.firing(facts) else { return Ok(None) };
-                        facts.see(&after, self.keeps_tuples);
+                        let Some([_, after]) = step.firing(outline) else { return Ok(None) };
+                        outline.see(&after, self.keeps_tuples);
                     }
                     newest
                         .extend(Some(changed(&marking, &step.after)).filter(|it| reached.insert(it.clone())));
@@ -277,7 +289,7 @@ impl<'a> Chooser<'a> {
             let mut differing =
                 self.kept.iter().filter(|(at, is_closed)| !is_closed && marking[*at] != start[*at]);
             if let (Some(&(at, _)), None) = (differing.next(), differing.next()) {
-                facts.slots[at].ahead |= marking[at].map_or(0, only);
+                outline.slots[at].ahead |= marking[at].map_or(0, only);
             }
         }
         Ok(Some(forced))
@@ -290,6 +302,8 @@ fn by_slots(junction: &Junction<'_>, places: &[Bound]) -> Places {
 
 fn changed(marking: &[Option<StateId>], places: &[(usize, TypeId, StateId)]) -> Vec<Option<StateId>> {
     let mut marking = marking.to_vec();
-    places.iter().for_each(|&(slot, _, state)| marking[slot] = Some(state));
+    for &(slot, _, state) in places {
+        marking[slot] = Some(state);
+    }
     marking
 }

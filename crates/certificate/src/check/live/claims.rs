@@ -6,13 +6,12 @@
 use std::collections::BTreeSet;
 
 use super::cut::{Context, Junction};
-use super::facts::Slot;
+use super::outline::Slot;
+use super::question::{Question, hold};
 use super::steps::Step;
-use super::{Question, hold};
-use crate::check::Rejection;
-use crate::check::intern::Interner;
+use crate::check::base::{Interner, Part};
 use crate::check::kind::Kind;
-use crate::check::resolve::Part;
+use crate::check::rejection::Rejection;
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
 
@@ -169,7 +168,8 @@ impl<'a> Unions<'a> {
     pub(super) fn follow(
         &self,
         question: &Question<'_>,
-        (left, right): (&Claims, Option<&Claims>),
+        left: &Claims,
+        right: Option<&Claims>,
         fired: &BTreeSet<usize>,
     ) -> Result<Claims, Rejection> {
         let mut all = Vec::new();

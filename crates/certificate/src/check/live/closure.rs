@@ -12,27 +12,28 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::choose::Chooser;
 use super::claims::{Claims, Sets, Unions};
 use super::cut::{Adds, Grammar, Junction};
-use super::facts::{Exact, Facts, Motion, Slot};
 use super::graph::{only, states_in};
+use super::outline::{Exact, Motion, Outline, Slot};
+use super::question::{Question, hold};
 use super::read::Listed;
-use super::{Question, hold, safety, steps};
-use crate::check::Rejection;
-use crate::check::intern::Interner;
+use super::{safety, steps};
+use crate::check::base::Interner;
+use crate::check::rejection::Rejection;
 use crate::data::live::Precision;
 use paramcheck_model::rule::InstanceAtom;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
 /// Facts and claims.
-type Row = (Facts, Claims);
+type Row = (Outline, Claims);
 
 /// Rows of one symbol, by what they know exactly.
 #[derive(Default)]
 struct Table(BTreeMap<Exact, Vec<Row>>);
 
 impl Table {
-    fn push(&mut self, facts: &Facts, claims: &Claims) {
-        self.0.entry(facts.exact()).or_default().push((facts.clone(), claims.clone()));
+    fn push(&mut self, outline: &Outline, claims: &Claims) {
+        self.0.entry(outline.exact()).or_default().push((outline.clone(), claims.clone()));
     }
 
     /// Whether one of its rows follows from this one.
@@ -40,13 +41,13 @@ impl Table {
         &self,
         question: &Question<'_>,
         sets: &Sets,
-        facts: &Facts,
+        outline: &Outline,
         claims: &Claims,
     ) -> Result<bool, Rejection> {
-        for row in self.0.get(&facts.exact()).into_iter().flatten() {
-            let has_facts = facts.implies(&row.0);
-            question.spend(if has_facts { row.1.size() / 8 } else { 0 })?;
-            if has_facts && claims.implies(&row.1, sets) {
+        for row in self.0.get(&outline.exact()).into_iter().flatten() {
+            let is_implied = outline.implies(&row.0);
+            question.spend(if is_implied { row.1.size() / 8 } else { 0 })?;
+            if is_implied && claims.implies(&row.1, sets) {
                 return Ok(true);
             }
         }
@@ -54,18 +55,18 @@ impl Table {
     }
 
     /// Adds a row in place of those that it follows from.
-    fn weaken(&mut self, sets: &Sets, facts: &Facts, claims: &Claims) {
-        if let Some(rows) = self.0.get_mut(&facts.exact()) {
-            rows.retain(|row| !(row.0.implies(facts) && row.1.implies(claims, sets)));
+    fn weaken(&mut self, sets: &Sets, outline: &Outline, claims: &Claims) {
+        if let Some(rows) = self.0.get_mut(&outline.exact()) {
+            rows.retain(|row| !(row.0.implies(outline) && row.1.implies(claims, sets)));
         }
-        self.push(facts, claims);
+        self.push(outline, claims);
     }
 
     /// Its facts, each with the numbers of the claims that go with them.
-    fn by_facts<'t>(&'t self, numbers: &mut Interner<&'t Claims>) -> BTreeMap<&'t Facts, Vec<u32>> {
-        let mut all: BTreeMap<&Facts, Vec<u32>> = BTreeMap::new();
-        for (facts, claims) in self.0.values().flatten() {
-            all.entry(facts).or_default().push(numbers.intern(claims));
+    fn by_outline<'t>(&'t self, numbers: &mut Interner<&'t Claims>) -> BTreeMap<&'t Outline, Vec<u32>> {
+        let mut all: BTreeMap<&Outline, Vec<u32>> = BTreeMap::new();
+        for (outline, claims) in self.0.values().flatten() {
+            all.entry(outline).or_default().push(numbers.intern(claims));
         }
         all
     }
@@ -79,12 +80,12 @@ pub(super) fn check(
 ) -> Result<(), Rejection> {
     let system = question.system;
     let mut tables: Vec<Table> = listed.sets.iter().map(|_| Table::default()).collect();
-    for (configuration, (symbol, facts, claims)) in listed.configurations.iter().enumerate() {
-        let is_whole = facts.activity % 2 == 1 && (facts.waits || !question.has_waiter());
+    for (configuration, (symbol, outline, claims)) in listed.configurations.iter().enumerate() {
+        let is_whole = outline.activity % 2 == 1 && (outline.waits || !question.has_waiter());
         if *symbol == system.root.index() && is_whole && !claims.refutes(&listed.sets[*symbol]) {
             return Err(Rejection::LimitNotRefuted { configuration });
         }
-        tables[*symbol].push(facts, claims);
+        tables[*symbol].push(outline, claims);
     }
     let is_listed = |symbol| symbol < system.predicates.len();
     for junction in &grammar.junctions {
@@ -94,12 +95,12 @@ pub(super) fn check(
         }
         let (result, mut made) = (junction.result.symbol, Table::default());
         let sets = &listed.sets[result];
-        join(question, grammar, junction, (&tables, &listed.sets), &mut |facts, claims| {
-            if is_listed(result) && !tables[result].covers(question, sets, facts, claims)? {
-                return Err(not_covered(system, junction, facts));
+        join(question, grammar, junction, &tables, &listed.sets, &mut |outline, claims| {
+            if is_listed(result) && !tables[result].covers(question, sets, outline, claims)? {
+                return Err(not_covered(system, junction, outline));
             }
-            if !is_listed(result) && !made.covers(question, sets, facts, claims)? {
-                made.weaken(sets, facts, claims);
+            if !is_listed(result) && !made.covers(question, sets, outline, claims)? {
+                made.weaken(sets, outline, claims);
             }
             Ok(())
         })?;
@@ -144,7 +145,7 @@ fn guesses(
             question.spend(sets.iter().count())?;
             held += claims.size();
             hold(held, 0)?;
-            table.push(&Facts { slots: vec![slot], waits, ..Facts::default() }, &claims);
+            table.push(&Outline { slots: vec![slot], waits, ..Outline::default() }, &claims);
         }
     }
     Ok(table)
@@ -156,8 +157,9 @@ fn join(
     question: &Question<'_>,
     grammar: &Grammar<'_>,
     junction: &Junction<'_>,
-    (tables, sets): (&[Table], &[Sets]),
-    visit: &mut dyn FnMut(&Facts, &Claims) -> Result<(), Rejection>,
+    tables: &[Table],
+    sets: &[Sets],
+    visit: &mut dyn FnMut(&Outline, &Claims) -> Result<(), Rejection>,
 ) -> Result<(), Rejection> {
     let rule = &question.system.rules[junction.rule];
     let steps = match junction.adds {
@@ -168,27 +170,33 @@ fn join(
     let unions = Unions::of(question, junction, &steps, sets, contexts)?;
     let chooser = Chooser::new(question, junction, &steps, &unions, contexts)?;
     let mut given = Interner::default();
-    let parts: Vec<_> = junction.parts.iter().map(|part| tables[part.symbol].by_facts(&mut given)).collect();
-    let (mut all_facts, mut all_claims, mut all_fired) =
+    let parts: Vec<_> =
+        junction.parts.iter().map(|part| tables[part.symbol].by_outline(&mut given)).collect();
+    let (mut outlines, mut all_claims, mut all_fired) =
         (Interner::default(), Interner::default(), Interner::default());
     let (mut followed, mut visited) = (FxHashMap::default(), FxHashSet::default());
     for_agreeing(junction, &parts, &mut |both, lefts, rights| {
-        for (facts, fired) in chooser.choices(both)? {
+        for (outline, fired) in chooser.choices(both)? {
             question.spend(lefts.len() * rights.len())?;
-            let (facts, fired) = (all_facts.intern(facts), all_fired.intern(fired));
-            hold(facts as usize, all_facts.get(facts).size())?;
+            let (outline, fired) = (outlines.intern(outline), all_fired.intern(fired));
+            hold(outline as usize, outlines.get(outline).size())?;
             for (left, right) in lefts.iter().flat_map(|left| rights.iter().map(|right| (*left, *right))) {
                 let number = match followed.entry((left, right, fired)) {
                     Entry::Occupied(known) => *known.get(),
                     Entry::Vacant(new) => {
-                        let both = (*given.get(left), right.map(|right| *given.get(right)));
-                        *new.insert(all_claims.intern(unions.follow(question, both, all_fired.get(fired))?))
+                        let (left, right) = (*given.get(left), right.map(|right| *given.get(right)));
+                        *new.insert(all_claims.intern(unions.follow(
+                            question,
+                            left,
+                            right,
+                            all_fired.get(fired),
+                        )?))
                     }
                 };
                 let claims = all_claims.get(number);
                 hold(followed.len().max(visited.len()), 0).and(hold(number as usize, claims.size() / 4))?;
-                if !claims.falls_for_ever() && visited.insert((facts, number)) {
-                    visit(all_facts.get(facts), claims)?;
+                if !claims.falls_for_ever() && visited.insert((outline, number)) {
+                    visit(outlines.get(outline), claims)?;
                 }
             }
         }
@@ -197,23 +205,24 @@ fn join(
 }
 
 /// Takes the facts of two parts together, the claims of the first, and those of the second if there is one.
-type Pairing<'a> = dyn FnMut(Facts, &[u32], &[Option<u32>]) -> Result<(), Rejection> + 'a;
+type Pairing<'a> = dyn FnMut(Outline, &[u32], &[Option<u32>]) -> Result<(), Rejection> + 'a;
 
 /// Goes through the facts of the parts that agree about the components that both have.
 fn for_agreeing(
     junction: &Junction<'_>,
-    parts: &[BTreeMap<&Facts, Vec<u32>>],
+    parts: &[BTreeMap<&Outline, Vec<u32>>],
     visit: &mut Pairing<'_>,
 ) -> Result<(), Rejection> {
     let shared = junction.shared();
-    let key = |facts: &Facts, side: usize| shared.iter().map(|it| facts.slots[it[side]].exact()).collect();
-    let mut partners: FxHashMap<Vec<_>, Vec<(Option<&Facts>, Vec<_>)>> = FxHashMap::default();
+    let key =
+        |outline: &Outline, side: usize| shared.iter().map(|it| outline.slots[it[side]].exact()).collect();
+    let mut partners: FxHashMap<Vec<_>, Vec<(Option<&Outline>, Vec<_>)>> = FxHashMap::default();
     if let Some(second) = parts.get(1) {
-        for (facts, claims) in second {
+        for (outline, claims) in second {
             partners
-                .entry(key(facts, 1))
+                .entry(key(outline, 1))
                 .or_default()
-                .push((Some(facts), claims.iter().copied().map(Some).collect()));
+                .push((Some(outline), claims.iter().copied().map(Some).collect()));
         }
     } else {
         partners.insert(Vec::new(), vec![(None, vec![None])]);
@@ -222,14 +231,14 @@ fn for_agreeing(
     for (left, lefts) in &parts[0] {
         for (right, rights) in partners.get(&key(left, 0)).into_iter().flatten() {
             let both = [*left].into_iter().chain(*right).zip(&positions);
-            visit(Facts::union(junction.variables.len(), both), lefts, rights)?;
+            visit(Outline::union(junction.variables.len(), both), lefts, rights)?;
         }
     }
     Ok(())
 }
 
-fn not_covered(system: &System, junction: &Junction<'_>, facts: &Facts) -> Rejection {
-    let slots = facts.slots.iter().map(|slot| {
+fn not_covered(system: &System, junction: &Junction<'_>, outline: &Outline) -> Rejection {
+    let slots = outline.slots.iter().map(|slot| {
         let who = match slot.marked() {
             Some(state) => system.state_name(slot.component, state),
             None => system.types[slot.component].name.clone(),
@@ -241,8 +250,8 @@ fn not_covered(system: &System, junction: &Junction<'_>, facts: &Facts) -> Rejec
         }
     });
     let (rule, slots) = (&system.rules[junction.rule], slots.collect::<Vec<_>>().join(", "));
-    let waiter = if facts.waits { " and somebody who waits" } else { "" };
+    let waiter = if outline.waits { " and somebody who waits" } else { "" };
     let limit =
-        format!("{}({slots}) with activity {}{waiter}", system.predicates[rule.head].name, facts.activity);
+        format!("{}({slots}) with activity {}{waiter}", system.predicates[rule.head].name, outline.activity);
     Rejection::LimitNotCovered { rule: rule.label.clone(), limit }
 }

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Question, hold, malformed, read};
-use crate::check::Rejection;
-use crate::check::resolve::{Names, unpassed_parameters};
+use super::question::{Question, hold, malformed};
+use crate::check::base::{Names, unpassed_parameters};
+use crate::check::rejection::{Rejection, Section};
 use crate::data::live::{Cut, RulePart, Symbol};
 use paramcheck_model::component::{PortId, Transition};
 use paramcheck_model::rule::{Atom, InstanceAtom, Interaction, Ownership, RuleId, VariableId};
@@ -109,7 +109,8 @@ impl<'a> Grammar<'a> {
             let slots = predicate.parameters.iter().map(|one| one.ownership == Ownership::Borrowed);
             grammar.symbol(Some(Symbol::Predicate(predicate.name.clone())), slots);
         }
-        let mut cuts = read::each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
+        let mut cuts =
+            Section::Main.read_each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
         cuts.sort_unstable();
         if !cuts.iter().map(|(rule, _)| rule).eq(&question.rules) {
             return Err(malformed("cuts", "each rule that occurs in an instance needs exactly one"));

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::Rejection;
+use crate::check::rejection::Rejection;
 use paramcheck_model::component::{ComponentType, StateId};
 use paramcheck_text::index::Idx;
 

@@ -4,48 +4,29 @@
 
 use super::claims::{Claims, Set, Sets};
 use super::cut::{Adds, Context, Grammar, SymbolId};
-use super::facts::{Facts, Motion, Slot, Tuple};
 use super::graph::{Graph, States, only};
-use super::malformed;
-use crate::check::Rejection;
+use super::outline::{Motion, Outline, Slot, Tuple};
+use super::question::{Together, malformed};
+use crate::check::base::{self, Names, Part};
 use crate::check::kind::Kind;
-use crate::check::resolve::{self, Names, Part};
+use crate::check::rejection::{Rejection, Section};
+use crate::check::resolve;
 use crate::data::ParameterSet;
 use crate::data::live::{self as data, Claim, LiveCertificate, RANK, Word};
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::live::{Fairness, Live, Strength};
-use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
 /// The greatest weight in a ranking, either way: no sum overflows.
 const MAX_WEIGHT: u64 = 1 << 20;
 
-/// A place of the component that a variable is bound to.
-pub(super) type Bound = (VariableId, TypeId, StateId);
-
-/// Places at one node: at least one, ascending, of different variables.
-pub(super) struct Together {
-    pub(super) rule: RuleId,
-    pub(super) places: Vec<Bound>,
-}
-
 /// Sets and configurations.
 pub(super) struct Listed {
     /// Per symbol, the [blank](super::claims::BLANK) ranking first.
     pub(super) sets: Vec<Sets>,
     /// In the order of the document.
-    pub(super) configurations: Vec<(SymbolId, Facts, Claims)>,
-}
-
-/// Reads each item of the list called `list`.
-pub(super) fn each<'a, T, U>(
-    list: &str,
-    items: &'a [T],
-    mut read: impl FnMut(&'a T) -> Result<U, String>,
-) -> Result<Vec<U>, Rejection> {
-    let one = |(at, item)| read(item).map_err(|problem| malformed(format!("{list}[{at}]"), problem));
-    items.iter().enumerate().map(one).collect()
+    pub(super) configurations: Vec<(SymbolId, Outline, Claims)>,
 }
 
 fn require(condition: bool, problem: &str) -> Result<(), String> {
@@ -70,7 +51,7 @@ pub(super) struct Reader<'a> {
 
 impl Reader<'_> {
     fn state(&self, component: TypeId, name: &str) -> Result<StateId, String> {
-        resolve::state(self.system, component, name)
+        base::state(self.system, component, name)
     }
 
     /// What the proof assumes. Where something is no longer possible, a run that is fair to everything does without it.
@@ -85,19 +66,26 @@ impl Reader<'_> {
             _ => return Err(malformed("fairness", "`possible` has none, and all other properties have one")),
         };
         let mut fairness = Fairness { otherwise: strength(given.otherwise), ..Fairness::default() };
-        each("fairness.named", &given.named, |data::FairItem { transition, port, word }| {
-            let component = self.names.component(&transition.component)?;
-            let wanted = (
-                self.state(component, &transition.from)?,
-                port.as_ref(),
-                self.state(component, &transition.to)?,
-            );
-            let mut all = self.system.types[component].transitions.enumerate();
-            let found =
-                all.find(|(_, it)| (it.from, it.port.map(|port| &self.system.ports[port]), it.to) == wanted);
-            let (id, _) = found.ok_or("there is no such transition")?;
-            require(fairness.named.insert((component, id), strength(*word)).is_none(), "it is given twice")
-        })?;
+        Section::Main.read_each(
+            "fairness.named",
+            &given.named,
+            |data::FairItem { transition, port, word }| {
+                let component = self.names.component(&transition.component)?;
+                let wanted = (
+                    self.state(component, &transition.from)?,
+                    port.as_ref(),
+                    self.state(component, &transition.to)?,
+                );
+                let mut all = self.system.types[component].transitions.enumerate();
+                let found = all
+                    .find(|(_, it)| (it.from, it.port.map(|port| &self.system.ports[port]), it.to) == wanted);
+                let (id, _) = found.ok_or("there is no such transition")?;
+                require(
+                    fairness.named.insert((component, id), strength(*word)).is_none(),
+                    "it is given twice",
+                )
+            },
+        )?;
         Ok(fairness)
     }
 
@@ -125,7 +113,7 @@ impl Reader<'_> {
         for (sets, slots) in sets.iter_mut().zip(&grammar.contexts) {
             sets.intern(Set { kind: None, slots: vec![None; slots.len()], initial: 0 });
         }
-        let numbers = each("sets", &certificate.sets, |set| {
+        let numbers = Section::Main.read_each("sets", &certificate.sets, |set| {
             let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
             require(set.slots.len() == grammar.contexts[symbol].len(), "its symbol has other slots")?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
@@ -137,13 +125,14 @@ impl Reader<'_> {
                 sets[result].intern(set.shown(self.system, &grammar.contexts[result]));
             }
         }
-        let configurations = each("configurations", &certificate.configurations, |given| {
-            let symbol = self.names.predicate(&given.predicate)?.index();
-            let own = |set: usize| numbers.get(set).filter(|it| it.0 == symbol).map(|it| it.1);
-            let claims = given.claims.iter().map(|one| claim(*one, &sets[symbol], own));
-            let claims = Claims::new(&sets[symbol], claims.collect::<Result<_, _>>()?);
-            Ok((symbol, self.facts(given, &grammar.contexts[symbol])?, claims))
-        })?;
+        let configurations =
+            Section::Main.read_each("configurations", &certificate.configurations, |given| {
+                let symbol = self.names.predicate(&given.predicate)?.index();
+                let own = |set: usize| numbers.get(set).filter(|it| it.0 == symbol).map(|it| it.1);
+                let claims = given.claims.iter().map(|one| claim(*one, &sets[symbol], own));
+                let claims = Claims::new(&sets[symbol], claims.collect::<Result<_, _>>()?);
+                Ok((symbol, self.outline(given, &grammar.contexts[symbol])?, claims))
+            })?;
         Ok(Listed { sets, configurations })
     }
 
@@ -178,7 +167,7 @@ impl Reader<'_> {
         Ok(Part { component, weights: states.into_iter().zip(weights.iter().copied()).collect() })
     }
 
-    fn facts(&self, given: &data::Configuration, contexts: &[Context]) -> Result<Facts, String> {
+    fn outline(&self, given: &data::Configuration, contexts: &[Context]) -> Result<Outline, String> {
         require(given.places.len() == contexts.len(), "its predicate has other parameters")?;
         let slots = given.places.iter().zip(contexts).map(|(slot, context)| self.slot(slot, context));
         let slots: Vec<Slot> = slots.collect::<Result<_, _>>()?;
@@ -194,7 +183,7 @@ impl Reader<'_> {
         };
         let seen = given.seen.iter().map(tuple).collect::<Result<_, _>>()?;
         let owed = given.owed.iter().map(tuple).collect::<Result<_, _>>()?;
-        Ok(Facts { slots, waits: given.waits, activity: given.activity as usize, seen, owed })
+        Ok(Outline { slots, waits: given.waits, activity: given.activity as usize, seen, owed })
     }
 
     fn slot(&self, given: &data::Slot, context: &Context) -> Result<Slot, String> {

@@ -4,9 +4,9 @@
 //! Each is an error of the same system with other patterns. System and error are made here, never read.
 
 use super::graph::{States, only, states_in};
-use super::read::Bound;
-use super::{Question, malformed, steps};
-use crate::check::{self, Rejection};
+use super::question::{Bound, Question, malformed};
+use super::steps;
+use crate::check::{self, rejection::Rejection};
 use crate::data::Certificate;
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::live::{Live, Places, Strength};

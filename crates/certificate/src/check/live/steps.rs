@@ -1,8 +1,7 @@
 //! The net transitions that rules stand for, and how much a run owes each.
 
-use super::Question;
-use super::read::Bound;
-use crate::check::Rejection;
+use super::question::{Bound, Question};
+use crate::check::rejection::Rejection;
 use paramcheck_model::component::{StateId, Transition, TransitionId, TypeId};
 use paramcheck_model::live::{Fairness, Strength};
 use paramcheck_model::rule::{Interaction, Rule, VariableId};
@@ -95,7 +94,9 @@ pub(super) fn of_interactions<'a>(
                 .collect();
             question.spend(begun.len())?;
         }
-        begun.iter_mut().for_each(|moves| moves.sort_by_key(|one| one.variable));
+        for moves in &mut begun {
+            moves.sort_by_key(|one| one.variable);
+        }
         steps.extend(begun.into_iter().map(Step));
     }
     Ok(steps)

@@ -11,9 +11,9 @@ use std::collections::BTreeSet;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{Class, Relation, View};
+use super::view::{Class, Relation, View};
+use crate::check::base::Meter;
 use crate::check::premises::occurring_rules;
-use crate::check::table::Meter;
 use paramcheck_model::collective::{Beyond, Quantifier};
 use paramcheck_model::rule::{Atom, Interaction, InteractionId, PredicateId, RuleId, VariableId};
 use paramcheck_model::system::System;
@@ -136,7 +136,9 @@ impl<'a> Finder<'a> {
                 return Ok(found.swap_remove(self.system.root.index()));
             }
             old = Some(found.iter().map(Vec::len).collect());
-            new.into_iter().for_each(|(head, excerpt)| found[head.index()].push(excerpt));
+            for (head, excerpt) in new {
+                found[head.index()].push(excerpt);
+            }
         }
     }
 
@@ -212,7 +214,9 @@ impl<'a> Finder<'a> {
         let mut body = Excerpt::default();
         let mut regions: Vec<Vec<usize>> = vec![Vec::new(); rule.atoms.len()];
         let mut cover = |term: usize, covers: &dyn Fn(usize) -> bool| {
-            (0..rule.atoms.len()).filter(|atom| covers(*atom)).for_each(|atom| regions[atom].push(term));
+            for atom in (0..rule.atoms.len()).filter(|atom| covers(*atom)) {
+                regions[atom].push(term);
+            }
         };
         if let Some(own) = own {
             body.interaction = Some((id, own));
@@ -236,7 +240,9 @@ impl<'a> Finder<'a> {
                     below: BTreeSet::new(),
                 }),
                 Atom::Predicate(call) => {
-                    child.into_iter().for_each(|it| body.insert(it, &call.arguments, &regions))
+                    if let Some(child) = child {
+                        body.insert(child, &call.arguments, &regions);
+                    }
                 }
             }
         }

@@ -8,10 +8,9 @@ use std::collections::BTreeSet;
 use rustc_hash::FxHashMap;
 
 use super::excerpt::{Excerpt, Finder, Link, Name, Standing, alike};
-use super::{Class, MAX_WIDTH, Relation, View};
-use crate::check::question::Combination;
+use super::view::{Class, MAX_WIDTH, Relation, View};
+use crate::check::base::{Combination, Meter};
 use crate::check::rejection::Rejection;
-use crate::check::table::Meter;
 use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId};
 use paramcheck_model::rule::Interaction;

@@ -1,39 +1,23 @@
 //! How the closure check recognises markings that have a used view.
 //!
-//! A `bound` view is an [`Item`] of its rule. Of the others every row carries which pieces each of its atoms has
-//! ([`Seen`]); at the end of the rule these are put together in the order of the atoms.
+//! A `bound` view is [`Excluded`] in its rule. For the others there is an [`Extension`]: the note of a marking lists
+//! the pieces that each of its atoms has ([`Seen`]). When the rule ends, these are concatenated in the order of the
+//! atoms.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{Relation, View};
-use crate::check::intern::Interner;
-use crate::check::question::Item;
-use crate::data::pairs::Piece;
-use paramcheck_model::component::StateId;
-use paramcheck_model::rule::{InstanceAtom, PredicateId, RuleId, VariableId};
+use super::view::{Relation, View};
+use crate::check::base::Interner;
+use crate::check::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
+use crate::check::question::Excluded;
+use crate::check::rejection::{Rejection, Section};
+use crate::data::{Proof, pairs::Piece};
+use paramcheck_model::rule::{Atom, PredicateId};
 
 /// Positions of atoms, each with the number of a piece that it has. A whole subtree is the atom 0.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(in crate::check) struct Seen(BTreeSet<(usize, u32)>);
-
-impl Seen {
-    /// What a subtree or a component has, as that atom of a rule.
-    pub(in crate::check) fn at(&self, atom: usize) -> Seen {
-        Seen(self.0.iter().map(|(_, piece)| (atom, *piece)).collect())
-    }
-
-    /// Whether `other` has all of this.
-    pub(in crate::check) fn is_within(&self, other: &Seen) -> bool {
-        self.0.is_subset(&other.0)
-    }
-
-    /// What these atoms and others have.
-    pub(in crate::check) fn with(&self, others: &Seen) -> Seen {
-        if others.0.is_empty() { self.clone() } else { Seen(&self.0 | &others.0) }
-    }
-}
+type Seen = BTreeSet<(usize, u32)>;
 
 /// The used views.
 #[derive(Debug, Default)]
@@ -57,45 +41,53 @@ impl Used {
         Used { views, pieces, whole }
     }
 
-    /// Whether rows carry anything.
-    pub(in crate::check) fn has_pieces(&self) -> bool {
-        !self.whole.is_empty()
+    /// The `bound` views.
+    pub(in crate::check) fn excluded(&self) -> Excluded {
+        let mut excluded = Excluded::new();
+        for view in self.views.iter().flatten().filter(|view| view.relation == Relation::Bound) {
+            let ((rule, ..), _) = view.places[0];
+            let (variables, places) =
+                view.places.iter().map(|(class, state)| (class.1, (class.2, *state))).unzip();
+            excluded.entry((rule, variables)).or_default().insert(places);
+        }
+        excluded
     }
 
-    /// The `bound` views of a rule, each with its variables.
-    pub(in crate::check) fn items(&self, rule: RuleId) -> Vec<(Vec<VariableId>, Item)> {
-        let mut items: BTreeMap<Vec<VariableId>, FxHashSet<_>> = BTreeMap::new();
-        for View { relation, places } in self.views.iter().flatten() {
-            if *relation == Relation::Bound && places.iter().all(|(class, _)| class.0 == rule) {
-                let (variables, places) =
-                    places.iter().map(|(class, state)| (class.1, (class.2, *state))).unzip();
-                items.entry(variables).or_default().insert(places);
-            }
+    /// Reads the pieces that `proof` lists, and adds the extension that follows them if some view has pieces.
+    ///
+    /// # Errors
+    /// A piece that belongs to no used view.
+    pub(in crate::check) fn extend<'a>(
+        &'a self,
+        extensions: &mut Extensions<'a>,
+        section: Section,
+        proof: &Proof,
+    ) -> Result<(), Rejection> {
+        let mut notes = Interner::default();
+        notes.intern(Seen::new());
+        let listed = section.read_each("configurations", &proof.configurations, |one| {
+            Ok(notes.intern(self.read(&one.seen)?))
+        })?;
+        if !self.whole.is_empty() {
+            extensions.markings.push(Recognizer { used: self, notes, nodes: FxHashMap::default() }, listed);
         }
-        items.into_iter().map(|(variables, places)| (variables, Item::Bound { places })).collect()
+        Ok(())
     }
 
     /// The pieces that a configuration lists.
-    pub(in crate::check) fn read(&self, listed: &[Piece]) -> Result<Seen, String> {
+    fn read(&self, listed: &[Piece]) -> Result<Seen, String> {
         let number = |piece: &Piece| {
             let View { relation, places } = self.views.get(piece.view)?.as_ref()?;
             let places = places.get(piece.from..piece.to)?.to_vec();
             Some((0, self.pieces.find(&View { relation: *relation, places })?))
         };
         let numbers: Option<_> = listed.iter().map(number).collect();
-        numbers.map(Seen).ok_or_else(|| "it has seen what is no piece of a used view".to_owned())
-    }
-
-    /// What the component of an instance atom has.
-    pub(in crate::check) fn of_component(&self, rule: RuleId, atom: &InstanceAtom, state: StateId) -> Seen {
-        let own = [((rule, atom.variable, atom.component), state)];
-        let pieces = self.pieces.iter().zip(0..).filter(|(piece, _)| piece.places == own);
-        Seen(pieces.map(|(_, number)| (0, number)).collect())
+        numbers.ok_or_else(|| "it has seen what is no piece of a used view".to_owned())
     }
 
     /// What a node of `head` has whose atoms have `seen`; `None` if that is a whole view.
-    pub(in crate::check) fn of_node(&self, head: PredicateId, seen: &Seen) -> Option<Seen> {
-        let all: Vec<(usize, u32)> = seen.0.iter().copied().collect();
+    fn of_node(&self, head: PredicateId, seen: &Seen) -> Option<Seen> {
+        let all: Vec<(usize, u32)> = seen.iter().copied().collect();
         let mut so_far: BTreeSet<u32> = BTreeSet::new();
         for of_atom in all.chunk_by(|one, other| one.0 == other.0) {
             let before = so_far.clone();
@@ -112,7 +104,7 @@ impl Used {
                 return None;
             }
             if !ends_here {
-                result.0.insert((0, piece));
+                result.insert((0, piece));
             }
         }
         Some(result)
@@ -122,5 +114,62 @@ impl Used {
         let (mut both, right) = (self.pieces.get(left).clone(), self.pieces.get(right));
         both.places.extend(&right.places);
         self.pieces.find(&both).filter(|_| both.relation == right.relation)
+    }
+}
+
+/// The extension: a note is the number of a [`Seen`].
+struct Recognizer<'a> {
+    used: &'a Used,
+    notes: Interner<Seen>,
+    /// The results of [`Used::of_node`].
+    nodes: FxHashMap<(PredicateId, Note), Option<Note>>,
+}
+
+impl Recognizer<'_> {
+    fn of_node(&mut self, head: PredicateId, note: Note) -> Option<Note> {
+        let of_node = || self.used.of_node(head, self.notes.get(note)).map(|seen| self.notes.intern(seen));
+        *self.nodes.entry((head, note)).or_insert_with(of_node)
+    }
+}
+
+impl Extension<Marking> for Recognizer<'_> {
+    fn enter(&mut self, context: &mut Context<'_>, site: &Site<'_>, marking: &Marking, below: Note) -> Noted {
+        let Some(at) = site.atom else { return Ok(Some(BLANK)) };
+        let seen = match &context.question.system.rules[site.rule].atoms[at] {
+            Atom::Instance(atom) => {
+                let own = [((site.rule, atom.variable, atom.component), marking.places[0].1)];
+                let pieces = self.used.pieces.iter().zip(0..).filter(|(piece, _)| piece.places == own);
+                pieces.map(|(_, number)| (at, number)).collect()
+            }
+            Atom::Predicate(_) => self.notes.get(below).iter().map(|(_, piece)| (at, *piece)).collect(),
+        };
+        Ok(Some(self.notes.intern(seen)))
+    }
+
+    fn join(
+        &mut self,
+        context: &mut Context<'_>,
+        join: &Join,
+        _: &Marking,
+        [left, right]: [Note; 2],
+    ) -> Noted {
+        let both = if right == BLANK {
+            left
+        } else {
+            self.notes.intern(self.notes.get(left) | self.notes.get(right))
+        };
+        // More atoms take no view away.
+        Ok(self.of_node(context.question.system.rules[join.rule].head, both).map(|_| both))
+    }
+
+    fn end(&mut self, context: &mut Context<'_>, end: End, _: &mut Marking, note: Note) -> Noted {
+        Ok(match end {
+            End::Rule(rule) => self.of_node(context.question.system.rules[rule].head, note),
+            End::Instance => Some(note),
+        })
+    }
+
+    fn covers(&mut self, _: PredicateId, _: &Marking, listed: Note, actual: Note) -> bool {
+        self.notes.get(listed).is_subset(self.notes.get(actual))
     }
 }

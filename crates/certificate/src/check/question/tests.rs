@@ -1,9 +1,10 @@
 //! The condition on transitions against listing them all.
 
-use super::{Combination, Question, Used, offers};
+use super::{Excluded, Question, offers};
+use crate::check::base::{Combination, Part};
 use crate::check::formula::Formula;
 use crate::check::kind::Kind;
-use crate::check::resolve::Part;
+use crate::check::rejection::Section;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::lower::load;
 use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
@@ -86,7 +87,9 @@ fn counting_transitions_is_like_listing_them() {
             formula,
             suspect: None,
             dropped,
-            exclusive: &Used::default(),
+            excluded: &Excluded::default(),
+            section: Section::Main,
+            allows_nearer: false,
             offers: &offers,
         };
         for first in [parts(&system, a), parts(&system, b)].concat() {
@@ -128,7 +131,9 @@ fn a_type_without_the_port_has_no_transition() {
         formula,
         suspect: None,
         dropped: &[],
-        exclusive: &Used::default(),
+        excluded: &Excluded::default(),
+        section: Section::Main,
+        allows_nearer: false,
         offers: &offers,
     };
     let from = |component, states: &[usize]| Part {
@@ -164,7 +169,9 @@ fn large_interactions_are_not_listed() {
         formula,
         suspect: None,
         dropped: &dropped,
-        exclusive: &Used::default(),
+        excluded: &Excluded::default(),
+        section: Section::Main,
+        allows_nearer: false,
         offers: &offers,
     };
     let part = |states: &[usize]| Part {

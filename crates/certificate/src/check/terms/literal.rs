@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::resolve::Place;
+use crate::check::base::Place;
 use paramcheck_model::component::PortId;
 use paramcheck_model::error::structure::{Atom, Relation, Set};
 use paramcheck_model::error::wsks::Variable;
@@ -11,11 +11,11 @@ use paramcheck_model::rule::{PredicateId, VariableId};
 use paramcheck_text::index::Idx;
 
 /// The predicate whose rule creates a component, and its place.
-pub(in crate::check) type Component = (PredicateId, Place);
+pub(super) type Component = (PredicateId, Place);
 
 /// What happens to the terms of some atoms of a rule.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in crate::check) enum Event {
+pub(super) enum Event {
     /// A subtree or a component is the atom at this position, with these variables.
     Atom(usize, Vec<VariableId>),
     /// An interaction names these, and all have their ports.

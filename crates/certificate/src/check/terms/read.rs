@@ -20,7 +20,7 @@ pub(super) type Listed = (usize, SubformulaId, PredicateId);
 
 impl Terms {
     /// The row of the terms at these positions of `table`, which must be the same in every call.
-    pub(in crate::check) fn read(
+    pub(super) fn read(
         &mut self,
         system: &System,
         table: &[data::Term],

@@ -1,4 +1,4 @@
-//! What is known of a limit at some slots, invariants and rankings apart.
+//! Outlines: the facts that are known of a limit at some slots, apart from invariants and rankings.
 //!
 //! Types, motions and the activity are exact. All else is a bound, so it is always sound to forget a fact.
 //! [`Configuration`](crate::data::live::Configuration) says what the fields mean.
@@ -55,7 +55,7 @@ pub(super) type Tuple = Vec<(usize, StateId)>;
 
 /// What is known of a piece of a limit.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Facts {
+pub(super) struct Outline {
     pub(super) slots: Vec<Slot>,
     pub(super) waits: bool,
     pub(super) activity: usize,
@@ -63,7 +63,7 @@ pub(super) struct Facts {
     pub(super) owed: BTreeSet<Tuple>,
 }
 
-impl Facts {
+impl Outline {
     /// About how much work it is to copy them or to look for a contradiction.
     pub(super) fn size(&self) -> usize {
         self.slots.len() + (self.seen.len() + 1) * (self.owed.len() + 1)
@@ -71,8 +71,11 @@ impl Facts {
 
     /// What parts know together. Each comes with the new positions of its slots; together they fill `width`, and
     /// where they meet they agree in what is exact.
-    pub(super) fn union<'a>(width: usize, parts: impl Iterator<Item = (&'a Facts, &'a Vec<usize>)>) -> Facts {
-        let (mut all, mut slots) = (Facts::default(), vec![None; width]);
+    pub(super) fn union<'a>(
+        width: usize,
+        parts: impl Iterator<Item = (&'a Outline, &'a Vec<usize>)>,
+    ) -> Outline {
+        let (mut all, mut slots) = (Outline::default(), vec![None; width]);
         for (part, positions) in parts {
             for (more, at) in part.slots.iter().zip(positions) {
                 let slot: &mut Slot = slots[*at].get_or_insert(*more);
@@ -84,7 +87,7 @@ impl Facts {
             all.seen.extend(part.seen.iter().map(|tuple| renamed(tuple, |slot| Some(positions[slot]))));
             all.owed.extend(part.owed.iter().map(|tuple| renamed(tuple, |slot| Some(positions[slot]))));
         }
-        Facts { slots: slots.into_iter().flatten().collect(), ..all }
+        Outline { slots: slots.into_iter().flatten().collect(), ..all }
     }
 
     /// These states are marked together again and again.
@@ -114,7 +117,7 @@ impl Facts {
     }
 
     /// What they say of these slots, each with whether it is closed.
-    pub(super) fn restricted(&self, kept: &[(usize, bool)]) -> Facts {
+    pub(super) fn restricted(&self, kept: &[(usize, bool)]) -> Outline {
         let slots = kept.iter().map(|&(at, is_closed)| {
             if is_closed { Slot::bare(self.slots[at].component, Motion::Closed) } else { self.slots[at] }
         });
@@ -123,7 +126,7 @@ impl Facts {
         let seen = self.seen.iter().map(|tuple| renamed(tuple, position)).filter(|rest| rest.len() >= 2);
         let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|it| position(it.0).is_some()));
         let owed = whole.map(|tuple| renamed(tuple, position)).collect();
-        Facts {
+        Outline {
             slots: slots.collect(),
             waits: self.waits,
             activity: self.activity,
@@ -138,7 +141,7 @@ impl Facts {
     }
 
     /// Of two that agree in what is exact: whether `weaker` is true wherever these are.
-    pub(super) fn implies(&self, weaker: &Facts) -> bool {
+    pub(super) fn implies(&self, weaker: &Outline) -> bool {
         let follows = |(own, weaker): (&Slot, &Slot)| {
             (weaker.visited & !own.visited) | (weaker.avoided & !own.avoided) | (weaker.ahead & !own.ahead)
                 == 0
