@@ -1,5 +1,6 @@
 //! The house rules that a machine can check: module docs, file sizes, the direction of imports.
 
+mod cycles;
 mod imports;
 mod interface;
 

@@ -1,11 +1,13 @@
 //! `paramcheck-certify MODEL CERTIFICATE`: does this certificate prove what it claims about this model?
 //!
-//! For those who want to trust as little as possible: the program is this file and three crates, `text`
+//! For those who want to trust as little as possible: the program is this crate and three crates, `text`
 //! (messages), `model` (reads the model) and `certificate` (checks). No engine, no explorer and no command
 //! line is in it. It prints the line that `paramcheck certify` prints. What a certificate states, and why one
 //! that is accepted is a proof, stands in `docs/certificate.md`.
 //!
 //! What is not here: anything that makes certificates. They come from `paramcheck --certificate FILE MODEL`.
+
+mod listing;
 
 use std::ffi::{OsStr, OsString};
 use std::io::Write;
@@ -28,15 +30,16 @@ use paramcheck_text::source::SourceFile;
 const HELP: &str = "\
 Checks that a certificate proves what it claims about a model
 
-Usage: paramcheck-certify MODEL CERTIFICATE [ERROR] [--fairness WHICH]
+Usage: paramcheck-certify MODEL CERTIFICATE [ERROR] [--fairness WHICH] [--show-system]
 
-  MODEL        the model that the certificate is about
-  CERTIFICATE  a file written by `paramcheck --certificate`
-  ERROR        the error's definition, instead of the model's or the certificate's: 'two = #busy >= 2'
-               or that of the live property: 'served = waits ~> holds'
-  --fairness   what a live property is granted: as-written (the default), none, weak or strong
-  --help       this text
-  --version    the version
+  MODEL          the model that the certificate is about
+  CERTIFICATE    a file written by `paramcheck --certificate`
+  ERROR          the error's definition, instead of the model's or the certificate's: 'two = #busy >= 2'
+                 or that of the live property: 'served = waits ~> holds'
+  --fairness     what a live property is granted: as-written (the default), none, weak or strong
+  --show-system  print the lowered system that is checked, before the verdict
+  --help         this text
+  --version      the version
 
 Exit code: 0 accepted, 1 refused, 2 the input can't be read";
 
@@ -45,19 +48,25 @@ const REFUSED: u8 = 1;
 const BAD_INPUT: u8 = 2;
 
 fn main() -> ExitCode {
-    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let mut arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let shows_system = arguments.extract_if(.., |argument| argument == "--show-system").count() > 0;
     let (arguments, fairness) = match arguments.as_slice() {
         [before @ .., flag, word] if flag == "--fairness" => (before, Some(word.as_os_str())),
         all => (all, None),
+    };
+    let run = |model: &OsString, certificate: &OsString, definition: Option<&str>| {
+        let system = read_model(model.as_ref())?;
+        let (code, verdict) = certify(&system, certificate.as_ref(), definition, fairness)?;
+        Ok((code, if shows_system { format!("{}\n{verdict}", listing::listing(&system)) } else { verdict }))
     };
     let answer = match arguments {
         [flag] if flag == "--help" => Ok((ACCEPTED, HELP.to_owned())),
         [flag] if flag == "--version" => {
             Ok((ACCEPTED, format!("paramcheck-certify {}", env!("CARGO_PKG_VERSION"))))
         }
-        [model, certificate] => certify(model.as_ref(), certificate.as_ref(), None, fairness),
+        [model, certificate] => run(model, certificate, None),
         [model, certificate, error] => match error.to_str() {
-            Some(error) => certify(model.as_ref(), certificate.as_ref(), Some(error), fairness),
+            Some(error) => run(model, certificate, Some(error)),
             // Another error than the one in question would be checked.
             None => Err("error: ERROR is no text in UTF-8".to_owned()),
         },
@@ -73,19 +82,18 @@ fn main() -> ExitCode {
 
 /// Exit code and answer, or what is wrong with the input.
 fn certify(
-    model: &Path,
+    system: &System,
     certificate: &Path,
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<(u8, String), String> {
-    let system = read_model(model)?;
     let mut text = read(certificate)?;
     // Messages quote its strings.
     text.text = blank_json(&text.text).into_owned();
     let unreadable = |error| format!("error: `{}` is no certificate: {error}", text.name);
     if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_) })) {
         let certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
-        return certify_live(&system, &certificate, definition, fairness);
+        return certify_live(system, &certificate, definition, fairness);
     }
     let certificate: Certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
     if fairness.is_some() {
@@ -96,21 +104,21 @@ fn certify(
     let known = system.error_named(&certificate.error);
     let is_claimed = definition.is_none() && known.is_none();
     let error = match (definition, known) {
-        (Some(text), _) => define(&system, text)?,
+        (Some(text), _) => define(system, text)?,
         (None, Some(error)) => error,
         // What it claims is checked, by its own definition of the error.
         (None, None) => {
             let Certificate { error: name, formula, .. } = &certificate;
-            define(&system, &format!("{name} = {formula}")).map_err(|_| {
+            define(system, &format!("{name} = {formula}")).map_err(|_| {
                 format!("error: the certificate is about `{name}`, an error that the model does not define")
             })?
         }
     };
     let whose = if is_claimed { "; the certificate defines this error, the model does not" } else { "" };
-    Ok(match check(&system, &error, &certificate, &Budget::unlimited()) {
+    Ok(match check(system, &error, &certificate, &Budget::unlimited()) {
         Ok(()) => {
             // In the words of the model, not in those of the certificate.
-            let (name, formula) = (system.name(), print_formula(&system, &error.formula));
+            let (name, formula) = (system.name(), print_formula(system, &error.formula));
             (ACCEPTED, format!("accepted: no instance of {name} reaches `{}` ({formula}){whose}", error.name))
         }
         Err(reason) => (REFUSED, format!("refused: {reason}{whose}")),

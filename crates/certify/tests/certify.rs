@@ -108,6 +108,45 @@ fn bad_input_is_shown() {
 }
 
 #[test]
+fn the_lowered_system_is_shown() {
+    let (code, output, _) = Call::new(MODEL, CERTIFICATE).run(&["--show-system"]);
+    let expected = "\
+system Ring
+component Node
+  state idle
+  state busy
+  busy -out-> idle
+  idle -in-> busy
+predicate Ring()
+  rule Ring.1
+    new x: Node
+    new y: Node
+    atom 0: Chain(x, y)
+    interaction 0: out(y), in(x)
+predicate Chain(owned Node, owned Node)
+  rule Chain.1
+    parameter x: Node
+    parameter y: Node
+    atom 0: Node[idle](x)
+    atom 1: Node[busy](y)
+    interaction 0: out(x), in(y)
+  rule Chain.2
+    parameter x: Node
+    parameter y: Node
+    new z: Node
+    atom 0: Node[idle](x)
+    atom 1: Chain(z, y)
+    interaction 0: out(x), in(z)
+accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)
+";
+    assert_eq!((code, output.as_str()), (0, expected));
+
+    let broadcast = MODEL.replace("<out(x) in(z)>", "<out(x) all in right of x>");
+    let (code, output, _) = Call::new(&broadcast, CERTIFICATE).run(&["--show-system"]);
+    assert!(code == 1 && output.contains("interaction 0: out(x), all in right of atom 0\n"), "{output}");
+}
+
+#[test]
 fn help_and_version() {
     let with = |arguments: &[&str]| answer(program().args(arguments).output().expect("the program runs"));
     let (code, help, _) = with(&["--help"]);

@@ -14,6 +14,11 @@
 //!
 //! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
 //! learnt for one question serves all later ones. An error with many disjuncts is split into [`cases`].
+//!
+//! For the paper's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`], [`derivation`],
+//! [`refute`] and [`certify`]. Collectives, exclusive views and structural formulas follow markings through the one
+//! trait of [`extension`]; [`extensions`] lists them. What collectives do to sets is in `sets/collective.rs` and
+//! `refute/collective.rs`.
 
 mod by_pairs;
 mod cases;
@@ -22,10 +27,12 @@ mod dead;
 mod derivation;
 mod error;
 mod exclusive;
+mod extension;
+mod extensions;
 mod fixpoint;
 mod frame;
 mod grammar;
-mod intern;
+mod lemmas;
 mod level;
 pub mod live;
 mod memory;
@@ -62,18 +69,21 @@ use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use cases::Case;
-use dead::DeadInteractions;
 use derivation::Derivation;
 use error::ErrorAutomaton;
-use exclusive::Exclusive;
+use exclusive::Recognizer;
+use extensions::Extensions;
 use fixpoint::Fixpoint;
 use frame::Frame;
 use grammar::{Grammar, SymbolId};
+use lemmas::Lemmas;
 use memory::Memory;
 use place::Places;
+use readiness::Readiness;
 use refute::Uniform;
 use scale::Scale;
 use sets::{Interned, SetState, Sets};
+use structure::Structure;
 use summaries::Summaries;
 
 pub use stronger::{Excluded, excluded};
@@ -148,7 +158,7 @@ impl<'a> Direct<'a> {
             self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, scout);
-        let failure = session.open.iter().find_map(|case| case.question.frame.structure()?.failure());
+        let failure = session.open.iter().find_map(|case| case.question.frame.extension.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
             return unsupported(limit.to_string(), scout);
         }
@@ -227,8 +237,7 @@ impl<'e, 'a> Session<'e, 'a> {
             budget,
             interned: Interned::default(),
             learnt: vec![],
-            dead: DeadInteractions::default(),
-            exclusive: Exclusive::default(),
+            known: Lemmas::default(),
             spent: 0,
             prefers_uniform: false,
         };
@@ -253,7 +262,9 @@ impl<'e, 'a> Session<'e, 'a> {
         let mut certificate =
             certify::certificate(self.learner.engine.system, error, &self.dropped, pairs, proof);
         certificate.cases = cases::listed(self.proved);
-        self.supports.into_iter().for_each(|support| support.add_to(&mut certificate));
+        for support in self.supports {
+            support.add_to(&mut certificate);
+        }
         Box::new(certificate)
     }
 }
@@ -290,15 +301,19 @@ impl Prover for Session<'_, '_> {
     }
 
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
-        self.learner.dead.insert(&firing);
+        self.learner.known.dead.insert(&firing);
         if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_collective() {
             // Summaries are about other choices from now on.
             self.learner.learnt.clear();
-            self.open.iter_mut().for_each(|case| case.learned.clear());
+            for case in &mut self.open {
+                case.learned.clear();
+            }
             self.learner.interned = Interned::default();
         }
         self.dropped.push((firing, proof));
-        self.open.iter_mut().for_each(|case| case.is_stale = true);
+        for case in &mut self.open {
+            case.is_stale = true;
+        }
     }
 
     fn ask_with_pairs(
@@ -323,7 +338,7 @@ impl Prover for Session<'_, '_> {
 
 /// A question with what doesn't depend on the sets learnt.
 struct Question<'a> {
-    frame: Frame<'a>,
+    frame: Frame<'a, Extensions<'a>>,
     without_sets: WithoutSets,
 }
 
@@ -344,8 +359,7 @@ struct Learner<'e, 'a> {
     budget: &'e Budget,
     interned: Interned<'e>,
     learnt: Vec<Learnt>,
-    dead: DeadInteractions,
-    exclusive: Exclusive,
+    known: Lemmas,
     /// The joins of all questions so far.
     spent: u64,
     /// Whether uniform sets are learned where there are any: see [`Learner::restart`].
@@ -358,22 +372,31 @@ impl<'e> Learner<'e, '_> {
     where
         'e: 'q,
     {
-        let known = (self.dead.clone(), self.exclusive.clone());
-        let frame = Frame::new(self.engine, known, firing, error, self.budget);
+        let views = Recognizer::new(Rc::clone(&self.known.exclusive));
+        let structure = Structure::new(self.engine, error.structures(), self.budget);
+        // Planning collectives may exhaust the budget, so `settle` does it.
+        let extensions = Extensions { views, readiness: None, structure };
+        let frame = Frame::new(self.engine, self.known.clone(), firing, error, extensions);
         Question { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
     /// Learns until the question is settled for these kinds, or `effort` joins were tried. What has been
     /// learnt stays.
-    fn settle(
+    fn settle<'q>(
         &mut self,
-        question: &mut Question<'_>,
+        question: &mut Question<'q>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<Answer<Proof>, Stop>
+    where
+        'e: 'q,
+    {
         // A question may be too small for a look at the budget on the way, and there may be many.
         self.budget.check()?;
-        question.frame.follow_collectives(self.budget)?;
+        let Frame { extension, error, suspect, known, .. } = &mut question.frame;
+        if extension.readiness.is_none() {
+            extension.readiness = Readiness::new(self.engine, error, *suspect, &known.dead, self.budget)?;
+        }
         let mut sets = self.sets(kinds)?;
         let mut left = effort;
         let answer = loop {
@@ -435,7 +458,7 @@ impl<'e> Learner<'e, '_> {
     ) -> Result<Option<Derivation>, Stop> {
         let system = self.engine.system;
         let before = self.learnt.len();
-        let smallest = failing.first().map_or(0, |derivation| derivation.tree.size());
+        let smallest = failing[0].tree.size();
         let mut last = None;
         for derivation in failing {
             self.budget.check()?;
@@ -454,24 +477,20 @@ impl<'e> Learner<'e, '_> {
             let Some(marked) = marking::from_tree(net, &derivation.marking) else {
                 return Ok(Some(derivation.clone()));
             };
-            let component = |created: Option<derivation::Owner>| net.component_at(created?.0, created?.1);
-            let joins = derivation.joins().map(|(created, parts)| (component(created), parts)).collect();
+            let joins = derivation.joins(net);
             let mut refuted = None;
             let uniform =
                 [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
             for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
-                let (dead, budget) = (&self.dead, self.budget);
+                let (dead, budget) = (&self.known.dead, self.budget);
                 let found = match uniform {
                     Some(uniform) => {
-                        refute::find_uniform((&derivation.tree, net), uniform, dead, kind, &marked, budget)?
+                        refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?
                     }
                     None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
                 let Some(set) = found else { continue };
-                let weight = |node: usize, atom: usize, state| {
-                    net.component_at(node, atom).map_or(0, |component| set[net.place(component, state)])
-                };
-                refuted = derivation.states(system, sets, kind, weight, self.budget)?;
+                refuted = derivation.states(system, sets, kind, net, &set, self.budget)?;
                 if refuted.is_some() {
                     break;
                 }
@@ -499,19 +518,20 @@ impl<'e> Learner<'e, '_> {
     /// One fixpoint with what has been learnt: a proof, or markings that nothing learnt refutes.
     fn check(
         &self,
-        frame: &mut Frame<'_>,
+        frame: &mut Frame<'_, Extensions<'_>>,
         sets: &Sets<'_>,
         effort: &mut u64,
     ) -> Result<Result<Proof, Vec<Derivation>>, Halt> {
-        let Direct { system, places, grammar, .. } = self.engine;
         let mut fixpoint = Fixpoint::new(frame, sets, self.engine.scale.batch);
         let failing = fixpoint.run(self.budget, effort)?;
+        fixpoint.frame.extension.check_complete()?;
         if failing.is_empty() {
             let needed = fixpoint.needed(self.budget)?;
-            let fixpoint = (&fixpoint, &needed);
-            return Ok(Ok(certify::proof(system, places, grammar, sets, fixpoint, self.budget)?));
+            fixpoint.frame.extension.check_complete()?;
+            return Ok(Ok(certify::proof(self.engine.system, &fixpoint, &needed, self.budget)?));
         }
-        let derivation = |root| Derivation::new(system, places, grammar, &fixpoint, root, self.budget);
+        let origin = |symbol, id| fixpoint.configuration(symbol, id).origin;
+        let derivation = |root| Derivation::new(self.engine, origin, root, self.budget);
         Ok(Err(failing.into_iter().map(derivation).collect::<Result<_, _>>()?))
     }
 
@@ -554,11 +574,12 @@ impl<'e> Learner<'e, '_> {
     /// What has been learnt of these kinds.
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
-        if self.interned.1.is_none() {
-            let plan = Plan::of_steps(system, self.dead.all(), self.budget)?;
-            self.interned.1 = plan.map(|plan| Summaries::new(grammar, plan));
+        if self.interned.summaries.is_none() {
+            let plan = Plan::of_steps(system, self.known.dead.all(), self.budget)?;
+            self.interned.summaries = plan.map(|plan| Summaries::new(grammar, plan));
         }
-        let mut sets = Sets::new(system, grammar, self.dead.clone(), std::mem::take(&mut self.interned));
+        let mut sets =
+            Sets::new(system, grammar, self.known.dead.clone(), std::mem::take(&mut self.interned));
         for (symbol, state) in &self.learnt {
             self.budget.check()?;
             if kinds.contains(&state.kind) {

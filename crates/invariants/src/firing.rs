@@ -4,6 +4,7 @@
 //! every one that was not seen to fire. Both take the suspects from here: which interactions are dropped
 //! decides what is proved.
 
+use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
 use paramcheck_model::collective::Quantifier;
@@ -102,17 +103,9 @@ pub(crate) fn menu(
 
 /// One transition for each named and each picked participant, in all combinations.
 fn combinations(system: &System, rule: &Rule, interaction: &Interaction) -> Vec<Combination> {
-    let mut combinations: Vec<Combination> = vec![vec![]];
     let named = interaction.participants.iter();
     let named =
         named.map(|&(port, variable)| menu(system, rule.variables[variable].types.iter().copied(), port));
     let picked = interaction.picked().map(|picked| menu(system, system.types.indices(), picked.port));
-    for choices in named.chain(picked) {
-        let longer = |begun: &Combination| {
-            let longer = choices.iter().map(|&choice| [begun.as_slice(), &[choice]].concat());
-            longer.collect::<Vec<_>>()
-        };
-        combinations = combinations.iter().flat_map(longer).collect();
-    }
-    combinations
+    named.chain(picked).multi_cartesian_product().collect()
 }

@@ -37,6 +37,7 @@
 
 pub mod direct;
 pub mod firing;
+mod intern;
 pub mod kind;
 mod meter;
 pub mod outcome;

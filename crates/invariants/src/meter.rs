@@ -1,6 +1,6 @@
 //! Effort, counted down: a bound on work that does not depend on the machine.
 
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
 use crate::outcome::Halt;
 
@@ -26,5 +26,14 @@ impl<'a> Meter<'a> {
             self.budget.check()?;
         }
         Ok(())
+    }
+}
+
+/// `None` where the effort was not enough.
+pub(crate) fn within_effort<T>(result: Result<T, Halt>) -> Result<Option<T>, Stop> {
+    match result {
+        Ok(value) => Ok(Some(value)),
+        Err(Halt::Effort) => Ok(None),
+        Err(Halt::Stopped(stop)) => Err(stop),
     }
 }

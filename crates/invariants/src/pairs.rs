@@ -5,11 +5,11 @@
 //! step may be taken whenever all views of its participants and of those who look on are in the table. What
 //! is not in the table is *exclusive*: no reachable marking has it.
 //!
-//! A system comes in, its exclusive views go out. First `constellation` finds, without states, how a few
+//! A system comes in, its exclusive views go out. First `excerpt` finds, without states, how a few
 //! components can stand to each other and to an interaction in any tree; then `table` saturates states over
 //! these. No error is known here: [`direct`](crate::direct) leaves out the markings that have an exclusive view.
 
-mod constellation;
+mod excerpt;
 mod table;
 pub mod view;
 
@@ -17,8 +17,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::firing::InteractionFiring;
-use crate::meter::Meter;
-use crate::outcome::Halt;
+use crate::meter::{Meter, within_effort};
 use view::View;
 
 /// How much the table tells apart. Each costs more than the one before.
@@ -70,14 +69,10 @@ pub fn exclusive_without(
     budget: &Budget,
 ) -> Result<Option<Vec<View>>, Stop> {
     let mut meter = Meter::new(effort, EFFORT_PER_CHECK, budget);
-    let sites = constellation::sites(system);
-    let found = constellation::all(system, &sites, precision, &mut meter)
+    let sites = excerpt::sites(system);
+    let found = excerpt::all(system, &sites, precision, &mut meter)
         .and_then(|all| table::exclusive(system, gone, &sites, &all, precision.width(), &mut meter));
-    match found {
-        Ok(views) => Ok(Some(views)),
-        Err(Halt::Effort) => Ok(None),
-        Err(Halt::Stopped(stop)) => Err(stop),
-    }
+    within_effort(found)
 }
 
 /// How much effort is spent between two looks at the budget: about a millisecond.

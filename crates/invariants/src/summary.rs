@@ -70,7 +70,9 @@ impl Member<'_> {
         match role {
             Role::Named(menu) => choose(0, menu),
             Role::Covered(terms) => {
-                terms.iter().for_each(|term| choose(term.pick, &term.menu));
+                for term in terms {
+                    choose(term.pick, &term.menu);
+                }
                 let mut all = terms.iter().filter(|term| term.pick == 0);
                 if all.all(|term| definition.transitions_on(term.port).next().is_none()) {
                     values.push(Value::default());
@@ -88,7 +90,8 @@ impl Plan<'_> {
         &self,
         algebra: &mut Algebra,
         measure: Measure,
-        (rule, site): (RuleId, Site),
+        rule: RuleId,
+        site: Site,
         below: &[ValuesId],
         members: &[Member<'_>],
     ) -> Summary {
@@ -119,7 +122,7 @@ impl Plan<'_> {
         mut found: impl FnMut(Purpose),
     ) -> Summary {
         let none = algebra.intern(measure, Vec::new());
-        let mut summary = vec![none; self.keys[self.system.rules[rule].head].len()];
+        let mut summary = vec![none; self.keys[self.system.rules[rule].head].values().len()];
         for (product, &values) in self.products[rule].iter().zip(joined) {
             match product.key {
                 Some(key) => summary[key] = algebra.unite(summary[key], values, product.ends),
@@ -132,7 +135,7 @@ impl Plan<'_> {
 
     /// What [`Plan::close`] finds, for the collectives that are pending in a whole instance.
     pub fn at_root(&self, algebra: &Algebra, summary: &[ValuesId]) -> impl Iterator<Item = Purpose> {
-        self.keys[self.system.root].iter().zip(summary).filter_map(|((purpose, key), &values)| {
+        self.keys[self.system.root].values().iter().zip(summary).filter_map(|((purpose, key), &values)| {
             let Key::Pending { terms, .. } = key else { return None };
             let picks = terms.iter().fold(0, |picks, (term, _)| picks | term.pick);
             algebra.has_witness(values, picks).then_some(*purpose)

@@ -20,7 +20,7 @@ use crate::flow::{Firing, Firings, firings};
 use crate::formula::{FormulaId, NodeVariable, Store, TermId};
 use crate::normalize::Normalized;
 use crate::print::Definition;
-use crate::tracks::{Places, Tracks, instances};
+use crate::tracks::{Places, Tracks, child_number, instances};
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::{StateId, TypeId};
@@ -129,7 +129,7 @@ impl<'a> Encoder<'a> {
             system,
             normalized,
             store,
-            kappa: u8::try_from(kappa.max(1)).unwrap_or(u8::MAX),
+            kappa: child_number(kappa.max(1)),
             definitions: Vec::new(),
             tracks,
             theta,
@@ -172,7 +172,7 @@ impl<'a> Encoder<'a> {
 
     /// x.i, the i-th child of x counted from 0.
     fn child(&mut self, call: usize) -> TermId {
-        self.store.child(self.node, u8::try_from(call + 1).unwrap_or(u8::MAX))
+        self.store.child(self.node, child_number(call + 1))
     }
 
     /// Names a subformula for readers.

@@ -7,6 +7,8 @@
 //! types that offer a port by one transition each are taken together, as cases of one firing: a formula
 //! need not know which of them it is. Interactions with `all` or `some` are in `collective`.
 
+use itertools::Itertools;
+
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
@@ -53,21 +55,13 @@ pub struct Firing {
 impl Firing {
     /// The same transitions, those of each combination of types as a firing of its own.
     pub fn combinations(&self) -> Vec<Firing> {
-        let mut result: Vec<Vec<FiringMove>> = vec![Vec::new()];
-        for m in &self.moves {
-            result = result
-                .iter()
-                .flat_map(|moves| {
-                    m.cases.iter().map(|&case| {
-                        let one = FiringMove { variable: m.variable, cases: vec![case] };
-                        [moves.as_slice(), &[one]].concat()
-                    })
-                })
-                .collect();
-        }
-        result
-            .into_iter()
-            .map(|moves| Firing { rule: self.rule, interaction: self.interaction, moves })
+        let singles =
+            |m: &FiringMove| m.cases.iter().map(|&case| FiringMove { cases: vec![case], ..*m }).collect_vec();
+        self.moves
+            .iter()
+            .map(singles)
+            .multi_cartesian_product()
+            .map(|moves| Firing { moves, ..*self })
             .collect()
     }
 
@@ -157,24 +151,14 @@ fn of_interaction(
     interaction: &Interaction,
     limit: usize,
 ) -> Option<Vec<Firing>> {
-    let mut all: Vec<Vec<FiringMove>> = vec![Vec::new()];
+    let (mut menus, mut count) = (Vec::new(), 1_usize);
     for &(port, variable) in &interaction.participants {
         let choices = choices(system, port, &system.rules[rule].variables[variable].types);
-        if all.len().saturating_mul(choices.len()) > limit {
-            return None;
-        }
-        all = all
-            .iter()
-            .flat_map(|moves| {
-                choices.iter().map(move |cases| {
-                    let one = FiringMove { variable, cases: cases.clone() };
-                    [moves.as_slice(), &[one]].concat()
-                })
-            })
-            .collect();
+        count = count.checked_mul(choices.len()).filter(|&count| count <= limit)?;
+        menus.push(choices.into_iter().map(move |cases| FiringMove { variable, cases }));
     }
-    all.retain(|moves| !moves.is_empty());
-    Some(all.into_iter().map(|moves| Firing { rule, interaction: Some(id), moves }).collect())
+    let all = menus.into_iter().multi_cartesian_product().filter(|moves| !moves.is_empty());
+    Some(all.map(|moves| Firing { rule, interaction: Some(id), moves }).collect())
 }
 
 /// The k-th element: what each type does by its k-th transition on the port.

@@ -18,10 +18,12 @@
 use std::hash::Hash;
 use std::rc::Rc;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use indexmap::IndexSet;
+use itertools::Itertools;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 
 mod substitute;
 #[cfg(test)]
@@ -159,13 +161,11 @@ pub(crate) struct FormulaSize {
 /// Owner of formulas, terms and variables.
 #[derive(Clone, Debug)]
 pub struct Store {
-    formulas: IndexVec<FormulaId, Formula>,
-    formula_ids: FxHashMap<Formula, FormulaId>,
+    formulas: IndexSet<Formula, FxBuildHasher>,
     /// Per formula its free variables, ascending.
     free: IndexVec<FormulaId, Rc<[Variable]>>,
     free_lists: FxHashSet<Rc<[Variable]>>,
-    terms: IndexVec<TermId, Term>,
-    term_ids: FxHashMap<Term, TermId>,
+    terms: IndexSet<Term, FxBuildHasher>,
     node_names: IndexVec<NodeVariable, String>,
     set_names: IndexVec<SetVariable, String>,
 }
@@ -180,12 +180,10 @@ impl Store {
     /// A store without variables.
     pub fn new() -> Self {
         let mut store = Store {
-            formulas: IndexVec::new(),
-            formula_ids: FxHashMap::default(),
+            formulas: IndexSet::default(),
             free: IndexVec::new(),
             free_lists: FxHashSet::default(),
-            terms: IndexVec::new(),
-            term_ids: FxHashMap::default(),
+            terms: IndexSet::default(),
             node_names: IndexVec::new(),
             set_names: IndexVec::new(),
         };
@@ -216,12 +214,7 @@ impl Store {
 
     /// The id of `term`, whose parts must be of this store.
     pub(crate) fn intern_term(&mut self, term: Term) -> TermId {
-        if let Some(&id) = self.term_ids.get(&term) {
-            return id;
-        }
-        let id = self.terms.push(term);
-        self.term_ids.insert(term, id);
-        id
+        TermId::new(self.terms.insert_full(term).0)
     }
 
     /// ε
@@ -241,35 +234,25 @@ impl Store {
 
     /// The term of an id.
     pub fn term(&self, id: TermId) -> Term {
-        self.terms[id]
+        self.terms[id.index()]
     }
 
     /// The variable a term starts from (`None`: the root) and the children taken from there.
     pub fn term_path(&self, mut id: TermId) -> (Option<NodeVariable>, Vec<u8>) {
         let mut path = Vec::new();
-        loop {
-            match self.terms[id] {
-                Term::Root => {
-                    path.reverse();
-                    return (None, path);
-                }
-                Term::Variable(x) => {
-                    path.reverse();
-                    return (Some(x), path);
-                }
-                Term::Child(parent, child) => {
-                    path.push(child);
-                    id = parent;
-                }
-            }
+        while let Term::Child(parent, child) = self.term(id) {
+            path.push(child);
+            id = parent;
         }
+        path.reverse();
+        (if let Term::Variable(x) = self.term(id) { Some(x) } else { None }, path)
     }
 
     // ---- formulas ----
 
     /// The formula of an id.
     pub fn get(&self, id: FormulaId) -> &Formula {
-        &self.formulas[id]
+        &self.formulas[id.index()]
     }
 
     /// The free variables of a formula, ascending.
@@ -288,7 +271,7 @@ impl Store {
         let mut open = vec![id];
         seen.insert(id);
         while let Some(next) = open.pop() {
-            open.extend(self.formulas[next].parts().iter().filter(|&&part| seen.insert(part)));
+            open.extend(self.get(next).parts().iter().filter(|&&part| seen.insert(part)));
         }
         let mut parts: Vec<_> = seen.into_iter().collect();
         parts.sort_unstable();
@@ -300,16 +283,16 @@ impl Store {
         let parts = self.parts_of(id);
         let mut sizes: FxHashMap<FormulaId, (u64, u64)> = FxHashMap::default();
         for &part in &parts {
-            let formula = &self.formulas[part];
+            let formula = self.get(part);
             let (mut symbols, mut depth) = (1_u64, 0_u64);
             for part in formula.parts() {
-                let (s, d) = sizes.get(part).copied().unwrap_or_default();
+                let (s, d) = sizes[part];
                 symbols = symbols.saturating_add(s);
                 depth = depth.max(d);
             }
             sizes.insert(part, (symbols, depth + u64::from(formula.bound().is_some())));
         }
-        let (symbols, quantifier_depth) = sizes.get(&id).copied().unwrap_or_default();
+        let (symbols, quantifier_depth) = sizes[&id];
         FormulaSize { distinct: parts.len(), symbols, quantifier_depth }
     }
 
@@ -317,8 +300,8 @@ impl Store {
     /// conjunction or disjunction must have two operands or more, all different: [`Store::and`] and
     /// [`Store::or`] see to that.
     pub fn insert(&mut self, formula: Formula) -> FormulaId {
-        if let Some(&id) = self.formula_ids.get(&formula) {
-            return id;
+        if let Some(known) = self.formulas.get_index_of(&formula) {
+            return FormulaId::new(known);
         }
         let free = self.compute_free(&formula);
         let free = match self.free_lists.get(free.as_slice()) {
@@ -329,10 +312,8 @@ impl Store {
                 list
             }
         };
-        let id = self.formulas.push(formula.clone());
-        self.free.push(free);
-        self.formula_ids.insert(formula, id);
-        id
+        self.formulas.insert(formula);
+        self.free.push(free)
     }
 
     fn compute_free(&self, formula: &Formula) -> Vec<Variable> {
@@ -347,7 +328,7 @@ impl Store {
             Formula::Subset(left, right) | Formula::SetEqual(left, right) => {
                 free.extend([Variable::Set(left), Variable::Set(right)]);
             }
-            _ => formula.parts().iter().for_each(|&part| free.extend_from_slice(&self.free[part])),
+            _ => free.extend(formula.parts().iter().flat_map(|&part| self.free_variables(part))),
         }
         let bound = formula.bound();
         free.retain(|&variable| Some(variable) != bound);
@@ -388,7 +369,7 @@ impl Store {
 
     /// ¬φ
     pub fn not(&mut self, part: FormulaId) -> FormulaId {
-        match self.formulas[part] {
+        match *self.get(part) {
             Formula::True => self.falsity(),
             Formula::False => self.truth(),
             Formula::Not(inner) => inner,
@@ -399,47 +380,35 @@ impl Store {
     /// The conjunction of `parts` in their order, without ⊤ and repetitions.
     pub fn and(&mut self, parts: impl IntoIterator<Item = FormulaId>) -> FormulaId {
         let (neutral, absorbing) = (self.truth(), self.falsity());
-        match Self::operands(parts, neutral, absorbing) {
-            Err(constant) => constant,
-            Ok(parts) => self.insert(Formula::And(parts.into())),
-        }
+        self.connect(parts, neutral, absorbing, Formula::And)
     }
 
     /// The disjunction of `parts` in their order, without ⊥ and repetitions.
     pub fn or(&mut self, parts: impl IntoIterator<Item = FormulaId>) -> FormulaId {
         let (neutral, absorbing) = (self.falsity(), self.truth());
-        match Self::operands(parts, neutral, absorbing) {
-            Err(constant) => constant,
-            Ok(parts) => self.insert(Formula::Or(parts.into())),
-        }
+        self.connect(parts, neutral, absorbing, Formula::Or)
     }
 
-    /// The operands that count, or the formula that they already are.
-    fn operands(
+    /// The operands that count, joined by `connective` if there are several.
+    fn connect(
+        &mut self,
         parts: impl IntoIterator<Item = FormulaId>,
         neutral: FormulaId,
         absorbing: FormulaId,
-    ) -> Result<Vec<FormulaId>, FormulaId> {
-        let mut seen: FxHashSet<FormulaId> = FxHashSet::default();
-        let mut kept = Vec::new();
-        for part in parts {
-            if part == absorbing {
-                return Err(absorbing);
-            }
-            if part != neutral && seen.insert(part) {
-                kept.push(part);
-            }
-        }
-        match kept.as_slice() {
-            [] => Err(neutral),
-            [single] => Err(*single),
-            _ => Ok(kept),
+        connective: fn(Box<[FormulaId]>) -> Formula,
+    ) -> FormulaId {
+        let kept = parts.into_iter().filter(|&part| part != neutral).unique().collect_vec();
+        match kept[..] {
+            _ if kept.contains(&absorbing) => absorbing,
+            [] => neutral,
+            [single] => single,
+            _ => self.insert(connective(kept.into())),
         }
     }
 
     /// φ ⇒ ψ
     pub fn implies(&mut self, left: FormulaId, right: FormulaId) -> FormulaId {
-        match (&self.formulas[left], &self.formulas[right]) {
+        match (self.get(left), self.get(right)) {
             (Formula::True, _) => right,
             (Formula::False, _) | (_, Formula::True) => self.truth(),
             (_, Formula::False) => self.not(left),
@@ -450,7 +419,7 @@ impl Store {
 
     /// φ ⇔ ψ
     pub fn iff(&mut self, left: FormulaId, right: FormulaId) -> FormulaId {
-        match (&self.formulas[left], &self.formulas[right]) {
+        match (self.get(left), self.get(right)) {
             (Formula::True, _) => right,
             (_, Formula::True) => left,
             (Formula::False, _) => self.not(right),

@@ -9,6 +9,8 @@
 //! Splitting loses the order between instance atoms and predicate atoms. So the regions of collectives keep
 //! speaking of the atoms as they were written, and `Normalized::seats` says where each has gone.
 
+use itertools::Itertools;
+
 use crate::tracks::NodePath;
 use paramcheck_model::rule::{
     Atom, Ownership, Parameter, Predicate, PredicateAtom, PredicateId, Rule, RuleId, Variable, VariableId,
@@ -81,10 +83,8 @@ fn fresh(
     piece: usize,
     moved: &[PredicateAtom],
 ) -> (RuleId, Vec<VariableId>) {
-    let mut arguments: Vec<VariableId> =
-        moved.iter().flat_map(|call| call.arguments.iter().copied()).collect();
-    arguments.sort_unstable();
-    arguments.dedup();
+    let arguments =
+        moved.iter().flat_map(|call| call.arguments.iter().copied()).sorted().dedup().collect_vec();
     let is_owned = |variable: VariableId| {
         moved.iter().any(|call| {
             let parameters = &system.predicates[call.predicate].parameters;
@@ -103,9 +103,8 @@ fn fresh(
         .collect();
     let variables: IndexVec<VariableId, Variable> =
         arguments.iter().map(|&variable| rule.variables[variable].clone()).collect();
-    let renamed = |variable: &VariableId| {
-        VariableId::new(arguments.iter().position(|argument| argument == variable).unwrap_or_default())
-    };
+    let renamed =
+        |variable: &VariableId| VariableId::new(arguments.partition_point(|other| other < variable));
     let atoms = moved
         .iter()
         .map(|call| {
@@ -158,36 +157,21 @@ impl Normalized {
     /// The tree of the original system that `tree` stands for, and `marking` with it. Both must fit the
     /// normalised system.
     pub fn undo(&self, tree: &RewritingTree, marking: &TreeMarking) -> (RewritingTree, TreeMarking) {
-        let is_kept = |node: usize| {
-            tree.nodes.get(node).is_some_and(|node| node.rule.index() < self.original.rules.len())
-        };
-        let mut position = vec![0; tree.nodes.len()];
-        let mut count = 0;
-        for (node, place) in position.iter_mut().enumerate() {
-            if is_kept(node) {
-                *place = count;
-                count += 1;
-            }
-        }
-        let mut nodes = Vec::with_capacity(count);
-        let mut states = Vec::with_capacity(count);
-        for (number, node) in tree.nodes.iter().enumerate() {
-            if !is_kept(number) {
-                continue;
-            }
+        let is_kept = |node: &TreeNode| node.rule.index() < self.original.rules.len();
+        let kept = tree.nodes.iter().positions(is_kept).collect_vec();
+        let mut nodes = Vec::with_capacity(kept.len());
+        for node in kept.iter().map(|&number| &tree.nodes[number]) {
             // What was split off is the last child: its children come in its place.
             let mut children = Vec::new();
             let mut open: Vec<usize> = node.children.iter().rev().copied().collect();
             while let Some(child) = open.pop() {
-                if is_kept(child) {
-                    children.push(position[child]);
-                } else if let Some(piece) = tree.nodes.get(child) {
-                    open.extend(piece.children.iter().rev());
+                match kept.binary_search(&child) {
+                    Ok(position) => children.push(position),
+                    Err(_) => open.extend(tree.nodes[child].children.iter().rev()),
                 }
             }
             nodes.push(TreeNode { rule: node.rule, initial: node.initial.clone(), children });
-            states.push(marking.get(number).cloned().unwrap_or_default());
         }
-        (RewritingTree { nodes }, states)
+        (RewritingTree { nodes }, kept.iter().map(|&number| marking[number].clone()).collect())
     }
 }

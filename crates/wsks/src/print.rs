@@ -9,10 +9,11 @@
 
 use std::fmt::Write as _;
 
+use itertools::Itertools;
 use paramcheck_text::comment::{brief_line, lines};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::formula::{Formula, FormulaId, Store, TermId, Variable};
+use super::formula::{Formula, FormulaId, SetVariable, Store, TermId, Variable};
 
 mod names;
 
@@ -223,14 +224,14 @@ impl<'a> Printer<'a> {
             let mut size = 1_u64;
             for inner in formula.parts() {
                 *uses.entry(*inner).or_default() += 1;
-                size = size.saturating_add(symbols.get(inner).copied().unwrap_or(1));
+                size = size.saturating_add(symbols[inner]);
             }
             symbols.insert(part, size);
         }
         let mut number = 0;
         for &part in &self.parts {
-            let is_shared = uses.get(&part).is_some_and(|&count| count > 1)
-                && symbols.get(&part).is_some_and(|&size| size >= SMALLEST_SHARED);
+            let is_shared =
+                uses.get(&part).is_some_and(|&count| count > 1) && symbols[&part] >= SMALLEST_SHARED;
             if is_shared && !self.defined.contains_key(&part) {
                 number += 1;
                 let name = self.names.fresh(&format!("part{number}"));
@@ -254,7 +255,7 @@ impl<'a> Printer<'a> {
             let formula = self.store.get(part);
             let inner = |id: &FormulaId| match self.defined.get(id) {
                 Some((name, _)) => name.len() + 2 + 4 * self.store.free_variables(*id).len(),
-                None => self.widths.get(id).copied().unwrap_or(8),
+                None => self.widths[id],
             };
             let width = formula
                 .parts()
@@ -288,7 +289,7 @@ impl<'a> Printer<'a> {
     }
 
     fn definition(&mut self, part: FormulaId) {
-        let Some((name, comment)) = self.defined.get(&part).cloned() else { return };
+        let (name, comment) = self.defined[&part].clone();
         let is_mona = matches!(self.notation, Notation::Mona(_));
         self.out.push('\n');
         self.out += &lines(if is_mona { "# " } else { "// " }, &comment);
@@ -365,24 +366,10 @@ impl<'a> Printer<'a> {
         match self.store.get(id) {
             Formula::True => self.out += if is_mona { "true" } else { "⊤" },
             Formula::False => self.out += if is_mona { "false" } else { "⊥" },
-            Formula::Equal(left, right) => {
-                let text = format!("{} = {}", self.term(*left), self.term(*right));
-                self.out += &text;
-            }
-            Formula::Member(node, set) => {
-                let sign = if is_mona { "in" } else { "∈" };
-                let text = format!("{} {sign} {}", self.term(*node), self.names.of(Variable::Set(*set)));
-                self.out += &text;
-            }
-            Formula::Subset(left, right) => {
-                let sign = if is_mona { "sub" } else { "⊆" };
-                let [left, right] = [left, right].map(|set| self.names.of(Variable::Set(*set)));
-                let _ = write!(self.out, "{left} {sign} {right}");
-            }
-            Formula::SetEqual(left, right) => {
-                let [left, right] = [left, right].map(|set| self.names.of(Variable::Set(*set)));
-                let _ = write!(self.out, "{left} = {right}");
-            }
+            Formula::Equal(left, right) => self.relation(self.term(*left), ["=", "="], self.term(*right)),
+            Formula::Member(node, set) => self.relation(self.term(*node), ["in", "∈"], self.set(*set)),
+            Formula::Subset(left, right) => self.relation(self.set(*left), ["sub", "⊆"], self.set(*right)),
+            Formula::SetEqual(left, right) => self.relation(self.set(*left), ["=", "="], self.set(*right)),
             Formula::Not(part) => self.negation(*part, indent, open),
             Formula::And(parts) => self.list(parts, and, id, indent, is_head, open),
             Formula::Or(parts) => self.list(parts, or, id, indent, is_head, open),
@@ -401,14 +388,10 @@ impl<'a> Printer<'a> {
         let is_defined = self.defined.contains_key(&part);
         match self.store.get(part) {
             Formula::Member(node, set) if !is_defined => {
-                let sign = if is_mona { "notin" } else { "∉" };
-                let text = format!("{} {sign} {}", self.term(*node), self.names.of(Variable::Set(*set)));
-                self.out += &text;
+                self.relation(self.term(*node), ["notin", "∉"], self.set(*set))
             }
             Formula::Equal(left, right) if !is_defined => {
-                let sign = if is_mona { "~=" } else { "≠" };
-                let text = format!("{} {sign} {}", self.term(*left), self.term(*right));
-                self.out += &text;
+                self.relation(self.term(*left), ["~=", "≠"], self.term(*right))
             }
             formula if is_defined || !formula.parts().is_empty() => {
                 // Calls need no parentheses, everything else that has parts brings its own.
@@ -505,29 +488,28 @@ impl<'a> Printer<'a> {
         }
     }
 
+    /// Writes a relation, given its sign for MONA and its mathematical sign.
+    fn relation(&mut self, left: String, [mona, mathematics]: [&str; 2], right: String) {
+        let sign = if self.notation == Notation::Mathematics { mathematics } else { mona };
+        let _ = write!(self.out, "{left} {sign} {right}");
+    }
+
+    fn set(&self, set: SetVariable) -> String {
+        self.names.of(Variable::Set(set)).to_owned()
+    }
+
     fn term(&self, term: TermId) -> String {
         let (base, path) = self.store.term_path(term);
         let base = base.map(|x| self.names.of(Variable::Node(x)));
+        let children = |first: u8| path.iter().map(|child| format!(".{}", child - (1 - first))).join("");
         match self.notation {
-            Notation::Mathematics => {
-                let mut text = base.unwrap_or("ε").to_owned();
-                for child in path {
-                    let _ = write!(text, ".{child}");
-                }
-                text
-            }
+            Notation::Mathematics => format!("{}{}", base.unwrap_or("ε"), children(1)),
             Notation::Mona(1) => {
                 let base = base.unwrap_or("0");
                 if path.is_empty() { base.to_owned() } else { format!("{base} + {}", path.len()) }
             }
-            Notation::Mona(_) => {
-                let mut text = base.unwrap_or("root").to_owned();
-                for child in path {
-                    // MONA counts children from 0.
-                    let _ = write!(text, ".{}", child.saturating_sub(1));
-                }
-                text
-            }
+            // MONA counts children from 0.
+            Notation::Mona(_) => format!("{}{}", base.unwrap_or("root"), children(0)),
         }
     }
 }

@@ -36,7 +36,7 @@ mod tests;
 mod tracks;
 mod write;
 
-use cost::{Cost, Leaves, Prediction};
+use cost::{Cost, Leaves, Prediction, inside};
 use graph::{Graph, Knowledge, Node, enter};
 use rules::Rule;
 use tracks::Numbers;
@@ -111,7 +111,7 @@ pub fn simplify(store: &mut Store, root: FormulaId, successors: u8, effort: &Eff
         if is_atom {
             numbers.extend(knowledge.store.free_variables(part).iter().copied());
         } else if !is_same {
-            let rewritten = formula.map_parts(|inner| done.get(&inner).copied().unwrap_or(inner));
+            let rewritten = formula.map_parts(|inner| done[&inner]);
             now = knowledge.store.construct(rewritten);
         }
         let prediction = Prediction { store: &knowledge.store, numbers: &numbers, leaves: &leaves };
@@ -140,7 +140,7 @@ pub fn simplify(store: &mut Store, root: FormulaId, successors: u8, effort: &Eff
         done.insert(part, now);
     }
     *store = knowledge.store;
-    Simplified { formula: done.get(&root).copied().unwrap_or(root), parts: done }
+    Simplified { formula: done[&root], parts: done }
 }
 
 /// The subformulas that are treated one by one: the whole, those with several uses, and as many others as
@@ -240,20 +240,6 @@ fn piece(
     if is_closed && after < before { (found, after) } else { (root, before) }
 }
 
-/// A formula and what it is made of, down to the leaves.
-fn inside(store: &Store, root: FormulaId, leaves: &Leaves) -> Vec<FormulaId> {
-    let mut found = vec![root];
-    let mut seen = FxHashSet::from_iter([root]);
-    let mut next = 0;
-    while let Some(&part) = found.get(next) {
-        next += 1;
-        if part == root || !leaves.contains_key(&part) {
-            found.extend(store.get(part).parts().iter().filter(|&&part| seen.insert(part)));
-        }
-    }
-    found
-}
-
 /// What the rules make of a piece, the cheapest of it.
 fn cheapest(
     knowledge: &mut Knowledge,
@@ -279,7 +265,7 @@ fn cheapest(
     let costs = prediction.of_parts(&found);
     *knowledge = graph.analysis;
     write(&mut knowledge.store, &found, |parts| {
-        let known: Vec<Cost> = parts.iter().filter_map(|&id| costs.get(usize::from(id)).copied()).collect();
-        cost::order(&known).into_iter().filter_map(|at| parts.get(at).copied()).collect()
+        let known: Vec<Cost> = parts.iter().map(|&id| costs[usize::from(id)]).collect();
+        cost::order(&known).into_iter().map(|at| parts[at]).collect()
     })
 }

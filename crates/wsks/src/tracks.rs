@@ -9,10 +9,11 @@
 
 use std::collections::BTreeMap;
 
+use itertools::Itertools;
 use thiserror::Error;
 
 use crate::formula::{SetVariable, Store, Variable};
-use paramcheck_model::component::StateId;
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{InstanceAtom, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking, TreeNode};
@@ -98,16 +99,13 @@ impl Tracks {
             return format!("nodes that apply rule {}", system.rules[*rule].label);
         }
         let rules: Vec<RuleId> = self.labels.iter().map(|label| label.0).collect();
-        let find = |mut tracks: Box<dyn Iterator<Item = Option<SetVariable>> + '_>| {
-            tracks.position(|track| track == Some(set))
-        };
         for (j, tracks) in self.marking.iter().enumerate() {
-            if let Some(s) = find(Box::new(tracks.iter().copied().map(Some))) {
+            if let Some(s) = tracks.iter().position(|&track| track == set) {
                 return format!("component {} of the node is in {}", j + 1, places(system, &rules, j, s));
             }
         }
         for (j, tracks) in self.choices.iter().enumerate() {
-            if let Some(s) = find(Box::new(tracks.iter().copied())) {
+            if let Some(s) = tracks.iter().position(|&track| track == Some(set)) {
                 return format!("component {} of the node starts in {}", j + 1, places(system, &rules, j, s));
             }
         }
@@ -119,23 +117,16 @@ impl Tracks {
         let mut paths: Vec<NodePath> = vec![NodePath::new(); tree.nodes.len()];
         let mut witness = Witness::new();
         for (number, node) in tree.nodes.iter().enumerate() {
-            let path = paths.get(number).cloned().unwrap_or_default();
-            for (position, &child) in node.children.iter().enumerate() {
-                if let Some(place) = paths.get_mut(child) {
-                    place.clone_from(&path);
-                    place.push(u8::try_from(position + 1).unwrap_or(u8::MAX));
-                }
+            let path = paths[number].clone();
+            for (position, &child) in (1..).zip(&node.children) {
+                paths[child] = [&path[..], &[position]].concat();
             }
             let mut sets: Vec<SetVariable> = self.label(node.rule).into_iter().collect();
-            let states = marking.get(number).into_iter().flatten();
-            for (j, state) in states.enumerate() {
-                sets.extend(self.marking.get(j).and_then(|tracks| tracks.get(state.index())));
-            }
+            sets.extend(marking[number].iter().enumerate().map(|(j, state)| self.marking[j][state.index()]));
             let atoms = system.rules[node.rule].instance_atoms();
             for (j, (atom, state)) in atoms.zip(&node.initial).enumerate() {
                 if atom.initial.len() > 1 {
-                    let track = self.choices.get(j).and_then(|tracks| tracks.get(state.index()));
-                    sets.extend(track.copied().flatten());
+                    sets.extend(self.choices[j][state.index()]);
                 }
             }
             witness.insert(path, sets);
@@ -164,28 +155,31 @@ impl Tracks {
             let &[rule] = rules.as_slice() else { return Err(DecodeError::Rules(path, rules.len())) };
             let (mut initial, mut states) = (Vec::new(), Vec::new());
             for (j, atom) in system.rules[rule].instance_atoms().enumerate() {
-                let tracks = self.marking.get(j).into_iter().flatten().map(|&track| Some(track));
+                let tracks = self.marking[j].iter().map(|&track| Some(track));
                 states.push(chosen(sets, tracks, &path)?);
                 initial.push(match atom.initial.as_slice() {
                     &[only] => only,
-                    _ => chosen(sets, self.choices.get(j).into_iter().flatten().copied(), &path)?,
+                    _ => chosen(sets, self.choices[j].iter().copied(), &path)?,
                 });
             }
             let number = nodes.len();
             nodes.push(TreeNode { rule, initial, children: Vec::new() });
             marking.push(states);
             // Children are numbered in preorder, so a parent meets its own in their order.
-            if let Some(parent) = parent.and_then(|parent: usize| nodes.get_mut(parent)) {
-                parent.children.push(number);
+            if let Some(parent) = parent {
+                nodes[parent].children.push(number);
             }
             for child in (1..=system.rules[rule].predicate_atoms().count()).rev() {
-                let mut below = path.clone();
-                below.push(u8::try_from(child).unwrap_or(u8::MAX));
-                open.push((below, Some(number)));
+                open.push(([&path[..], &[child_number(child)]].concat(), Some(number)));
             }
         }
         Ok((RewritingTree { nodes }, marking))
     }
+}
+
+/// A child's position from 1, or a number of children, as paths have it.
+pub(crate) fn child_number(position: usize) -> u8 {
+    u8::try_from(position).unwrap_or_else(|_| unreachable!("a normalized rule has at most two children"))
 }
 
 /// The one track among `tracks` that is in `sets`.
@@ -194,11 +188,7 @@ fn chosen(
     tracks: impl Iterator<Item = Option<SetVariable>>,
     path: &NodePath,
 ) -> Result<StateId, DecodeError> {
-    let found: Vec<usize> = tracks
-        .enumerate()
-        .filter(|(_, track)| track.is_some_and(|track| sets.contains(&track)))
-        .map(|(s, _)| s)
-        .collect();
+    let found = tracks.positions(|track| track.is_some_and(|track| sets.contains(&track))).collect_vec();
     match found.as_slice() {
         &[state] => Ok(StateId::new(state)),
         _ => Err(DecodeError::States(path.clone(), found.len())),
@@ -228,24 +218,27 @@ fn widths(system: &System, rules: &[RuleId]) -> Vec<usize> {
     widths
 }
 
+/// The component types that a j-th component can have, among those with a state number s.
+fn types_with(system: &System, rules: &[RuleId], j: usize, s: usize) -> impl Iterator<Item = TypeId> {
+    let types = instances(system, rules)
+        .filter(move |(_, number, _)| *number == j)
+        .map(|(_, _, atom)| atom.component);
+    types.filter(move |&component| s < system.types[component].states.len())
+}
+
 /// The places that a j-th component's state number s can be: `Node.idle, Holder.hidle`.
 fn places(system: &System, rules: &[RuleId], j: usize, s: usize) -> String {
-    let mut names: Vec<String> = instances(system, rules)
-        .filter(|(_, number, atom)| *number == j && s < system.types[atom.component].states.len())
-        .map(|(_, _, atom)| system.state_name(atom.component, StateId::new(s)))
-        .collect();
-    names.sort_unstable();
-    names.dedup();
-    names.join(", ")
+    types_with(system, rules, j, s)
+        .map(|one| system.state_name(one, StateId::new(s)))
+        .sorted()
+        .dedup()
+        .join(", ")
 }
 
 /// A name for a track: the state's, where few types share it, else its number.
 fn state_name(system: &System, rules: &[RuleId], j: usize, s: usize) -> String {
-    let mut names: Vec<&str> = instances(system, rules)
-        .filter(|(_, number, atom)| *number == j && s < system.types[atom.component].states.len())
-        .map(|(_, _, atom)| system.types[atom.component].states[StateId::new(s)].name.as_str())
-        .collect();
-    names.sort_unstable();
-    names.dedup();
+    let names =
+        types_with(system, rules, j, s).map(|one| system.types[one].states[StateId::new(s)].name.as_str());
+    let names = names.sorted().dedup().collect_vec();
     if names.len() <= 2 { names.join("_") } else { format!("{s}") }
 }

@@ -77,13 +77,14 @@ impl<'a> Collectives<'a> {
             factors.push(plan.lift(
                 algebra,
                 measure,
-                (id, Site::Atom(at)),
+                id,
+                Site::Atom(at),
                 below.map_or(&[], |one| one),
                 &members,
             ));
         }
         for at in 0..rule.parameter_count {
-            factors.push(plan.lift(algebra, measure, (id, Site::Parameter(at)), &[], &[member(at)]));
+            factors.push(plan.lift(algebra, measure, id, Site::Parameter(at), &[], &[member(at)]));
         }
         let joined =
             factors.into_iter().reduce(|left, right| algebra.join(&left, &right)).unwrap_or_default();

@@ -89,10 +89,10 @@ impl<'e> Learner<'e, '_> {
         let (engine, question) = (self.engine, &mut case.question);
         let mut selection = Selection::new(engine, views);
         let alone = if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) };
-        let mut answer = self.refine((None, question), &mut selection, &[], alone)?;
+        let mut answer = self.refine(None, question, &mut selection, &[], alone)?;
         if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
             selection = Selection::new(engine, views);
-            answer = self.refine((None, question), &mut selection, kinds, effort)?;
+            answer = self.refine(None, question, &mut selection, kinds, effort)?;
         }
         if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
             let named = views
@@ -103,7 +103,7 @@ impl<'e> Learner<'e, '_> {
                 Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
         }
         // Later questions do without pairs.
-        self.exclusive = Exclusive::default();
+        self.known.exclusive = Rc::default();
         case.is_stale = true;
         Ok(answer)
     }
@@ -111,7 +111,8 @@ impl<'e> Learner<'e, '_> {
     /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
     fn refine<'q>(
         &mut self,
-        (suspect, question): (Option<&'q InteractionFiring>, &mut Question<'q>),
+        suspect: Option<&'q InteractionFiring>,
+        question: &mut Question<'q>,
         selection: &mut Selection<'_>,
         kinds: &[InvariantKind],
         effort: u64,
@@ -122,14 +123,15 @@ impl<'e> Learner<'e, '_> {
         let Direct { system, places, grammar, .. } = self.engine;
         let end = self.spent.saturating_add(effort);
         loop {
-            self.exclusive = Exclusive::new(system, places, grammar, selection.views, &selection.used);
+            self.known.exclusive =
+                Rc::new(Exclusive::new(system, places, grammar, selection.views, &selection.used));
             *question = self.question(suspect, question.frame.take_error());
             match self.settle(question, kinds, end - self.spent)? {
                 Answer::Proved(proof) => {
                     return Ok(Answer::Proved(self.minimise_kinds(question, kinds, proof)));
                 }
                 Answer::Candidate(tree, marking)
-                    if selection.exclude(&tree, &marking, question.frame.error()) => {}
+                    if selection.exclude(&tree, &marking, &question.frame.error) => {}
                 open => return Ok(open),
             }
         }

@@ -111,7 +111,9 @@ impl<'a> Atoms<'a> {
                 }
                 ErrorFormula::Components(inner) => {
                     atoms.size += inner.parts().len();
-                    inner.sets().iter().for_each(|set| atoms.add(Atom::States(&set.states), 0));
+                    for set in inner.sets().iter() {
+                        atoms.add(Atom::States(&set.states), 0);
+                    }
                 }
                 ErrorFormula::Structure(inner) => {
                     atoms.size += inner.subformulas.len();

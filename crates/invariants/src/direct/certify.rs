@@ -3,24 +3,24 @@
 use std::collections::BTreeSet;
 
 use crate::firing::InteractionFiring;
-use crate::kind::InvariantKind;
+use paramcheck_certificate::check::FORMAT;
 use paramcheck_certificate::data::pairs::Pairs;
 use paramcheck_certificate::data::{
-    Certificate, Configuration, DroppedChoice, DroppedInteraction, ErrorState, Move, ParameterSet, Part,
-    Place, PredicateSet, Proof, Refuting, UNOBSERVED, VERSION,
+    Certificate, Configuration, DroppedChoice, DroppedInteraction, Move, ParameterSet, Part, Place,
+    PredicateSet, Proof, Refuting, UNOBSERVED, VERSION,
 };
 use paramcheck_model::component::{TransitionId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
-use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::extensions::Extensions;
 use super::fixpoint::Fixpoint;
-use super::grammar::{Grammar, SymbolId, SymbolKind};
+use super::frame::Cell;
+use super::grammar::{SymbolId, SymbolKind};
 use super::level;
-use super::place::Places;
-use super::sets::{PartId, Sets};
+use super::sets::Sets;
 use super::structure::TermTable;
 
 /// The certificate of a proof that rests on dropped interactions.
@@ -33,7 +33,7 @@ pub(crate) fn certificate(
 ) -> Certificate {
     let dropped = dropped.iter().map(|(firing, proof)| firing.dropped(system, proof.clone())).collect();
     Certificate {
-        format: "paramcheck-certificate".to_owned(),
+        format: FORMAT.to_owned(),
         version: VERSION,
         system: system.name().to_owned(),
         error: error.name.clone(),
@@ -49,7 +49,7 @@ impl InteractionFiring {
     /// As a certificate lists it, with the proof that it never fires.
     pub fn dropped(&self, system: &System, proof: Proof) -> DroppedInteraction {
         let named = system.rules[self.rule].interactions[self.interaction].participants.len();
-        let mut moves = self.combination.iter().map(|&one| named_move(system, one));
+        let mut moves = self.combination.iter().map(|&(component, id)| named_move(system, component, id));
         DroppedInteraction {
             rule: system.rules[self.rule].label.clone(),
             interaction: self.interaction.index(),
@@ -57,7 +57,7 @@ impl InteractionFiring {
             picked: moves.collect(),
             choice: self.choice.map(|choice| DroppedChoice {
                 quantified: choice.quantified,
-                transition: named_move(system, (choice.component, choice.transition)),
+                transition: named_move(system, choice.component, choice.transition),
             }),
             pairs: None,
             views: Vec::new(),
@@ -66,7 +66,7 @@ impl InteractionFiring {
     }
 }
 
-pub(super) fn named_move(system: &System, (component, transition): (TypeId, TransitionId)) -> Move {
+pub(super) fn named_move(system: &System, component: TypeId, transition: TransitionId) -> Move {
     let definition = &system.types[component];
     let transition = &definition.transitions[transition];
     Move {
@@ -76,21 +76,18 @@ pub(super) fn named_move(system: &System, (component, transition): (TypeId, Tran
     }
 }
 
-/// The configurations of predicates that the proof needs (those listed beside the fixpoint), and the sets
-/// they speak of.
+/// The `needed` configurations of predicates, and the sets that they mention.
 ///
 /// # Errors
 /// `budget` ended.
 pub(crate) fn proof(
     system: &System,
-    places: &Places,
-    grammar: &Grammar,
-    sets: &Sets<'_>,
-    (fixpoint, needed): (&Fixpoint<'_, '_>, &IndexVec<SymbolId, Vec<u32>>),
+    fixpoint: &Fixpoint<'_, '_, Extensions<'_>>,
+    needed: &IndexVec<SymbolId, Vec<u32>>,
     budget: &Budget,
 ) -> Result<Proof, Stop> {
-    let mut pace = budget.pace();
-    let mut proof = Proof { parts: parts(system, grammar, sets), ..Proof::default() };
+    let (frame, sets, mut pace) = (&*fixpoint.frame, fixpoint.sets, budget.pace());
+    let mut proof = Proof { parts: parts(system, sets), ..Proof::default() };
     let mut table = TermTable::default();
     for (id, predicate) in system.predicates.enumerate() {
         let symbol = SymbolId::new(id.index());
@@ -108,11 +105,7 @@ pub(crate) fn proof(
                     proof.sets.push(PredicateSet {
                         predicate: predicate.name.clone(),
                         kind: state.kind.to_string(),
-                        parameters: state
-                            .parts
-                            .iter()
-                            .map(|&part| parameter_set(system, sets, kind, part))
-                            .collect(),
+                        parameters: sets.named_parts(state).collect(),
                         initial: state.initial.into(),
                         interior,
                         pending,
@@ -126,68 +119,43 @@ pub(crate) fn proof(
                     _ => refuting.push(claim),
                 }
             }
-            let shown = fixpoint.places_of(symbol, configuration).iter().map(|&place| {
-                let (component, state) = places.get(place);
+            let cell = fixpoint.configuration(symbol, configuration).cell;
+            let places = frame.places_of(symbol, cell).iter().map(|&place| {
+                let (component, state) = frame.places.get(place);
                 let definition = &system.types[component];
-                let is_any = fixpoint.frame().unobserved.representative(place).is_some();
+                let is_any = frame.unobserved.representative(place).is_some();
                 let state = if is_any { UNOBSERVED } else { &definition.states[state].name };
                 Place { component: definition.name.clone(), state: state.to_owned() }
             });
-            let error = fixpoint.error_of(symbol, configuration);
-            let cell = fixpoint.configuration(symbol, configuration).cell;
-            let [interior, pending] = fixpoint.frame().readiness_of(id, cell);
-            proof.configurations.push(Configuration {
-                predicate: predicate.name.clone(),
-                places: shown.collect(),
-                error: ErrorState {
-                    live: error.live,
-                    unfinished: error.unfinished,
-                    patterns: error.patterns,
-                    counts: error.counts,
-                    terms: fixpoint.frame().terms_of(symbol, cell, &mut table),
-                    interior,
-                    pending,
-                },
-                seen: fixpoint.seen_of(symbol, configuration),
-                refuting,
-            });
+            let (Cell { error, note, .. }, predicate) = (frame.cell(symbol, cell), predicate.name.clone());
+            let error = frame.error.state(error);
+            let mut listed =
+                Configuration { predicate, places: places.collect(), error, seen: Vec::new(), refuting };
+            frame.extension.write(id, note, &mut table, &mut listed);
+            proof.configurations.push(listed);
         }
     }
-    Ok(Proof { terms: table.terms, ..proof })
-}
-
-fn parameter_set(system: &System, sets: &Sets<'_>, kind: InvariantKind, part: PartId) -> ParameterSet {
-    let part = sets.parts.get(part);
-    let definition = &system.types[part.component];
-    let members = || definition.states.enumerate().filter(|(state, _)| part.weights[state.index()] != 0);
-    let weights = members().map(|(state, _)| part.weights[state.index()]);
-    ParameterSet {
-        component: definition.name.clone(),
-        states: members().map(|(_, state)| state.name.clone()).collect(),
-        weights: kind.is_weighted().then(|| weights.map(i64::from).collect()),
-    }
+    Ok(Proof { terms: table.terms.values().iter().cloned().collect(), ..proof })
 }
 
 /// What the sets contain of the components at the leaves of rules.
-fn parts(system: &System, grammar: &Grammar, sets: &Sets<'_>) -> Vec<Part> {
+fn parts(system: &System, sets: &Sets<'_>) -> Vec<Part> {
     let mut parts = BTreeSet::new();
-    for (id, symbol) in grammar.symbols.enumerate() {
-        let (rule, variable): (RuleId, VariableId) = match symbol.kind {
-            SymbolKind::Instance { rule, variable, .. } | SymbolKind::Borrowed { rule, variable } => {
-                (rule, variable)
-            }
-            SymbolKind::Predicate(_) | SymbolKind::Prefix => continue,
+    for (id, symbol) in sets.grammar().symbols.enumerate() {
+        let (SymbolKind::Instance { rule, variable, .. } | SymbolKind::Borrowed { rule, variable }) =
+            symbol.kind
+        else {
+            continue;
         };
         for state in &sets.symbols[id].states {
-            let set = parameter_set(system, sets, state.kind, state.parts[0]);
-            parts.insert(Part {
+            parts.extend(sets.named_parts(state).map(|ParameterSet { component, states, weights }| Part {
                 rule: system.rules[rule].label.clone(),
                 variable: system.rules[rule].variables[variable].name.clone(),
                 kind: state.kind.to_string(),
-                component: set.component,
-                states: set.states,
-                weights: set.weights,
-            });
+                component,
+                states,
+                weights,
+            }));
         }
     }
     parts.into_iter().collect()

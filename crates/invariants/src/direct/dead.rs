@@ -60,7 +60,9 @@ impl DeadInteractions {
             for combination in combinations.filter(|combination| !dropped.contains(combination)) {
                 let mut part = collective.clone();
                 for (menus, only) in named_and_picked(&mut part).zip(combination) {
-                    menus.iter_mut().for_each(|menu| menu.moves.retain(|one| name(one) == only));
+                    for menu in menus.iter_mut() {
+                        menu.moves.retain(|one| name(one) == only);
+                    }
                 }
                 left.push(part);
             }

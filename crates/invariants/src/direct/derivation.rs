@@ -6,13 +6,15 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::rule::RuleId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking, TreeNode};
+use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::fixpoint::{Fixpoint, Origin};
+use super::Direct;
+use super::fixpoint::Origin;
 use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
 use super::level;
-use super::place::Places;
+use super::refute::Joins;
 use super::sets::{Part, SetState, Sets};
 use super::summaries::NOTHING;
 
@@ -53,29 +55,12 @@ struct Pending {
 }
 
 impl Derivation {
-    /// The derivation of configuration `root` of the grammar's root.
+    /// The derivation of configuration `root` of the grammar's root. `origin` gives the origin of each configuration.
     ///
     /// # Errors
     /// `budget` ended.
     pub(crate) fn new(
-        system: &System,
-        places: &Places,
-        grammar: &Grammar,
-        fixpoint: &Fixpoint<'_, '_>,
-        root: u32,
-        budget: &Budget,
-    ) -> Result<Self, Stop> {
-        Self::by(
-            (system, places, grammar),
-            |symbol, id| fixpoint.configuration(symbol, id).origin,
-            root,
-            budget,
-        )
-    }
-
-    /// The same for configurations of any sort; `origin` says how each was made.
-    pub(crate) fn by(
-        (system, places, grammar): (&System, &Places, &Grammar),
+        Direct { system, places, grammar, .. }: &Direct<'_>,
         origin: impl Fn(SymbolId, u32) -> Origin,
         root: u32,
         budget: &Budget,
@@ -99,15 +84,15 @@ impl Derivation {
             match origin(symbol, configuration) {
                 Origin::Borrowed => {}
                 Origin::Instance { initial, place } => {
-                    if let (SymbolKind::Instance { rule, atom, .. }, Some(node)) =
-                        (grammar.symbols[pending.symbol].kind, pending.node)
-                        && let Some(instance) = grammar.instance(system, rule, atom)
-                    {
-                        derivation.tree.nodes[node].initial[atom] = instance.initial[initial as usize];
-                        derivation.marking[node][atom] = places.get(place).1;
-                        step.slots[0] = Some((node, atom));
-                        step.creates = Some((node, atom));
-                    }
+                    let (SymbolKind::Instance { rule, atom, .. }, Some(node)) =
+                        (grammar.symbols[symbol].kind, pending.node)
+                    else {
+                        unreachable!("a component is created by an instance atom of a node")
+                    };
+                    derivation.tree.nodes[node].initial[atom] =
+                        grammar.instance(system, rule, atom).initial[initial as usize];
+                    derivation.marking[node][atom] = places.get(place).1;
+                    (step.slots[0], step.creates) = (Some((node, atom)), Some((node, atom)));
                 }
                 Origin::Joined { production: id, left, right } => {
                     let production = &grammar.productions[id];
@@ -220,12 +205,11 @@ impl Derivation {
             let step = &self.steps[here];
             let mut bits = vec![];
             if let Some(production) = step.production {
-                let part =
-                    |position: usize| step.children.get(position).map(|&child| elements[child].as_slice());
-                sets.join_elements(production, part(0).unwrap_or_default(), part(1), &mut bits);
-            } else if let Some((node, atom)) = step.slots[0]
-                && let Some(instance) = sets.grammar().instance(system, self.tree.nodes[node].rule, atom)
-            {
+                let right = step.children.get(1).map(|&child| elements[child].as_slice());
+                sets.join_elements(production, &elements[step.children[0]], right, &mut bits);
+            } else {
+                let (node, atom) = bound(step.slots[0]);
+                let instance = sets.grammar().instance(system, self.tree.nodes[node].rule, atom);
                 let start = step.creates.map(|_| self.tree.nodes[node].initial[atom]);
                 bits = sets.leaf_elements(step.symbol, instance.component, start, self.marking[node][atom]);
             }
@@ -236,8 +220,11 @@ impl Derivation {
 
     /// How the instance is made, parts after what they are parts of: the component that a step creates,
     /// and the steps that it joins.
-    pub(crate) fn joins(&self) -> impl DoubleEndedIterator<Item = (Option<Owner>, &[usize])> {
-        self.steps.iter().map(|step| (step.creates, step.children.as_slice()))
+    pub(crate) fn joins(&self, net: &Net) -> Joins<'_> {
+        self.steps
+            .iter()
+            .map(|step| (step.creates.map(|_| component(net, step.creates)), &step.children[..]))
+            .collect()
     }
 
     /// Per step its symbol, and the components in its slots.
@@ -257,8 +244,8 @@ impl Derivation {
         })
     }
 
-    /// What a set of this instance shows at every step. `weight(node, atom, state)` is the weight that the
-    /// state of that component has in the set. `None` if summaries can't follow it: they cut linear sums off.
+    /// What a set of this instance shows at every step. `set` has a weight for each place of `net`.
+    /// `None` if summaries can't follow it: they cut linear sums off.
     ///
     /// # Errors
     /// `budget` ended.
@@ -267,11 +254,11 @@ impl Derivation {
         system: &System,
         sets: &mut Sets<'_>,
         kind: InvariantKind,
-        weight: impl Fn(usize, usize, StateId) -> i8,
+        net: &Net,
+        set: &[i8],
         budget: &Budget,
     ) -> Result<Option<Vec<(SymbolId, SetState)>>, Stop> {
         let mut pace = budget.pace();
-        let grammar = sets.grammar();
         let mut initial = vec![0i64; self.steps.len()];
         let mut states: Vec<(SymbolId, SetState)> = Vec::with_capacity(self.steps.len());
         for here in (0..self.steps.len()).rev() {
@@ -280,25 +267,29 @@ impl Derivation {
             initial[here] = step.children.iter().map(|&child| initial[child]).sum();
             if let Some((node, atom)) = step.creates {
                 let start = self.tree.nodes[node].initial[atom];
-                initial[here] = i64::from(weight(node, atom, start));
+                initial[here] = i64::from(set[net.place(component(net, step.creates), start)]);
             }
-            let owners: Option<Vec<Owner>> = step.slots.iter().copied().collect();
-            let Some(owners) = owners else { return Ok(None) };
-            let part = |&(node, atom): &Owner| {
-                let component = grammar.instance(system, self.tree.nodes[node].rule, atom)?.component;
-                let weights = system.types[component].states.indices().map(|state| weight(node, atom, state));
-                Some(Part { component, weights: weights.collect() })
-            };
-            let found: Option<_> =
-                owners.iter().map(|owner| Some(sets.parts.intern(system, part(owner)?))).collect();
-            let Some(found) = found else { return Ok(None) };
+            let parts = step.slots.iter().map(|&owner| Part::of(net, set, component(net, owner)));
+            let parts = parts.map(|part| sets.parts.intern(system, part)).collect();
             let initial = level::initial(kind, initial[here]);
             let mut below = step.children.iter().map(|child| &states[self.steps.len() - 1 - child].1);
             let joined = step.production.zip(below.next());
             let summary = joined.map_or(Some(NOTHING), |(id, left)| sets.summary(id, left, below.next()));
             let Some(summary) = summary else { return Ok(None) };
-            states.push((step.symbol, SetState { kind, parts: found, initial, summary }));
+            states.push((step.symbol, SetState { kind, parts, initial, summary }));
         }
         Ok(states.last().is_some_and(|(_, root)| sets.is_whole(root.summary)).then_some(states))
     }
+}
+
+/// The component in a slot of a finished derivation.
+fn bound(slot: Option<Owner>) -> Owner {
+    slot.unwrap_or_else(|| unreachable!("every variable of a whole instance has an owner"))
+}
+
+/// The component in a slot of a finished derivation, in the net of its tree.
+pub(crate) fn component(net: &Net, slot: Option<Owner>) -> ComponentId {
+    let (node, atom) = bound(slot);
+    net.component_at(node, atom)
+        .unwrap_or_else(|| unreachable!("the net has a component for each instance atom"))
 }

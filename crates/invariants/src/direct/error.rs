@@ -10,30 +10,18 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
+use paramcheck_certificate::data::ErrorState;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::structure::{Set, StructuralFormula};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
 
-use super::intern::Interner;
+use crate::intern::Rows;
 
 /// The number of an [`ErrorState`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct ErrorStateId(u32);
-
-/// What a marking of a subtree shows of the error.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) struct ErrorState {
-    /// Some transition of the subtree is enabled. Never set where the formula lacks `deadlock`.
-    pub live: bool,
-    /// Some component is not in a final state. Never set where the formula lacks `deadlock`.
-    pub unfinished: bool,
-    /// Per pattern group of the formula, whether it occurred.
-    pub patterns: Vec<bool>,
-    /// Per sum of the formula, its value so far, saturated above all that it is compared with.
-    pub counts: Vec<u64>,
-}
 
 /// A group of patterns that an error mentions: one of the system's, or the pre-places of an interaction
 /// that might never fire.
@@ -45,13 +33,19 @@ pub(crate) enum Group {
     Suspect,
 }
 
-/// The formula, its atoms numbered.
-#[derive(Clone, Debug)]
-enum Node {
+/// An atom of the formula, with numbers for what it mentions.
+#[derive(Clone, Copy, Debug)]
+enum Atom {
     Deadlock,
     Count { sum: usize, comparison: Comparison, bound: u64 },
     Pattern(usize),
     Structure(usize),
+}
+
+/// The formula.
+#[derive(Clone, Debug)]
+enum Node {
+    Atom(Atom),
     Not(Box<Node>),
     And(Vec<Node>),
     Or(Vec<Node>),
@@ -73,7 +67,7 @@ pub(crate) struct ErrorAutomaton {
     compared: Vec<Sum>,
     structures: Vec<Arc<StructuralFormula>>,
     /// The states met: flags, a mask of patterns, the counts.
-    states: Interner<u64>,
+    states: Rows<u64>,
     hopeless: Vec<bool>,
     scratch: Vec<u64>,
     sums: FxHashMap<(ErrorStateId, ErrorStateId), ErrorStateId>,
@@ -115,14 +109,14 @@ impl ErrorAutomaton {
         if automaton.groups.len() > 64 {
             return Err(Unsupported("the error speaks of more than 64 groups of patterns".to_owned()));
         }
-        automaton.states = Interner::new(2 + automaton.compared.len());
+        automaton.states = Rows::new(2 + automaton.compared.len());
         Ok(automaton)
     }
 
     /// The automaton of "the suspect's pre-places are all marked".
     pub(crate) fn suspect() -> Self {
         let mut automaton = Self::empty();
-        automaton.formula = Node::Pattern(0);
+        automaton.formula = Node::Atom(Atom::Pattern(0));
         automaton.groups.push(Group::Suspect);
         automaton
     }
@@ -134,7 +128,7 @@ impl ErrorAutomaton {
             groups: vec![],
             compared: vec![],
             structures: vec![],
-            states: Interner::new(2),
+            states: Rows::new(2),
             hopeless: vec![],
             scratch: vec![],
             sums: FxHashMap::default(),
@@ -145,7 +139,7 @@ impl ErrorAutomaton {
         Ok(match formula {
             ErrorFormula::Deadlock => {
                 self.tracks_deadlock = true;
-                Node::Deadlock
+                Node::Atom(Atom::Deadlock)
             }
             ErrorFormula::Count(count) => {
                 let known = self.compared.iter().position(|sum| sum.weights == count.weights);
@@ -155,22 +149,13 @@ impl ErrorAutomaton {
                 });
                 let cap = &mut self.compared[sum].cap;
                 *cap = (*cap).max(count.bound.saturating_add(1));
-                Node::Count { sum, comparison: count.comparison, bound: count.bound }
+                Node::Atom(Atom::Count { sum, comparison: count.comparison, bound: count.bound })
             }
             ErrorFormula::Pattern(group) => {
-                let group = Group::System(*group);
-                let known = self.groups.iter().position(|&other| other == group);
-                Node::Pattern(known.unwrap_or_else(|| {
-                    self.groups.push(group);
-                    self.groups.len() - 1
-                }))
+                Node::Atom(Atom::Pattern(position(&mut self.groups, Group::System(*group))))
             }
             ErrorFormula::Structure(formula) => {
-                let known = self.structures.iter().position(|other| other == formula);
-                Node::Structure(known.unwrap_or_else(|| {
-                    self.structures.push(Arc::clone(formula));
-                    self.structures.len() - 1
-                }))
+                Node::Atom(Atom::Structure(position(&mut self.structures, Arc::clone(formula))))
             }
             // The order of terms is that of formulas that count positively.
             ErrorFormula::Not(inner) if inner.has_structure() => {
@@ -218,9 +203,9 @@ impl ErrorAutomaton {
     }
 
     fn intern(&mut self, row: &[u64]) -> ErrorStateId {
-        let id = self.states.intern(row);
-        if self.hopeless.len() < self.states.len() {
-            self.hopeless.push(!possible(&self.formula, View(row, &|_| true), true));
+        let id = self.states.number(row);
+        if id as usize == self.hopeless.len() {
+            self.hopeless.push(!is_possible(&self.formula, View(row, &|_| true)));
         }
         ErrorStateId(id)
     }
@@ -237,6 +222,7 @@ impl ErrorAutomaton {
             unfinished: row.has(UNFINISHED),
             patterns: (0..self.groups.len()).map(|index| row.pattern(index)).collect(),
             counts: (0..self.compared.len()).map(|sum| row.count(sum)).collect(),
+            ..ErrorState::default()
         }
     }
 
@@ -304,39 +290,53 @@ impl ErrorAutomaton {
     }
 
     /// The same, given which structural formulas may still come true.
-    pub(crate) fn is_hopeless_with(&self, id: ErrorStateId, is_possible: &dyn Fn(usize) -> bool) -> bool {
-        !possible(&self.formula, View(self.states.get(id.0), is_possible), true)
+    pub(crate) fn is_hopeless_with(&self, id: ErrorStateId, is_open: &dyn Fn(usize) -> bool) -> bool {
+        !is_possible(&self.formula, View(self.states.get(id.0), is_open))
     }
 
     /// Whether a whole instance in this state is an error, given which structural formulas hold.
     pub(crate) fn is_error(&self, id: ErrorStateId, holds: &dyn Fn(usize) -> bool) -> bool {
-        may_be(&self.formula, View(self.states.get(id.0), holds), true)
+        is_true(&self.formula, View(self.states.get(id.0), holds))
     }
 }
 
 fn denies_deadlock(node: &Node, is_negated: bool) -> bool {
     match node {
-        Node::Deadlock => is_negated,
-        Node::Count { .. } | Node::Pattern(_) | Node::Structure(_) => false,
+        Node::Atom(atom) => is_negated && matches!(atom, Atom::Deadlock),
         Node::Not(inner) => denies_deadlock(inner, !is_negated),
         Node::And(parts) | Node::Or(parts) => parts.iter().any(|part| denies_deadlock(part, is_negated)),
     }
 }
 
-/// Whether `node` has the value `wanted` for a whole instance in `state`. An over-approximation for counts that
-/// are compared with 2^64 − 1 alone.
-fn may_be(node: &Node, state: View<'_>, wanted: bool) -> bool {
-    match node {
-        Node::Deadlock => (!state.has(LIVE) && state.has(UNFINISHED)) == wanted,
-        Node::Count { sum, comparison, bound } => compares(*comparison, state.count(*sum), *bound, wanted),
-        Node::Pattern(index) => state.pattern(*index) == wanted,
-        Node::Structure(index) => state.1(*index) == wanted,
-        Node::Not(inner) => may_be(inner, state, !wanted),
-        Node::And(parts) if wanted => parts.iter().all(|part| may_be(part, state, true)),
-        Node::And(parts) => parts.iter().any(|part| may_be(part, state, false)),
-        Node::Or(parts) if wanted => parts.iter().any(|part| may_be(part, state, true)),
-        Node::Or(parts) => parts.iter().all(|part| may_be(part, state, false)),
+/// The position of `value` in `list`, to which it is added if it is new.
+fn position<T: PartialEq>(list: &mut Vec<T>, value: T) -> usize {
+    list.iter().position(|known| *known == value).unwrap_or_else(|| {
+        list.push(value);
+        list.len() - 1
+    })
+}
+
+/// Whether `node` may have the value `wanted`, given the same for its atoms.
+fn may_be(node: &Node, wanted: bool, atom: &impl Fn(Atom, bool) -> bool) -> bool {
+    match (node, wanted) {
+        (Node::Atom(one), _) => atom(*one, wanted),
+        (Node::Not(inner), _) => may_be(inner, !wanted, atom),
+        (Node::And(parts), true) | (Node::Or(parts), false) => {
+            parts.iter().all(|part| may_be(part, wanted, atom))
+        }
+        (Node::And(parts) | Node::Or(parts), _) => parts.iter().any(|part| may_be(part, wanted, atom)),
     }
+}
+
+/// Whether `node` holds for a whole instance in `state`. An over-approximation only for counts that are compared
+/// with 2^64 − 1.
+fn is_true(node: &Node, state: View<'_>) -> bool {
+    may_be(node, true, &|atom, wanted| match atom {
+        Atom::Deadlock => (!state.has(LIVE) && state.has(UNFINISHED)) == wanted,
+        Atom::Count { sum, comparison, bound } => compares(comparison, state.count(sum), bound, wanted),
+        Atom::Pattern(index) => state.pattern(index) == wanted,
+        Atom::Structure(index) => state.1(index) == wanted,
+    })
 }
 
 /// Whether a comparison of a saturated sum may be `wanted`. A sum of 2^64 − 1 stands for greater ones too.
@@ -345,28 +345,18 @@ fn compares(comparison: Comparison, sum: u64, bound: u64, wanted: bool) -> bool 
     (sum == u64::MAX && bound == u64::MAX && !tells_apart) || comparison.holds(sum, bound) == wanted
 }
 
-/// Whether `node` may still take the value `wanted` when more is joined: an over-approximation, every
-/// atom taken for itself. Flags only rise and counts only grow.
-fn possible(node: &Node, state: View<'_>, wanted: bool) -> bool {
+/// Whether `node` may still come true when more is joined: an over-approximation, with every atom taken by itself.
+/// Flags only rise and counts only grow.
+fn is_possible(node: &Node, state: View<'_>) -> bool {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
-    match node {
-        Node::Deadlock => !wanted || !state.has(LIVE),
-        Node::Pattern(index) => wanted || !state.pattern(*index),
-        Node::Count { sum, comparison, bound } => {
-            let now = state.count(*sum);
-            match (comparison, wanted) {
-                (AtLeast, true) | (Less, false) | (Greater, true) | (AtMost, false) => true,
-                (AtLeast, false) | (Less, true) => now < *bound,
-                (AtMost, true) | (Greater, false) => now <= *bound,
-                (Equal, true) | (NotEqual, false) => now <= *bound,
-                (Equal, false) | (NotEqual, true) => true,
-            }
-        }
-        Node::Structure(index) => !wanted || state.1(*index),
-        Node::Not(inner) => possible(inner, state, !wanted),
-        Node::And(parts) if wanted => parts.iter().all(|part| possible(part, state, true)),
-        Node::And(parts) => parts.iter().any(|part| possible(part, state, false)),
-        Node::Or(parts) if wanted => parts.iter().any(|part| possible(part, state, true)),
-        Node::Or(parts) => parts.iter().all(|part| possible(part, state, false)),
-    }
+    may_be(node, true, &|atom, wanted| match atom {
+        Atom::Deadlock => !wanted || !state.has(LIVE),
+        Atom::Pattern(index) => wanted || !state.pattern(index),
+        Atom::Count { sum, comparison, bound } => match (comparison, wanted) {
+            (AtLeast | Greater | NotEqual, true) | (Less | AtMost | Equal, false) => true,
+            (Less, true) | (AtLeast, false) => state.count(sum) < bound,
+            (AtMost | Equal, true) | (Greater | NotEqual, false) => state.count(sum) <= bound,
+        },
+        Atom::Structure(index) => !wanted || state.1(index),
+    })
 }

@@ -6,18 +6,21 @@
 //! pieces are kept per atom.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_certificate::data::pairs::Piece;
-use paramcheck_model::component::StateId;
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{Atom, PredicateId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 
+use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{Grammar, Production, ProductionId, SymbolId, SymbolKind};
 use super::place::{PlaceId, Places};
+use crate::intern::Numbered;
 use crate::pairs::view::{Class, Relation, View};
 
 /// The number of what a part of a marking has of the views; 0 is nothing.
@@ -26,18 +29,15 @@ pub(crate) type Seen = u32;
 /// Atoms, and the numbers of pieces found in them. Leaves and predicates are one atom, 0.
 type Found = BTreeSet<(usize, usize)>;
 
-/// The recogniser of some views; by default of none.
+/// Some views, prepared for the grammar; by default none.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Exclusive {
-    joins: IndexVec<ProductionId, Join>,
+    joins: IndexVec<ProductionId, Step>,
     pieces: Vec<Watched>,
     /// The pieces of one place.
     single: FxHashMap<(Class, StateId), Vec<usize>>,
     /// What one piece left of another makes.
     longer: FxHashMap<(usize, usize), usize>,
-    found: Vec<Found>,
-    numbers: FxHashMap<Found, Seen>,
-    joined: FxHashMap<(ProductionId, Seen, Seen), Option<Seen>>,
 }
 
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ struct Watched {
 
 /// What a production has to do with views.
 #[derive(Clone, Debug)]
-struct Join {
+struct Step {
     /// Two slots, and the places that exclude each other there.
     bound: FxHashMap<[usize; 2], FxHashSet<[PlaceId; 2]>>,
     /// Which atom of the rule each part is, if it is one.
@@ -68,7 +68,7 @@ pub(super) fn slots(production: &Production, view: &View) -> Option<[usize; 2]> 
     if one.rule == production.rule { Some([slot(one)?, slot(other)?]) } else { None }
 }
 
-impl Join {
+impl Step {
     fn new(system: &System, grammar: &Grammar, production: &Production) -> Self {
         let atoms = &system.rules[production.rule].atoms;
         let atom = |symbol: Option<SymbolId>, child: Option<usize>| match grammar.symbols[symbol?].kind {
@@ -83,12 +83,12 @@ impl Join {
             _ => None,
         };
         let atoms = [atom(Some(production.left), left), atom(production.right, right)];
-        Join { bound: FxHashMap::default(), atoms, completes }
+        Step { bound: FxHashMap::default(), atoms, completes }
     }
 }
 
 impl Exclusive {
-    /// The recogniser of those of `views` whose positions are `used`.
+    /// Those of `views` whose positions are `used`.
     pub(crate) fn new(
         system: &System,
         places: &Places,
@@ -96,9 +96,8 @@ impl Exclusive {
         views: &[View],
         used: &BTreeSet<usize>,
     ) -> Self {
-        let joins = grammar.productions.iter().map(|production| Join::new(system, grammar, production));
+        let joins = grammar.productions.iter().map(|production| Step::new(system, grammar, production));
         let mut exclusive = Exclusive { joins: joins.collect(), ..Exclusive::default() };
-        exclusive.number(Found::new());
         let mut pieces = FxHashMap::default();
         for &position in used {
             let view = &views[position];
@@ -140,13 +139,6 @@ impl Exclusive {
         piece
     }
 
-    fn number(&mut self, found: Found) -> Seen {
-        *self.numbers.entry(found).or_insert_with_key(|found| {
-            self.found.push(found.clone());
-            (self.found.len() - 1) as Seen
-        })
-    }
-
     /// Whether this is the default: the question does without pairs.
     pub(crate) fn is_absent(&self) -> bool {
         self.joins.is_empty()
@@ -158,30 +150,13 @@ impl Exclusive {
         pairs.any(|(slots, places)| places.contains(&slots.map(|slot| bound[slot])))
     }
 
-    /// What a component has where it is created.
-    pub(crate) fn leaf(&mut self, class: Class, state: StateId) -> Seen {
-        let Some(pieces) = self.single.get(&(class, state)) else { return 0 };
-        self.number(pieces.iter().map(|&piece| (0, piece)).collect())
-    }
-
-    /// What two parts have together; `None` if that is a whole view.
-    pub(crate) fn join(&mut self, production: ProductionId, left: Seen, right: Seen) -> Option<Seen> {
-        if left == 0 && right == 0 {
-            return Some(0);
-        }
-        if let Some(&known) = self.joined.get(&(production, left, right)) {
-            return known;
-        }
-        let seen = self.together(&self.joins[production], [left, right]).map(|found| self.number(found));
-        self.joined.insert((production, left, right), seen);
-        seen
-    }
-
-    fn together(&self, join: &Join, parts: [Seen; 2]) -> Option<Found> {
-        let of_part = |(seen, atom): (Seen, Option<usize>)| {
-            self.found[seen as usize].iter().map(move |&(at, piece)| (atom.unwrap_or(at), piece))
-        };
-        let found: Found = parts.into_iter().zip(join.atoms).flat_map(of_part).collect();
+    /// The pieces that two parts have together; `None` if that is a whole view.
+    fn together(&self, production: ProductionId, parts: [&Found; 2]) -> Option<Found> {
+        let join = &self.joins[production];
+        let parts = parts.into_iter().zip(join.atoms);
+        let found: Found = parts
+            .flat_map(|(found, atom)| found.iter().map(move |&(at, piece)| (atom.unwrap_or(at), piece)))
+            .collect();
         // Each piece with the atom in which it ends.
         let mut ending = Found::new();
         for &(atom, piece) in &found {
@@ -197,19 +172,52 @@ impl Exclusive {
         let open = ending.into_iter().filter(|&(_, piece)| !is_enclosed(&self.pieces[piece]));
         Some(if join.completes.is_some() { open.map(|(_, piece)| (0, piece)).collect() } else { found })
     }
+}
 
-    /// Whether `other` has all that `one` has: then whatever completes a view with `one` does with `other`.
-    pub(crate) fn is_within(&self, one: Seen, other: Seen) -> bool {
-        one == 0 || one == other || self.found[one as usize].is_subset(&self.found[other as usize])
+/// The extension that follows the pieces of views.
+pub(crate) struct Recognizer {
+    views: Rc<Exclusive>,
+    found: Numbered<Found>,
+    joined: FxHashMap<(ProductionId, [Seen; 2]), Option<Seen>>,
+}
+
+impl Extension for Recognizer {
+    type Note = Seen;
+
+    fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<Seen> {
+        let SymbolKind::Instance { rule, variable, .. } = leaf else { return Some(0) };
+        let pieces = self.views.single.get(&(Class { rule, variable, component }, state));
+        Some(self.found.number(pieces.into_iter().flatten().map(|&piece| (0, piece)).collect()))
+    }
+
+    /// Rules out the markings that have a whole view.
+    fn join(&mut self, join: &Join<'_>, parts: [Seen; 2], _: &mut ErrorSoFar<'_>) -> Option<Seen> {
+        if parts == [0, 0] {
+            return Some(0);
+        }
+        *self.joined.entry((join.production, parts)).or_insert_with(|| {
+            let found = self.views.together(join.production, parts.map(|seen| self.found.get(seen)))?;
+            Some(self.found.number(found))
+        })
+    }
+
+    fn end(&self, _: Seen, _: &mut ErrorSoFar<'_>) -> bool {
+        true
+    }
+
+    /// Whatever completes a view with fewer pieces does so with more.
+    fn covers(&self, _: SymbolId, one: Seen, other: Seen) -> bool {
+        one == 0 || one == other || self.found.get(one).is_subset(self.found.get(other))
+    }
+}
+
+impl Recognizer {
+    pub(crate) fn new(views: Rc<Exclusive>) -> Self {
+        Recognizer { views, found: Numbered::starting_with(Found::new()), joined: FxHashMap::default() }
     }
 
     /// The pieces that a marking of a predicate's subtree has.
     pub(crate) fn pieces(&self, seen: Seen) -> Vec<Piece> {
-        self.found
-            .get(seen as usize)
-            .into_iter()
-            .flatten()
-            .map(|&(_, piece)| self.pieces[piece].name)
-            .collect()
+        self.found.get(seen).iter().map(|&(_, piece)| self.views.pieces[piece].name).collect()
     }
 }

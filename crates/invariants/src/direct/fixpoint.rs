@@ -6,7 +6,7 @@
 //! error of, so of two configurations of one cell the one with the larger Q is dropped, unless it
 //! comes from a smaller tree. Configurations are settled in the order of their trees' size (Knuth's
 //! generalisation of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
-//! instance. Cells that differ only in readiness for collectives or in terms are compared too: one *kin*.
+//! instance. Cells that differ only in the notes of extensions are compared too: one *kin*.
 //!
 //! Lists of configurations are chained through the configurations: there may be a million cells with one
 //! each.
@@ -14,17 +14,17 @@
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_certificate::data::pairs::Piece;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::error::ErrorState;
-use super::frame::{CellId, Frame, Leaf};
-use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
-use super::intern::Interner;
+use super::extension::Extension;
+use super::frame::{Frame, Leaf};
+use super::grammar::{Grammar, Production, ProductionId, SymbolId, SymbolKind};
 use super::place::PlaceId;
 use super::queue::Queue;
+use super::results::CellId;
 use super::sets::Sets;
+use crate::intern::Rows;
 use crate::outcome::Halt;
 
 /// A configuration of a symbol.
@@ -64,7 +64,7 @@ pub(crate) enum Origin {
         production: ProductionId,
         /// Configuration of the left part.
         left: u32,
-        /// Configuration of the right part, if there is one.
+        /// Configuration of the right part; 0 if the production has none.
         right: u32,
     },
 }
@@ -78,7 +78,7 @@ enum Status {
 
 /// The configurations of one symbol.
 struct SymbolState {
-    refuting: Interner<u64>,
+    refuting: Rows<u64>,
     /// What productions make of two Q, by the left one, which is of this symbol.
     joins: Vec<FxHashMap<(ProductionId, u32, u32), u32>>,
     configurations: Vec<Configuration>,
@@ -125,9 +125,9 @@ const COMBINATIONS_PER_JOIN: u64 = 16;
 const EXPENSIVE: u64 = 100_000;
 
 /// A fixpoint computation: one question with the sets learnt so far.
-pub(crate) struct Fixpoint<'f, 'a> {
-    frame: &'f mut Frame<'a>,
-    sets: &'f Sets<'f>,
+pub(crate) struct Fixpoint<'f, 'a, E: Extension> {
+    pub(crate) frame: &'f mut Frame<'a, E>,
+    pub(crate) sets: &'f Sets<'f>,
     symbols: IndexVec<SymbolId, SymbolState>,
     /// How many failing configurations of one size are collected.
     batch: usize,
@@ -143,11 +143,11 @@ pub(crate) struct Fixpoint<'f, 'a> {
     failing_size: u32,
 }
 
-impl<'f, 'a> Fixpoint<'f, 'a> {
+impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
     /// Prepares the computation.
-    pub(crate) fn new(frame: &'f mut Frame<'a>, sets: &'f Sets<'f>, batch: usize) -> Self {
+    pub(crate) fn new(frame: &'f mut Frame<'a, E>, sets: &'f Sets<'f>, batch: usize) -> Self {
         let symbols = sets.symbols.iter().map(|known| SymbolState {
-            refuting: Interner::new(known.words()),
+            refuting: Rows::new(known.words()),
             joins: vec![],
             configurations: vec![],
             first: vec![],
@@ -176,9 +176,9 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     /// [`Halt::Stopped`] when the budget ends, [`Halt::Effort`] after `effort` joins, which are taken off it.
     pub(super) fn run(&mut self, budget: &Budget, effort: &mut u64) -> Result<Vec<u32>, Halt> {
         let mut pause = Pause::default();
-        for position in 0..self.frame.leaves().len() {
+        for position in 0..self.frame.leaves.len() {
             pause.step(1, budget)?;
-            let leaf = self.frame.leaves()[position];
+            let leaf = self.frame.leaves[position];
             self.leaf(&leaf);
         }
         let (mut settled, mut done) = (0u64, 0u64);
@@ -215,9 +215,8 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 pause.step(compared, budget)?;
             }
         }
-        self.frame.check_complete()?;
         let mut failing = std::mem::take(&mut self.failing);
-        failing.sort_by_key(|&id| self.configuration(self.frame.grammar().root, id).size);
+        failing.sort_by_key(|&id| self.configuration(self.frame.grammar.root, id).size);
         Ok(failing)
     }
 
@@ -228,10 +227,12 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let mut needed: IndexVec<SymbolId, FxHashSet<u32>> =
             self.symbols.iter().map(|_| FxHashSet::default()).collect();
         let mut open: Vec<(SymbolId, u32)> = Vec::new();
-        let grammar = self.frame.grammar();
+        let grammar = self.frame.grammar;
         for (symbol, definition) in grammar.symbols.enumerate() {
             let state = &mut self.symbols[symbol];
-            state.first.iter_mut().for_each(|first| first.1 = None);
+            for first in &mut state.first {
+                first.1 = None;
+            }
             if definition.made_by.is_empty() {
                 let kept = |id: &u32| state.configurations[*id as usize].status != Status::Dropped;
                 let leaves = (0..state.configurations.len() as u32).filter(kept);
@@ -251,7 +252,6 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 }
             }
         }
-        self.frame.check_complete()?;
         Ok(needed.iter().map(|ids| ids.iter().copied().sorted_unstable().collect()).collect())
     }
 
@@ -261,12 +261,12 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         let wanted = state.refuting.get(joined.refuting);
         let size = |id: u32| state.refuting_of(id).iter().map(|word| word.count_ones()).sum::<u32>();
         let mut best: Option<(u32, u32)> = None;
-        let mut next = state.first.get(self.frame.kin(joined.symbol, joined.cell) as usize)?.0;
+        let mut next = state.first.get(self.frame.cell(joined.symbol, joined.cell).kin as usize)?.0;
         while let Some(id) = next {
             next = state.configurations[id as usize].next;
             let cell = state.configurations[id as usize].cell;
             if !is_subset(state.refuting_of(id), wanted)
-                || !self.frame.is_nearer(joined.symbol, cell, joined.cell)
+                || !self.frame.covers(joined.symbol, cell, joined.cell)
             {
                 continue;
             }
@@ -279,29 +279,9 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         best.map(|(_, id)| id)
     }
 
-    /// The cells.
-    pub(crate) fn frame(&self) -> &Frame<'a> {
-        self.frame
-    }
-
     /// A configuration.
     pub(crate) fn configuration(&self, symbol: SymbolId, id: u32) -> &Configuration {
         &self.symbols[symbol].configurations[id as usize]
-    }
-
-    /// The places of a configuration's slots.
-    pub(crate) fn places_of(&self, symbol: SymbolId, id: u32) -> &[PlaceId] {
-        self.frame.places_of(symbol, self.configuration(symbol, id).cell)
-    }
-
-    /// The pieces of exclusive views that a configuration of a predicate has.
-    pub(crate) fn seen_of(&self, symbol: SymbolId, id: u32) -> Vec<Piece> {
-        self.frame.seen_of(symbol, self.configuration(symbol, id).cell)
-    }
-
-    /// The error state of a configuration.
-    pub(crate) fn error_of(&self, symbol: SymbolId, id: u32) -> ErrorState {
-        self.frame.error_of(symbol, self.configuration(symbol, id).cell)
     }
 
     /// The elements of a configuration's Q: learnt state and count.
@@ -312,10 +292,10 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     /// Adds the configuration of a single component.
     fn leaf(&mut self, leaf: &Leaf) {
         let Leaf { symbol, place, start, cell } = *leaf;
-        let (component, state) = self.frame.places().get(place);
-        let start_state = start.map(|(start, _)| self.frame.places().get(start).1);
+        let (component, state) = self.frame.places.get(place);
+        let start_state = start.map(|(start, _)| self.frame.places.get(start).1);
         let bits = self.sets.leaf_elements(symbol, component, start_state, state);
-        let refuting = self.symbols[symbol].refuting.intern(&bits);
+        let refuting = self.symbols[symbol].refuting.number(&bits);
         let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial, place });
         self.insert(Joined { symbol, cell, refuting, size: u32::from(start.is_some()), origin });
     }
@@ -333,12 +313,12 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             next: None,
             next_met: None,
         };
-        if symbol == self.frame.grammar().root && self.fails(cell, refuting) {
+        if symbol == self.frame.grammar.root && self.fails(cell, refuting) {
             // Collected before others make it superfluous: each may teach something else.
             self.record_failing(Configuration { status: Status::Settled, ..configuration.clone() });
         }
         let state = &mut self.symbols[symbol];
-        let kin = self.frame.kin(symbol, cell);
+        let kin = self.frame.cell(symbol, cell).kin;
         let first = state.at(kin).0;
         let mine = state.refuting.get(refuting);
         let mut next = first;
@@ -348,7 +328,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             let other = &state.configurations[other as usize];
             if other.size <= size
                 && is_subset(state.refuting.get(other.refuting), mine)
-                && self.frame.is_nearer(symbol, other.cell, cell)
+                && self.frame.covers(symbol, other.cell, cell)
             {
                 return compared;
             }
@@ -362,7 +342,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             let is_beaten = other.status == Status::Waiting
                 && size <= other.size
                 && is_subset(mine, state.refuting.get(other.refuting))
-                && self.frame.is_nearer(symbol, cell, other.cell);
+                && self.frame.covers(symbol, cell, other.cell);
             if !is_beaten {
                 before = Some(id);
                 continue;
@@ -391,7 +371,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
         pause: &mut Pause,
         budget: &Budget,
     ) -> Result<(), Stop> {
-        let grammar = self.frame.grammar();
+        let grammar = self.frame.grammar;
         let definition = &grammar.symbols[symbol];
         let cell = self.configuration(symbol, id).cell;
         let is_last = self.configuration(symbol, id).size >= self.last_size && !self.failing.is_empty();
@@ -399,59 +379,63 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             if is_last && grows_below_root(grammar, production) {
                 continue;
             }
-            let Some(right) = grammar.productions[production].right else {
-                self.joined += 1;
-                if let Some(result) = self.frame.join(production, cell, 0) {
-                    made.push(self.combine(production, result, id, None));
-                }
+            if grammar.productions[production].right.is_some() {
+                self.meet_partners::<true>(production, id, position, made, pause, budget)?;
                 continue;
-            };
-            let key = self.frame.key(symbol, cell, position);
-            for index in 0.. {
-                let Some(&partner) = self.frame.partners(production, 1, key).get(index) else { break };
-                pause.step(1, budget)?;
-                let mut next = self.symbols[right].first_met(partner);
-                if next.is_none() {
-                    continue;
-                }
-                let Some(result) = self.frame.join(production, cell, partner) else {
-                    self.joined += 1;
-                    continue;
-                };
-                while let Some(other) = next {
-                    let before = self.joined;
-                    self.joined += 1;
-                    made.push(self.combine(production, result, id, Some(other)));
-                    pause.step(self.joined - before, budget)?;
-                    next = self.configuration(right, other).next_met;
-                }
+            }
+            self.joined += 1;
+            if let Some(result) = self.frame.join(production, cell, 0) {
+                made.push(self.combine(production, result, id, None));
             }
         }
         // A symbol joined with itself comes twice: as a left part it met no right one, now itself.
         let state = &mut self.symbols[symbol];
         let before = state.at(cell).1.replace(id);
         state.configurations[id as usize].next_met = before;
-        for (position, &production) in definition.as_right.iter().enumerate() {
-            let left = grammar.productions[production].left;
-            let key = self.frame.key(symbol, cell, definition.as_left.len() + position);
-            for index in 0.. {
-                let Some(&partner) = self.frame.partners(production, 0, key).get(index) else { break };
-                pause.step(1, budget)?;
-                let mut next = self.symbols[left].first_met(partner);
-                if next.is_none() {
-                    continue;
-                }
-                let Some(result) = self.frame.join(production, partner, cell) else {
-                    self.joined += 1;
-                    continue;
-                };
-                while let Some(other) = next {
-                    let before = self.joined;
-                    self.joined += 1;
-                    made.push(self.combine(production, result, other, Some(id)));
-                    pause.step(self.joined - before, budget)?;
-                    next = self.configuration(left, other).next_met;
-                }
+        for (position, &production) in (definition.as_left.len()..).zip(&definition.as_right) {
+            self.meet_partners::<false>(production, id, position, made, pause, budget)?;
+        }
+        Ok(())
+    }
+
+    /// Joins a configuration, as one part of a production, with all that were met as its other part. For `position`
+    /// see [`Frame::key`].
+    fn meet_partners<const IS_LEFT: bool>(
+        &mut self,
+        production: ProductionId,
+        id: u32,
+        position: usize,
+        made: &mut Vec<Joined>,
+        pause: &mut Pause,
+        budget: &Budget,
+    ) -> Result<(), Stop> {
+        let Production { left, right: Some(right), .. } = self.frame.grammar.productions[production] else {
+            unreachable!("a production with partners has two parts")
+        };
+        let (own, opposite) = if IS_LEFT { (left, right) } else { (right, left) };
+        let ordered = |own: u32, other: u32| if IS_LEFT { (own, other) } else { (other, own) };
+        let cell = self.configuration(own, id).cell;
+        let key = self.frame.key(own, cell, position);
+        for index in 0.. {
+            let Some(&partner) = self.frame.partners(production, IS_LEFT.into(), key).get(index) else {
+                break;
+            };
+            pause.step(1, budget)?;
+            let mut next = self.symbols[opposite].first_met(partner);
+            if next.is_none() {
+                continue;
+            }
+            let (left, right) = ordered(cell, partner);
+            let Some(result) = self.frame.join(production, left, right) else {
+                self.joined += 1;
+                continue;
+            };
+            while let Some(other) = next {
+                let (before, (left, right)) = (self.joined, ordered(id, other));
+                self.joined += 1;
+                made.push(self.combine(production, result, left, Some(right)));
+                pause.step(self.joined - before, budget)?;
+                next = self.configuration(opposite, other).next_met;
             }
         }
         Ok(())
@@ -459,7 +443,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
 
     /// The configuration of cell `cell` that a production makes of two.
     fn combine(&mut self, id: ProductionId, cell: CellId, left: u32, right: Option<u32>) -> Joined {
-        let production = &self.frame.grammar().productions[id];
+        let production = &self.frame.grammar.productions[id];
         let x = self.configuration(production.left, left);
         let (mut size, left_refuting) = (x.size, x.refuting);
         let mut right_refuting = None;
@@ -468,8 +452,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
             size += y.size;
             right_refuting = Some((symbol, y.refuting));
         }
-        let per_table =
-            PER_TABLE.div_ceil(self.frame.grammar().symbols[production.left].as_left.len() as u32);
+        let per_table = PER_TABLE.div_ceil(self.frame.grammar.symbols[production.left].as_left.len() as u32);
         let (table, joins) = ((left_refuting / per_table) as usize, &mut self.symbols[production.left].joins);
         if joins.len() <= table {
             joins.resize_with(table + 1, FxHashMap::default);
@@ -482,7 +465,7 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
                 let right = right_refuting.map(|(symbol, right)| self.symbols[symbol].refuting.get(right));
                 let combined = self.sets.join_elements(id, left, right, &mut self.scratch) as u64;
                 self.joined += combined / COMBINATIONS_PER_JOIN;
-                let refuting = self.symbols[production.result].refuting.intern(&self.scratch);
+                let refuting = self.symbols[production.result].refuting.number(&self.scratch);
                 self.symbols[production.left].joins[table].insert(key, refuting);
                 refuting
             }
@@ -494,18 +477,16 @@ impl<'f, 'a> Fixpoint<'f, 'a> {
     /// Whether a marking of a whole instance is an error that no set refutes.
     fn fails(&mut self, cell: CellId, refuting: u32) -> bool {
         self.frame.is_error(cell)
-            && !self.sets.refutes(self.symbols[self.frame.grammar().root].refuting.get(refuting))
+            && !self.sets.refutes(self.symbols[self.frame.grammar.root].refuting.get(refuting))
     }
 
     fn record_failing(&mut self, configuration: Configuration) {
         let size = configuration.size;
-        if size < self.failing_size {
-            self.failing_size = size;
-        }
+        self.failing_size = self.failing_size.min(size);
         let same = self.failing_of.entry(size).or_default();
         if *same < self.batch && (size == self.failing_size || self.failing.len() < BATCHES * self.batch) {
             *same += 1;
-            let configurations = &mut self.symbols[self.frame.grammar().root].configurations;
+            let configurations = &mut self.symbols[self.frame.grammar.root].configurations;
             self.failing.push(configurations.len() as u32);
             configurations.push(configuration);
         }

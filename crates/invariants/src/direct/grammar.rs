@@ -195,15 +195,10 @@ impl Grammar {
     }
 
     /// The `atom`-th instance atom of a rule, found without a walk through the atoms before it.
-    pub(crate) fn instance<'s>(
-        &self,
-        system: &'s System,
-        rule: RuleId,
-        atom: usize,
-    ) -> Option<&'s InstanceAtom> {
-        match system.rules[rule].atoms.get(*self.instances[rule].get(atom)?)? {
-            Atom::Instance(instance) => Some(instance),
-            Atom::Predicate(_) => None,
+    pub(crate) fn instance<'s>(&self, system: &'s System, rule: RuleId, atom: usize) -> &'s InstanceAtom {
+        match &system.rules[rule].atoms[self.instances[rule][atom]] {
+            Atom::Instance(instance) => instance,
+            Atom::Predicate(_) => unreachable!("only the positions of instance atoms are listed"),
         }
     }
 
@@ -291,7 +286,7 @@ impl Grammar {
                 shared: right.as_ref().map_or_else(Vec::new, |right| shared(&left, right)),
                 interactions,
                 patterns,
-                output: kept.iter().filter_map(|&variable| slots.of(variable)).collect(),
+                output: kept.iter().map(|&variable| slots.of(variable)).collect(),
                 variables,
                 sites: [left.site, right.as_ref().and_then(|right| right.site)],
                 children: [left.child, right.and_then(|right| right.child)],
@@ -317,8 +312,9 @@ impl Slots {
         Slots(slots)
     }
 
-    fn of(&self, variable: VariableId) -> Option<usize> {
-        self.0.get(&variable).copied()
+    /// The slot of a variable that is bound.
+    fn of(&self, variable: VariableId) -> usize {
+        self.0[&variable]
     }
 }
 
@@ -326,7 +322,7 @@ impl Slots {
 fn shared(left: &Part, right: &Part) -> Vec<(usize, usize)> {
     let of_left = Slots::new(&left.variables);
     let slots = right.variables.iter().enumerate();
-    slots.filter_map(|(slot, &variable)| Some((of_left.of(variable)?, slot))).collect()
+    slots.filter_map(|(slot, &variable)| Some((*of_left.0.get(&variable)?, slot))).collect()
 }
 
 /// The number of an interaction or a pattern of a rule: interactions first.
@@ -370,11 +366,15 @@ impl<'a> Waiting<'a> {
         let mut conditions_of: IndexVec<VariableId, Vec<ConditionId>> =
             rule.variables.iter().map(|_| Vec::new()).collect();
         for (condition, variables) in variables_of.iter().enumerate() {
-            variables.iter().for_each(|&variable| conditions_of[variable].push(condition));
+            for &variable in variables.iter() {
+                conditions_of[variable].push(condition);
+            }
         }
         let mut in_parts: IndexVec<VariableId, usize> = rule.variables.iter().map(|_| 0).collect();
         for part in &parts {
-            part.distinct().into_iter().for_each(|variable| in_parts[variable] += 1);
+            for variable in part.distinct() {
+                in_parts[variable] += 1;
+            }
         }
         let weight = |variable: &Variable| {
             let types = variable.types.iter();
@@ -423,7 +423,9 @@ impl<'a> Waiting<'a> {
                 self.unbound[condition] -= 1;
                 if self.unbound[condition] == 0 {
                     self.ready.push(condition);
-                    self.variables_of[condition].iter().for_each(|&other| self.open_of[other] -= 1);
+                    for &other in &self.variables_of[condition] {
+                        self.open_of[other] -= 1;
+                    }
                 }
             }
         }
@@ -446,7 +448,7 @@ impl<'a> Waiting<'a> {
         for condition in ready {
             match condition.checked_sub(self.rule.interactions.len()) {
                 None => interactions.extend(self.slot_interaction(InteractionId::new(condition), &slots)),
-                Some(position) => patterns.extend(self.slot_pattern(places, position, &slots)),
+                Some(position) => patterns.push(self.slot_pattern(places, position, &slots)),
             }
         }
         (interactions, patterns)
@@ -455,19 +457,19 @@ impl<'a> Waiting<'a> {
     fn slot_interaction(&self, id: InteractionId, slots: &Slots) -> Option<SlotInteraction> {
         let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_collective())?;
         let participants = interaction.participants.iter();
-        let participants = participants.map(|&(port, variable)| Some((port, slots.of(variable)?)));
-        Some(SlotInteraction { id, participants: participants.collect::<Option<_>>()? })
+        let participants = participants.map(|&(port, variable)| (port, slots.of(variable)));
+        Some(SlotInteraction { id, participants: participants.collect() })
     }
 
-    fn slot_pattern(&self, places: &Places, position: usize, slots: &Slots) -> Option<SlotPattern> {
+    fn slot_pattern(&self, places: &Places, position: usize, slots: &Slots) -> SlotPattern {
         let pattern = &self.rule.patterns[position];
         let conditions = pattern.conditions.iter().map(|(variable, states)| {
             let places = states.iter().map(|&(component, state)| places.id(component, state));
             let mut matching: Vec<PlaceId> = places.collect();
             matching.sort();
-            Some((slots.of(*variable)?, matching))
+            (slots.of(*variable), matching)
         });
-        Some(SlotPattern { group: pattern.group, conditions: conditions.collect::<Option<_>>()? })
+        SlotPattern { group: pattern.group, conditions: conditions.collect() }
     }
 
     /// The variables among those bound that must stay visible: parameters, and those of a part or a condition
@@ -495,7 +497,9 @@ impl<'a> Waiting<'a> {
                 let missing = missing.entry(condition).or_insert(self.unbound[condition]);
                 *missing -= 1;
                 if *missing == 0 {
-                    self.variables_of[condition].iter().for_each(|&v| *closed_of.entry(v).or_default() += 1);
+                    for &v in &self.variables_of[condition] {
+                        *closed_of.entry(v).or_default() += 1;
+                    }
                 }
             }
         }

@@ -5,43 +5,28 @@
 
 use rustc_hash::FxHashMap;
 
+use super::Direct;
 use super::dead::DeadInteractions;
 use super::error::ErrorAutomaton;
-use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
-use super::summaries::{Summaries, SummaryId};
+use super::extension::{ErrorSoFar, Extension, Join};
+use super::grammar::{ProductionId, SymbolId, SymbolKind};
+use super::summaries::{NOTHING, Summaries, SummaryId};
 use crate::firing::InteractionFiring;
 use crate::summary::{Measure, Member, Plan, Purpose, Selection};
-use paramcheck_model::system::System;
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Which choices a marking was found to enable.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Enabled {
-    pub step: bool,
-    pub suspect: bool,
-    pub dropped: bool,
-}
-
-impl Enabled {
-    fn note(&mut self, purpose: Purpose) {
-        match purpose {
-            Purpose::Step => self.step = true,
-            Purpose::Suspect => self.suspect = true,
-            Purpose::Dropped => self.dropped = true,
-        }
-    }
-}
-
 /// The summaries of the markings of one question.
 pub(crate) struct Readiness<'a> {
+    engine: &'a Direct<'a>,
     pub(crate) summaries: Summaries<'a>,
     /// Per symbol why each of its sets of values is followed.
     purposes: IndexVec<SymbolId, Vec<Purpose>>,
     /// Whether a step can make the error true: `!deadlock`.
     wants_step: bool,
     /// The factors of a side of a production, by the numbers of its places and of its summary.
-    lifted: FxHashMap<((ProductionId, usize), u32, SummaryId), SummaryId>,
+    lifted: FxHashMap<(ProductionId, usize, u32, SummaryId), SummaryId>,
 }
 
 impl<'a> Readiness<'a> {
@@ -50,12 +35,13 @@ impl<'a> Readiness<'a> {
     /// # Errors
     /// `budget` ended.
     pub(crate) fn new(
-        (system, grammar): (&'a System, &'a Grammar),
+        engine: &'a Direct<'a>,
         error: &ErrorAutomaton,
         suspect: Option<&InteractionFiring>,
         dead: &DeadInteractions,
         budget: &Budget,
     ) -> Result<Option<Self>, Stop> {
+        let Direct { system, grammar, .. } = engine;
         let steps = error.tracks_deadlock().then(|| Selection::all(system)).into_iter().flatten();
         let suspect = suspect.and_then(|firing| Selection::of(system, Purpose::Suspect, firing));
         let dropped = dead.all().iter().filter_map(|firing| Selection::of(system, Purpose::Dropped, firing));
@@ -68,50 +54,66 @@ impl<'a> Readiness<'a> {
             SymbolKind::Instance { .. } | SymbolKind::Borrowed { .. } => Vec::new(),
         });
         Ok(Some(Readiness {
+            engine,
             purposes: purposes.collect(),
             summaries: Summaries::new(grammar, plan),
             wants_step: error.denies_deadlock(),
             lifted: FxHashMap::default(),
         }))
     }
+}
 
-    /// See [`Summaries::lift`]; `places` is the number of `members`.
-    pub(crate) fn lift(
+/// Records that the marking enables a choice; `false` if it is not reachable then.
+fn enable(error: &mut ErrorSoFar<'_>, purpose: Purpose) -> bool {
+    // A suspect is the only pattern of its question.
+    error.state =
+        error.automaton.mark(error.state, purpose == Purpose::Step, u64::from(purpose == Purpose::Suspect));
+    purpose != Purpose::Dropped
+}
+
+impl Extension for Readiness<'_> {
+    type Note = SummaryId;
+
+    /// A leaf gets its factors in the production that joins it.
+    fn enter(&mut self, _: SymbolKind, _: TypeId, _: StateId) -> Option<SummaryId> {
+        Some(NOTHING)
+    }
+
+    fn join(
         &mut self,
-        side: (ProductionId, usize),
-        summary: SummaryId,
-        places: u32,
-        members: impl Iterator<Item = Member<'static>>,
-    ) -> SummaryId {
-        let lift = || self.summaries.lift(Measure::Ready, side, summary, &members.collect::<Vec<_>>());
-        *self.lifted.entry((side, places, summary)).or_insert_with(lift)
+        join: &Join<'_>,
+        parts: [SummaryId; 2],
+        error: &mut ErrorSoFar<'_>,
+    ) -> Option<SummaryId> {
+        let (id, Direct { places, grammar, .. }) = (join.production, self.engine);
+        let mut lift = |side: usize| {
+            let (number, slots) = join.places[side];
+            *self.lifted.entry((id, side, number, parts[side])).or_insert_with(|| {
+                let members = slots.iter().map(|&place| places.get(place));
+                let members: Vec<_> =
+                    members.map(|(component, state)| Member::At(component, state)).collect();
+                self.summaries.lift(Measure::Ready, id, side, parts[side], &members)
+            })
+        };
+        let (left, right) = (lift(0), grammar.productions[id].right.map(|_| lift(1)));
+        let mut is_reachable = true;
+        let summary =
+            self.summaries.join(Measure::Ready, id, left, right, |one| is_reachable &= enable(error, one));
+        is_reachable.then_some(summary)
     }
 
-    /// What a production makes of the factors of its parts, and which collectives finish there enabled.
-    pub(crate) fn join(
-        &mut self,
-        id: ProductionId,
-        parts: (SummaryId, Option<SummaryId>),
-    ) -> (SummaryId, Enabled) {
-        let mut enabled = Enabled::default();
-        (self.summaries.join(Measure::Ready, id, parts, |purpose| enabled.note(purpose)), enabled)
+    fn end(&self, summary: SummaryId, error: &mut ErrorSoFar<'_>) -> bool {
+        self.summaries.at_root(summary).all(|purpose| enable(error, purpose))
     }
 
-    /// Which pending collectives are enabled, if the subtree is the whole instance.
-    pub(crate) fn at_root(&self, summary: SummaryId) -> Enabled {
-        let mut enabled = Enabled::default();
-        self.summaries.at_root(summary).for_each(|purpose| enabled.note(purpose));
-        enabled
-    }
-
-    /// Whether every context that makes an error of `other` makes one of `one`.
-    pub(crate) fn is_nearer(&self, symbol: SymbolId, one: SummaryId, other: SummaryId) -> bool {
+    fn covers(&self, symbol: SymbolId, one: SummaryId, other: SummaryId) -> bool {
         let algebra = &self.summaries.algebra;
         let both = self.summaries.get(one).iter().zip(self.summaries.get(other));
-        both.zip(&self.purposes[symbol]).all(|((&one, &other), purpose)| match purpose {
-            Purpose::Step if self.wants_step => one == other,
-            Purpose::Step | Purpose::Dropped => algebra.includes(other, one),
-            Purpose::Suspect => algebra.includes(one, other),
-        })
+        one == other
+            || both.zip(&self.purposes[symbol]).all(|((&one, &other), purpose)| match purpose {
+                Purpose::Step if self.wants_step => one == other,
+                Purpose::Step | Purpose::Dropped => algebra.includes(other, one),
+                Purpose::Suspect => algebra.includes(one, other),
+            })
     }
 }

@@ -15,7 +15,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use crate::kind::InvariantKind;
-use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::component::StateId;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
@@ -64,8 +64,7 @@ pub(crate) fn find(
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
     if kind.is_weighted() {
-        let alive = net.transitions().iter().filter(|transition| !is_dead(net, dead, transition));
-        return weighted::find(net, joins, (alive, &dead.collectives_left(net)), kind, marking, budget);
+        return weighted::find(net, joins, dead, kind, marking, budget);
     }
     Encoder::of_transitions(net, dead, kind, budget)?.refuting(net, kind, marking)
 }
@@ -81,7 +80,8 @@ pub(super) enum Uniform {
 
 /// Like [`find`], but only considers uniform sets, and none for weighted kinds. `net` is the instance of `tree`.
 pub(super) fn find_uniform(
-    (tree, net): (&RewritingTree, &Net),
+    tree: &RewritingTree,
+    net: &Net,
     uniform: Uniform,
     dead: &DeadInteractions,
     kind: InvariantKind,
@@ -109,17 +109,11 @@ pub(super) fn find_uniform(
 /// Whether a transition of an instance is one of the dropped interactions.
 pub(crate) fn is_dead(net: &Net, dead: &DeadInteractions, transition: &NetTransition) -> bool {
     let Some(interaction) = transition.interaction else { return false };
-    dead.of(transition.rule, interaction).is_some_and(|dropped| {
-        let component_type = |m: &paramcheck_nets::instance::net::Move| -> TypeId {
-            net.components()[m.component].component_type
-        };
-        dropped.iter().any(|combination| {
-            combination
-                .iter()
-                .zip(&transition.moves)
-                .all(|(&(component, id), m)| component == component_type(m) && id == m.transition)
-        })
-    })
+    let moves = || {
+        transition.moves.iter().map(|one| (net.components()[one.component].component_type, one.transition))
+    };
+    dead.of(transition.rule, interaction)
+        .is_some_and(|all| all.iter().any(|one| moves().eq(one.iter().copied())))
 }
 
 impl<'a> Encoder<'a> {
@@ -233,9 +227,7 @@ impl<'a> Encoder<'a> {
             sums = next;
         }
         while sums.len() < cap {
-            let never = self.fresh();
-            self.clause([!never]);
-            sums.push(never);
+            sums.push(self.never());
         }
         sums
     }
@@ -259,25 +251,22 @@ impl<'a> Encoder<'a> {
 
     /// A literal that is the exclusive or of `literals`.
     fn parity(&mut self, literals: &[Lit]) -> Lit {
-        let mut sum: Option<Lit> = None;
-        for &literal in literals {
-            sum = Some(match sum {
-                None => literal,
-                Some(sum) => {
-                    let out = self.fresh();
-                    self.clause([!out, sum, literal]);
-                    self.clause([!out, !sum, !literal]);
-                    self.clause([out, !sum, literal]);
-                    self.clause([out, sum, !literal]);
-                    out
-                }
-            });
-        }
-        sum.unwrap_or_else(|| {
-            let never = self.fresh();
-            self.clause([!never]);
-            never
+        let Some((&first, rest)) = literals.split_first() else { return self.never() };
+        rest.iter().fold(first, |sum, &literal| {
+            let out = self.fresh();
+            self.clause([!out, sum, literal]);
+            self.clause([!out, !sum, !literal]);
+            self.clause([out, !sum, literal]);
+            self.clause([out, sum, !literal]);
+            out
         })
+    }
+
+    /// A new literal that is false.
+    fn never(&mut self) -> Lit {
+        let never = self.fresh();
+        self.clause([!never]);
+        never
     }
 
     /// The condition on a transition (design table; `InvariantKind::admits_transition`).
@@ -310,8 +299,7 @@ impl<'a> Encoder<'a> {
                     }
                 }
             }
-            // Not here, but in `weighted`.
-            InvariantKind::Linear(_) | InvariantKind::Modulo(_) => {}
+            InvariantKind::Linear(_) | InvariantKind::Modulo(_) => unreachable!("see `weighted`"),
             InvariantKind::Parity => {
                 let both: Vec<Lit> = pre.iter().chain(post).copied().collect();
                 let odd = self.parity(&both);
@@ -342,7 +330,7 @@ impl<'a> Encoder<'a> {
                 self.clause([!first[c]]);
                 self.clause([now[c]]);
             }
-            InvariantKind::Linear(_) | InvariantKind::Modulo(_) => {}
+            InvariantKind::Linear(_) | InvariantKind::Modulo(_) => unreachable!("see `weighted`"),
             InvariantKind::Parity => {
                 let both: Vec<Lit> = initial.iter().chain(marked).copied().collect();
                 let odd = self.parity(&both);

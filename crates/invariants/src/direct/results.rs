@@ -7,8 +7,10 @@ use rustc_hash::FxHashMap;
 
 use paramcheck_text::index::IndexVec;
 
-use super::frame::CellId;
 use super::grammar::{Grammar, ProductionId, SymbolId};
+
+/// The number of a cell of a symbol.
+pub(crate) type CellId = u32;
 
 /// In place of a cell: the join was not tried.
 pub(super) const UNTRIED: CellId = CellId::MAX;

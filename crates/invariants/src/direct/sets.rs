@@ -20,11 +20,13 @@ use itertools::Itertools;
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
+use crate::intern::Numbered;
 use crate::kind::InvariantKind;
+use paramcheck_certificate::data::ParameterSet;
 use paramcheck_model::component::{PortId, StateId, TypeId};
-use paramcheck_model::rule::Combination;
-use paramcheck_model::rule::RuleId;
+use paramcheck_model::rule::{Combination, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::dead::DeadInteractions;
@@ -45,6 +47,24 @@ pub(crate) struct Part {
     pub weights: Vec<i8>,
 }
 
+impl Part {
+    /// The part of one component of `net` in a set that has a weight for each place.
+    pub(crate) fn of(net: &Net, set: &[i8], id: ComponentId) -> Self {
+        let component = &net.components()[id];
+        let weights = (0..component.state_count).map(|state| set[net.place(id, StateId::new(state))]);
+        Part { component: component.component_type, weights: weights.collect() }
+    }
+
+    /// This part as a certificate lists it.
+    pub(crate) fn named(&self, system: &System, is_weighted: bool) -> ParameterSet {
+        let component = &system.types[self.component];
+        let inside = component.states.iter().zip(&self.weights).filter(|(_, weight)| **weight != 0);
+        let (states, weights) =
+            inside.map(|(state, &weight)| (state.name.clone(), i64::from(weight))).unzip();
+        ParameterSet { component: component.name.clone(), states, weights: is_weighted.then_some(weights) }
+    }
+}
+
 /// What a set shows at a symbol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct SetState {
@@ -62,8 +82,7 @@ pub(crate) struct SetState {
 /// The parts interned so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Parts {
-    list: Vec<Part>,
-    ids: FxHashMap<Part, PartId>,
+    list: Numbered<Part>,
     /// Per part the ports of its transitions, with the weights before and after; ascending, each once.
     by_port: Vec<Vec<(PortId, i8, i8)>>,
 }
@@ -71,22 +90,20 @@ pub(crate) struct Parts {
 impl Parts {
     /// The id of a part.
     pub(crate) fn intern(&mut self, system: &System, part: Part) -> PartId {
-        if let Some(&id) = self.ids.get(&part) {
-            return id;
+        let id = self.list.number(part);
+        if id as usize == self.by_port.len() {
+            let Part { component, weights } = self.list.get(id);
+            let transitions = system.types[*component].transitions.iter();
+            let by_port = transitions
+                .filter_map(|one| Some((one.port?, weights[one.from.index()], weights[one.to.index()])));
+            self.by_port.push(by_port.sorted_unstable().dedup().collect());
         }
-        let id = PartId(self.list.len() as u32);
-        let weight = |state: StateId| part.weights[state.index()];
-        let transitions = system.types[part.component].transitions.iter();
-        let by_port = transitions.filter_map(|one| Some((one.port?, weight(one.from), weight(one.to))));
-        self.by_port.push(by_port.sorted_unstable().dedup().collect());
-        self.list.push(part.clone());
-        self.ids.insert(part, id);
-        id
+        PartId(id)
     }
 
     /// The part with this id.
     pub(crate) fn get(&self, id: PartId) -> &Part {
-        &self.list[id.0 as usize]
+        self.list.get(id.0)
     }
 
     fn pairs(&self, id: PartId, port: PortId) -> impl Iterator<Item = (i64, i64)> {
@@ -99,7 +116,9 @@ impl Parts {
 /// Adds the element at this level of a set whose first element is given, with what it implies.
 fn set_level(bits: &mut [u64], first: usize, kind: InvariantKind, level: usize) {
     if level::is_bound(kind) {
-        (0..level).for_each(|lower| set_bit(bits, first + lower));
+        for lower in 0..level {
+            set_bit(bits, first + lower);
+        }
     }
     set_bit(bits, first + level);
 }
@@ -179,7 +198,11 @@ pub(crate) struct Sets<'a> {
 }
 
 /// What the numbers in states stand for.
-pub(crate) type Interned<'a> = (Parts, Option<Summaries<'a>>);
+#[derive(Default)]
+pub(crate) struct Interned<'a> {
+    parts: Parts,
+    pub(crate) summaries: Option<Summaries<'a>>,
+}
 
 impl<'a> Sets<'a> {
     /// Nothing learnt; what earlier runs have interned is kept.
@@ -187,7 +210,7 @@ impl<'a> Sets<'a> {
         system: &'a System,
         grammar: &'a Grammar,
         dead: DeadInteractions,
-        (parts, summaries): Interned<'a>,
+        Interned { parts, summaries }: Interned<'a>,
     ) -> Self {
         Sets {
             system,
@@ -198,6 +221,11 @@ impl<'a> Sets<'a> {
             symbols: grammar.symbols.iter().map(|_| SymbolSets::default()).collect(),
             productions: grammar.productions.iter().map(|_| ProductionSets::default()).collect(),
         }
+    }
+
+    /// The parts of a learned state as a certificate lists them.
+    pub(crate) fn named_parts(&self, state: &SetState) -> impl Iterator<Item = ParameterSet> {
+        state.parts.iter().map(|&part| self.parts.get(part).named(self.system, state.kind.is_weighted()))
     }
 
     /// The grammar.
@@ -213,8 +241,8 @@ impl<'a> Sets<'a> {
     /// Adds a state at a symbol with all combinations it makes possible. `false` if it was known.
     pub(crate) fn learn(&mut self, symbol: SymbolId, state: SetState) -> bool {
         let here = &mut self.symbols[symbol];
-        let outline = SetState { summary: NOTHING, ..state.clone() };
-        let alike = here.ids.entry(outline.clone()).or_default();
+        let shape = SetState { summary: NOTHING, ..state.clone() };
+        let alike = here.ids.entry(shape.clone()).or_default();
         if alike.iter().any(|&known| here.states[known].summary == state.summary) {
             return false;
         }
@@ -226,7 +254,7 @@ impl<'a> Sets<'a> {
         here.states.push(state);
         let grammar = self.grammar;
         for &production in &grammar.symbols[symbol].made_by {
-            let Some((outline, waiting)) = self.productions[production].waiting.remove_entry(&outline) else {
+            let Some((shape, waiting)) = self.productions[production].waiting.remove_entry(&shape) else {
                 continue;
             };
             for &(left, right, made) in &waiting {
@@ -235,7 +263,7 @@ impl<'a> Sets<'a> {
                 }
             }
             if summary != NOTHING {
-                self.productions[production].waiting.insert(outline, waiting);
+                self.productions[production].waiting.insert(shape, waiting);
             }
         }
         for &production in &grammar.symbols[symbol].as_left {
@@ -309,7 +337,9 @@ impl<'a> Sets<'a> {
         let states = &self.symbols[production.result].states;
         let covering: Vec<usize> =
             alike.iter().copied().filter(|&one| self.covers(states[one].summary, summary)).collect();
-        covering.into_iter().for_each(|known| self.push(id, left, right, known));
+        for known in covering {
+            self.push(id, left, right, known);
+        }
         self.productions[id].waiting.entry(result).or_default().push((left, right, summary));
     }
 
@@ -451,6 +481,6 @@ impl<'a> Sets<'a> {
 
     /// Gives back what is interned, for another run.
     pub(crate) fn into_interned(self) -> Interned<'a> {
-        (self.parts, self.summaries)
+        Interned { parts: self.parts, summaries: self.summaries }
     }
 }

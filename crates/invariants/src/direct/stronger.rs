@@ -49,17 +49,20 @@ pub fn excluded(
     budget: &Budget,
 ) -> Result<Excluded, Stop> {
     let mut dead = DeadInteractions::default();
-    dropped.iter().for_each(|firing| dead.insert(firing));
+    for firing in dropped.iter() {
+        dead.insert(firing);
+    }
     let size = net.components().len();
     if size > MAX_SIZE {
         return Ok(Excluded::NotFound);
     }
-    let counts = u8::try_from(size.min(MAX_COUNT)).unwrap_or(u8::MAX);
+    let counts = size.min(MAX_COUNT) as u8;
     // Each component changes its weight by at most two.
-    let bound = u8::try_from((2 * size).min(MAX_DIFFERENCE)).unwrap_or(InvariantKind::MAX_BOUND);
+    let bound = (2 * size).min(MAX_DIFFERENCE) as u8;
     let doubled = std::iter::successors(Some(4), |bound: &u8| bound.checked_mul(2));
     let linear = doubled.take_while(|&tried| tried < bound).chain([bound]).map(InvariantKind::Linear);
-    let joins = joins(net);
+    let pairs: Vec<_> = (1..size).map(|at| [2 * at - 1, 2 * at]).collect();
+    let joins = joins(net, &pairs);
     for kind in InvariantKind::all_up_to(counts.max(1)).into_iter().chain(linear) {
         let is_new = !tried.iter().any(|&weaker| includes(weaker, kind));
         if is_new && find(net, &joins, &dead, kind, marking, budget)?.is_some() {
@@ -97,28 +100,13 @@ fn includes(tried: InvariantKind, kind: InvariantKind) -> bool {
     }
 }
 
-/// The instance as parts: its components one after the other.
-fn joins(net: &Net) -> Joins<'static> {
-    // The root joins the first component and the rest; so does the rest.
-    const PARTS: [[usize; 2]; MAX_SIZE] = {
-        let mut parts = [[0; 2]; MAX_SIZE];
-        let mut at = 0;
-        while at < MAX_SIZE {
-            parts[at] = [2 * at + 1, 2 * at + 2];
-            at += 1;
-        }
-        parts
-    };
-    let ids: Vec<_> = net.components().indices().collect();
-    let mut joins: Joins<'static> = Vec::with_capacity(2 * ids.len());
-    for (position, &id) in ids.iter().enumerate() {
-        match PARTS.get(position) {
-            Some(parts) if position + 1 < ids.len() => {
-                joins.push((None, parts));
-                joins.push((Some(id), &[]));
-            }
-            _ => joins.push((Some(id), &[])),
-        }
+/// The instance as parts: the root joins the first component and the rest, and so does the rest. `pairs[i]` are
+/// the two parts of the i-th join.
+fn joins<'a>(net: &Net, pairs: &'a [[usize; 2]]) -> Joins<'a> {
+    let mut joins = Joins::new();
+    for (position, id) in net.components().indices().enumerate() {
+        joins.extend(pairs.get(position).map(|pair| (None, &pair[..])));
+        joins.push((Some(id), &[]));
     }
     joins
 }
@@ -134,7 +122,9 @@ fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i6
             row[net.place(change.component, change.from)] -= 1;
             row[net.place(change.component, change.to)] += 1;
         }
-        row.iter_mut().for_each(|entry| *entry = entry.rem_euclid(modulus));
+        for entry in row.iter_mut() {
+            *entry = entry.rem_euclid(modulus);
+        }
         rows.push(row);
     }
     rows.sort_unstable();
@@ -144,7 +134,9 @@ fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i6
         rest[net.place(id, component.initial)] -= 1;
         rest[net.place(id, marking[id])] += 1;
     }
-    rest.iter_mut().for_each(|entry| *entry = entry.rem_euclid(modulus));
+    for entry in rest.iter_mut() {
+        *entry = entry.rem_euclid(modulus);
+    }
     reduces_to_nothing(rows, rest, modulus)
 }
 
@@ -186,7 +178,9 @@ fn gcd(one: i64, other: i64) -> i64 {
 
 /// The number that `unit` times is 1; the modulus is small.
 fn inverse(unit: i64, modulus: i64) -> i64 {
-    (1..modulus).find(|candidate| (candidate * unit).rem_euclid(modulus) == 1).unwrap_or(1)
+    (1..modulus)
+        .find(|candidate| (candidate * unit).rem_euclid(modulus) == 1)
+        .unwrap_or_else(|| unreachable!("{unit} is a unit"))
 }
 
 #[cfg(test)]

@@ -21,7 +21,11 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::grammar::{Grammar, Production, ProductionId, SymbolKind};
+use super::Direct;
+use super::extension::{ErrorSoFar, Extension, Join};
+use super::grammar::{Production, ProductionId, SymbolId, SymbolKind};
+use super::place::Places;
+use crate::intern::Numbered;
 use crate::summary::Site;
 
 /// The most terms that the markings of one question may have.
@@ -49,19 +53,19 @@ impl Failure {
 /// The automata of the structural formulas of one question.
 pub(crate) struct Structure<'a> {
     system: &'a System,
+    places: &'a Places,
     automata: Vec<Terms>,
     /// Per production the steps that add its left and its right part; none for a prefix.
     steps: IndexVec<ProductionId, [Option<Step>; 2]>,
-    rows: Vec<Vec<Partial>>,
-    numbers: FxHashMap<Vec<Partial>, TermsId>,
-    failure: Option<Failure>,
+    rows: Numbered<Vec<Partial>>,
+    /// The reason why terms are missing, if some are.
+    pub(crate) failure: Option<Failure>,
 }
 
 impl<'a> Structure<'a> {
     /// `None` if there is no formula: other errors pay nothing.
     pub(crate) fn new(
-        system: &'a System,
-        grammar: &Grammar,
+        Direct { system, places, grammar, .. }: &'a Direct<'a>,
         formulas: &[Arc<StructuralFormula>],
         budget: &Budget,
     ) -> Option<Self> {
@@ -69,29 +73,42 @@ impl<'a> Structure<'a> {
             let rules = grammar.productions.iter().as_slice().chunk_by(|one, next| one.rule == next.rule);
             Structure {
                 system,
+                places,
                 automata: formulas.iter().map(|formula| Terms::new(Arc::clone(formula), budget)).collect(),
                 steps: rules.flat_map(|productions| steps_of(system, productions)).collect(),
-                rows: Vec::new(),
-                numbers: FxHashMap::default(),
+                rows: Numbered::default(),
                 failure: None,
             }
         })
     }
 
-    /// Why terms are missing, if some are.
-    pub(crate) fn failure(&self) -> Option<Failure> {
-        self.failure
+    fn make(&mut self, of_formula: impl Fn(&mut Self, usize) -> Result<Partial, NoTerm>) -> Option<TermsId> {
+        if self.failure.is_some() {
+            return None;
+        }
+        let row: Result<_, _> = (0..self.automata.len()).map(|formula| of_formula(self, formula)).collect();
+        let number = row.map(|row| self.rows.number(row)).map_err(Failure::from);
+        let number = number
+            .and_then(|number| if (number as usize) < MAX_TERMS { Ok(number) } else { Err(Failure::Terms) });
+        self.failure = number.err();
+        number.ok()
     }
 
-    /// The terms of a component that a rule creates, or of a borrowed one. `None` beyond a limit.
-    pub(crate) fn leaf(
-        &mut self,
-        kind: SymbolKind,
-        (component, state): (TypeId, StateId),
-    ) -> Option<TermsId> {
+    /// The positions in `table` of the terms of a predicate's subtree.
+    pub(crate) fn write(&self, terms: TermsId, table: &mut TermTable) -> Vec<usize> {
+        let row = self.automata.iter().enumerate().zip(self.rows.get(terms));
+        row.map(|((formula, terms), partial)| table.position(formula, terms, partial.term)).collect()
+    }
+}
+
+/// Beyond a limit, all markings are ruled out.
+impl Extension for Structure<'_> {
+    type Note = TermsId;
+
+    fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<TermsId> {
         self.make(|all, formula| {
             let terms = &mut all.automata[formula];
-            let term = match kind {
+            let term = match leaf {
                 SymbolKind::Instance { rule, .. } => {
                     terms.component(all.system.rules[rule].head, component, state)?
                 }
@@ -101,66 +118,37 @@ impl<'a> Structure<'a> {
         })
     }
 
-    /// What a production makes of the terms of its parts. `type_at` gives the component type of a side and a
-    /// slot. `None` beyond a limit.
-    pub(crate) fn join(
-        &mut self,
-        production: ProductionId,
-        parts: [TermsId; 2],
-        type_at: impl Fn(usize, usize) -> TypeId,
-    ) -> Option<TermsId> {
-        self.make(|all, formula| {
-            let (terms, steps) = (&mut all.automata[formula], &all.steps[production]);
-            let part = |side: usize| &all.rows[parts[side] as usize][formula];
+    fn join(&mut self, join: &Join<'_>, parts: [TermsId; 2], error: &mut ErrorSoFar<'_>) -> Option<TermsId> {
+        if error.automaton.is_hopeless(error.state) {
+            return None;
+        }
+        let row = self.make(|all, formula| {
+            let (terms, steps) = (&mut all.automata[formula], &all.steps[join.production]);
+            let part = |side: usize| &all.rows.get(parts[side])[formula];
             let mut joined = if steps[0].is_some() { terms.nothing()?.into() } else { part(0).clone() };
             for (side, step) in steps.iter().enumerate() {
                 if let Some(step) = step {
-                    joined =
-                        terms.add(all.system, joined, (step, part(side).term), |slot| type_at(side, slot))?;
+                    let type_at = |slot: usize| all.places.get(join.places[side].1[slot]).0;
+                    joined = terms.add(all.system, joined, (step, part(side).term), type_at)?;
                 }
             }
             Ok(joined)
-        })
+        })?;
+        let is_open = |formula: usize| self.rows.get(row)[formula].term != TermId::FALSE;
+        (!error.automaton.is_hopeless_with(error.state, &is_open)).then_some(row)
     }
 
-    fn make(&mut self, of_formula: impl Fn(&mut Self, usize) -> Result<Partial, NoTerm>) -> Option<TermsId> {
-        if self.failure.is_some() {
-            return None;
-        }
-        let row: Result<_, _> = (0..self.automata.len()).map(|formula| of_formula(self, formula)).collect();
-        let number = row.map_err(Failure::from).and_then(|row| self.number(row));
-        self.failure = number.err();
-        number.ok()
+    fn end(&self, row: TermsId, error: &mut ErrorSoFar<'_>) -> bool {
+        error
+            .automaton
+            .is_error(error.state, &|formula| self.automata[formula].holds(self.rows.get(row)[formula].term))
     }
 
-    fn number(&mut self, row: Vec<Partial>) -> Result<TermsId, Failure> {
-        let number = *self.numbers.entry(row).or_insert_with_key(|row| {
-            self.rows.push(row.clone());
-            (self.rows.len() - 1) as TermsId
-        });
-        if self.rows.len() > MAX_TERMS { Err(Failure::Terms) } else { Ok(number) }
-    }
-
-    /// Whether a formula may still come true.
-    pub(crate) fn is_possible(&self, terms: TermsId, formula: usize) -> bool {
-        self.rows[terms as usize][formula].term != TermId::FALSE
-    }
-
-    /// Whether a formula holds in a whole instance.
-    pub(crate) fn holds(&self, terms: TermsId, formula: usize) -> bool {
-        self.automata[formula].holds(self.rows[terms as usize][formula].term)
-    }
-
-    /// Whether every context that makes a formula true of `other` makes it true of `one`.
-    pub(crate) fn is_nearer(&self, one: TermsId, other: TermsId) -> bool {
-        itertools::izip!(&self.automata, &self.rows[one as usize], &self.rows[other as usize])
-            .all(|(terms, one, other)| one.vanished == other.vanished && terms.is_below(other.term, one.term))
-    }
-
-    /// The positions in `table` of the terms of a predicate's subtree.
-    pub(crate) fn write(&self, terms: TermsId, table: &mut TermTable) -> Vec<usize> {
-        let row = self.automata.iter().enumerate().zip(&self.rows[terms as usize]);
-        row.map(|(automaton, partial)| table.position(automaton, partial.term)).collect()
+    fn covers(&self, _: SymbolId, one: TermsId, other: TermsId) -> bool {
+        one == other
+            || itertools::izip!(&self.automata, self.rows.get(one), self.rows.get(other)).all(
+                |(terms, one, other)| one.vanished == other.vanished && terms.is_below(other.term, one.term),
+            )
     }
 }
 
@@ -180,17 +168,16 @@ fn steps_of(system: &System, productions: &[Production]) -> Vec<[Option<Step>; 2
 /// The terms of a certificate, parts before wholes.
 #[derive(Default)]
 pub(crate) struct TermTable {
-    pub(crate) terms: Vec<document::Term>,
+    pub(crate) terms: Numbered<document::Term>,
     written: FxHashMap<(usize, TermId), usize>,
-    positions: FxHashMap<document::Term, usize>,
 }
 
 impl TermTable {
-    fn position(&mut self, (formula, terms): (usize, &Terms), term: TermId) -> usize {
+    fn position(&mut self, formula: usize, terms: &Terms, term: TermId) -> usize {
         if let Some(&known) = self.written.get(&(formula, term)) {
             return known;
         }
-        let mut position = |&part: &TermId| self.position((formula, terms), part);
+        let mut position = |&part: &TermId| self.position(formula, terms, part);
         let written = match terms.get(term) {
             Term::Decided(value) => document::Term::Decided(*value),
             Term::Literal(_, open) => {
@@ -204,10 +191,7 @@ impl TermTable {
                 here: here.iter().map(position).collect(),
             },
         };
-        let position = *self.positions.entry(written).or_insert_with_key(|written| {
-            self.terms.push(written.clone());
-            self.terms.len() - 1
-        });
+        let position = self.terms.number(written) as usize;
         self.written.insert((formula, term), position);
         position
     }

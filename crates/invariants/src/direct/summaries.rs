@@ -3,9 +3,8 @@
 //! Sets of places ([`sets`](super::sets)) and markings ([`readiness`](super::readiness)) both come here. A summary
 //! is a number; that of a leaf, and of everything without collectives, is [`NOTHING`].
 
-use rustc_hash::FxHashMap;
-
 use super::grammar::{Grammar, ProductionId, SymbolKind};
+use crate::intern::Numbered;
 use crate::summary::{Algebra, Measure, Member, Plan, Purpose, Summary, ValuesId};
 use paramcheck_certificate::data::Values;
 use paramcheck_model::rule::PredicateId;
@@ -21,42 +20,37 @@ pub(crate) struct Summaries<'a> {
     grammar: &'a Grammar,
     pub(crate) plan: Plan<'a>,
     pub(crate) algebra: Algebra,
-    list: Vec<Summary>,
-    ids: FxHashMap<Summary, SummaryId>,
+    list: Numbered<Summary>,
 }
 
 impl<'a> Summaries<'a> {
     pub(crate) fn new(grammar: &'a Grammar, plan: Plan<'a>) -> Self {
-        let mut summaries =
-            Summaries { grammar, plan, algebra: Algebra::default(), list: vec![], ids: FxHashMap::default() };
-        summaries.intern(Summary::default());
-        summaries
-    }
-
-    fn intern(&mut self, summary: Summary) -> SummaryId {
-        *self.ids.entry(summary).or_insert_with_key(|summary| {
-            self.list.push(summary.clone());
-            self.list.len() as SummaryId - 1
-        })
+        Summaries {
+            grammar,
+            plan,
+            algebra: Algebra::default(),
+            list: Numbered::starting_with(Summary::default()),
+        }
     }
 
     pub(crate) fn get(&self, id: SummaryId) -> &[ValuesId] {
-        &self.list[id as usize]
+        self.list.get(id)
     }
 
     /// The factors of one side (0: left, 1: right) of a production, which shows `summary` and `members`.
     pub(crate) fn lift(
         &mut self,
         measure: Measure,
-        (id, side): (ProductionId, usize),
+        id: ProductionId,
+        side: usize,
         summary: SummaryId,
         members: &[Member<'_>],
     ) -> SummaryId {
         let production = &self.grammar.productions[id];
         let Some(site) = production.sites[side] else { return summary };
-        let below = &self.list[summary as usize];
-        let factors = self.plan.lift(&mut self.algebra, measure, (production.rule, site), below, members);
-        self.intern(factors)
+        let below = self.list.get(summary);
+        let factors = self.plan.lift(&mut self.algebra, measure, production.rule, site, below, members);
+        self.list.number(factors)
     }
 
     /// What a production makes of the factors of its parts. For `found` see [`Plan::close`].
@@ -64,17 +58,18 @@ impl<'a> Summaries<'a> {
         &mut self,
         measure: Measure,
         id: ProductionId,
-        (left, right): (SummaryId, Option<SummaryId>),
+        left: SummaryId,
+        right: Option<SummaryId>,
         found: impl FnMut(Purpose),
     ) -> SummaryId {
         let production = &self.grammar.productions[id];
-        let left = &self.list[left as usize];
+        let left = self.list.get(left);
         let mut joined =
-            right.map_or_else(|| left.clone(), |right| self.algebra.join(left, &self.list[right as usize]));
+            right.map_or_else(|| left.clone(), |right| self.algebra.join(left, self.list.get(right)));
         if let SymbolKind::Predicate(_) = self.grammar.symbols[production.result].kind {
             joined = self.plan.close(&mut self.algebra, measure, production.rule, &joined, found);
         }
-        self.intern(joined)
+        self.list.number(joined)
     }
 
     /// See [`Plan::at_root`].

@@ -20,13 +20,17 @@ impl Unobserved {
         let mut is_observed: IndexVec<PlaceId, bool> = places.all().map(|_| false).collect();
         let patterns = grammar.productions.iter().flat_map(|production| &production.patterns);
         for pattern in patterns.filter(|pattern| groups.contains(&Group::System(pattern.group))) {
-            pattern.conditions.iter().flat_map(|one| &one.1).for_each(|&place| is_observed[place] = true);
+            for &place in pattern.conditions.iter().flat_map(|one| &one.1) {
+                is_observed[place] = true;
+            }
         }
         let unobserved: Vec<PlaceId> = places.all().filter(|&place| !is_observed[place]).collect();
         let mut first: IndexVec<PlaceId, _> = places.all().map(|_| None).collect();
         let of_types = unobserved.chunk_by(|&one, &other| places.get(one).0 == places.get(other).0);
         for alike in of_types.filter(|alike| alike.len() > 1) {
-            alike.iter().for_each(|&place| first[place] = Some(alike[0]));
+            for &place in alike.iter() {
+                first[place] = Some(alike[0]);
+            }
         }
         Unobserved(first)
     }

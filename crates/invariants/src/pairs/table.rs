@@ -1,6 +1,6 @@
-//! The table of views, saturated over the constellations of whole instances.
+//! The table of views, saturated over the excerpts of whole instances.
 //!
-//! A constellation becomes a [`Scene`]: which of its members form views, and what each member may do in a step.
+//! An excerpt becomes a [`Scene`]: which of its members form views, and what each member may do in a step.
 //! Scenes are played until the table grows no more. What it lacks then goes out. No trees are here.
 
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
 use super::Meter;
-use super::constellation::{Bystander, Constellation, Core, Sites, Tie};
+use super::excerpt::{Bystander, Core, Excerpt, Sites, Tie};
 use super::view::{Class, Relation, View};
 use crate::firing::InteractionFiring;
 use crate::outcome::Halt;
@@ -28,17 +28,17 @@ pub(super) fn exclusive(
     system: &System,
     gone: &[InteractionFiring],
     sites: &Sites<'_>,
-    constellations: &[Rc<Constellation>],
+    excerpts: &[Rc<Excerpt>],
     width: usize,
     meter: &mut Meter<'_>,
 ) -> Result<Vec<View>, Halt> {
     let mut table =
         Table { system, gone, width, ids: FxHashMap::default(), sheets: Vec::new(), clock: 1, meter };
     let mut scenes = Vec::new();
-    for constellation in constellations {
-        let Core { members, event, .. } = &constellation.core;
+    for excerpt in excerpts {
+        let Core { members, event, .. } = &excerpt.core;
         if !members.is_empty() && (event.is_some() || members.len() <= width) {
-            scenes.push(table.scene(sites, constellation)?);
+            scenes.push(table.scene(sites, excerpt)?);
         }
     }
     loop {
@@ -75,7 +75,7 @@ impl Window {
 /// What a component may do in a step: from where to where.
 type Menu = Vec<(StateId, StateId)>;
 
-/// A constellation, ready for states. Its components are the members, then the bystanders.
+/// An excerpt, ready for states. Its components are the members, then the bystanders.
 struct Scene {
     members: usize,
     /// Per component its views with members before it.
@@ -99,9 +99,9 @@ struct Table<'a, 'm> {
 }
 
 impl Table<'_, '_> {
-    /// The scene of a constellation. One without an event stands for internal transitions, and for the start.
-    fn scene(&mut self, sites: &Sites<'_>, constellation: &Constellation) -> Result<Scene, Halt> {
-        let (system, Constellation { core, bystanders }) = (self.system, constellation);
+    /// The scene of an excerpt. One without an event stands for internal transitions, and for the start.
+    fn scene(&mut self, sites: &Sites<'_>, excerpt: &Excerpt) -> Result<Scene, Halt> {
+        let (system, Excerpt { core, bystanders }) = (self.system, excerpt);
         let members = core.members.len();
         let mut scene = Scene { members, windows: self.windows(core)?, steps: Vec::new(), played: 0 };
         for bystander in bystanders {
@@ -374,5 +374,5 @@ fn staying(system: &System, class: Class) -> Menu {
 
 fn initial(system: &System, class: Class) -> Vec<StateId> {
     let atom = system.rules[class.rule].instance_atoms().find(|atom| atom.variable == class.variable);
-    atom.map(|atom| atom.initial.clone()).unwrap_or_default()
+    atom.unwrap_or_else(|| unreachable!("a member is created by an instance atom")).initial.clone()
 }

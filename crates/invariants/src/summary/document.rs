@@ -19,7 +19,7 @@ impl Plan<'_> {
         summary: &[ValuesId],
     ) -> [Vec<Values>; 2] {
         let mut lists = [Vec::new(), Vec::new()];
-        for ((purpose, key), &values) in self.keys[predicate].iter().zip(summary) {
+        for ((purpose, key), &values) in self.keys[predicate].values().iter().zip(summary) {
             let (measure, values) = algebra.get(values);
             if !values.is_empty() {
                 let values = values.iter().map(|&value| numbers(measure, value)).collect();
@@ -38,7 +38,7 @@ impl Plan<'_> {
         predicate: PredicateId,
         set: &PredicateSet,
     ) -> Summary {
-        let summary = self.keys[predicate].iter().map(|(purpose, key)| {
+        let summary = self.keys[predicate].values().iter().map(|(purpose, key)| {
             let (list, heading) = self.heading(*purpose, key);
             let listed = [&set.interior, &set.pending][list].iter();
             let listed = listed.filter(|one| (&one.terms, &one.named) == (&heading.terms, &heading.named));

@@ -7,10 +7,9 @@
 //! Invariant: a collective meets a component once, in the rule where their paths part: there the component is in
 //! the interior of an atom, or at an argument which that atom owns.
 
-use rustc_hash::FxHashMap;
-
 use super::selection::{Menu, Purpose, Selection, Term};
 use crate::firing::InteractionFiring;
+use crate::intern::Numbered;
 use paramcheck_model::collective::Beyond;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
@@ -58,7 +57,7 @@ pub(super) struct Product {
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     pub(super) system: &'a System,
-    pub(super) keys: IndexVec<PredicateId, Vec<(Purpose, Key)>>,
+    pub(super) keys: IndexVec<PredicateId, Numbered<(Purpose, Key)>>,
     pub(super) products: IndexVec<RuleId, Vec<Product>>,
 }
 
@@ -84,9 +83,9 @@ impl<'a> Plan<'a> {
         if selections.peek().is_none() {
             return Ok(None);
         }
-        let keys = system.predicates.iter().map(|_| Vec::new()).collect();
+        let keys = system.predicates.iter().map(|_| Numbered::default()).collect();
         let plan = Plan { system, keys, products: system.rules.iter().map(|_| Vec::new()).collect() };
-        let mut planner = Planner { plan, known: FxHashMap::default(), open: Vec::new() };
+        let mut planner = Planner { plan, open: Vec::new() };
         for selection in selections {
             budget.check()?;
             planner.begin(selection);
@@ -100,7 +99,7 @@ impl<'a> Plan<'a> {
 
     /// Why each set of values of a predicate is followed.
     pub(crate) fn purposes_of_keys(&self, predicate: PredicateId) -> Vec<Purpose> {
-        self.keys[predicate].iter().map(|(purpose, _)| *purpose).collect()
+        self.keys[predicate].values().iter().map(|(purpose, _)| *purpose).collect()
     }
 
     /// The same for some atoms of a rule.
@@ -111,19 +110,16 @@ impl<'a> Plan<'a> {
 
 struct Planner<'a> {
     plan: Plan<'a>,
-    known: FxHashMap<(PredicateId, Purpose, Key), usize>,
     /// Keys whose products are still to be made.
     open: Vec<(PredicateId, usize)>,
 }
 
 impl Planner<'_> {
     fn key(&mut self, predicate: PredicateId, purpose: Purpose, key: Key) -> usize {
-        *self.known.entry((predicate, purpose, key)).or_insert_with_key(|(_, _, key)| {
-            let keys = &mut self.plan.keys[predicate];
-            self.open.push((predicate, keys.len()));
-            keys.push((purpose, key.clone()));
-            keys.len() - 1
-        })
+        let keys = &mut self.plan.keys[predicate];
+        let (count, number) = (keys.values().len(), keys.number((purpose, key)) as usize);
+        self.open.extend((number == count).then_some((predicate, number)));
+        number
     }
 
     /// The product of a collective in its own rule.
@@ -147,7 +143,7 @@ impl Planner<'_> {
     /// The products that make an interior key, or that take a pending one further.
     fn follow(&mut self, predicate: PredicateId, key: usize) {
         let system = self.plan.system;
-        match self.plan.keys[predicate][key].clone() {
+        match self.plan.keys[predicate].values()[key].clone() {
             (purpose, Key::Interior(terms)) => {
                 for &id in &system.predicates[predicate].rules {
                     let parameters: Vec<_> =

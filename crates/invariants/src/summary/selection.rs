@@ -97,7 +97,9 @@ impl<'a> Selection<'a> {
     fn only(mut self, firing: &InteractionFiring) -> Self {
         let picked = self.terms.iter_mut().filter(|(term, _)| term.pick != 0).map(|(term, _)| &mut term.menu);
         let menus = self.named.iter_mut().map(|(_, menu)| menu).chain(picked);
-        menus.zip(&firing.combination).for_each(|(menu, &only)| *menu = vec![only]);
+        for (menu, &only) in menus.zip(&firing.combination) {
+            *menu = vec![only];
+        }
         self
     }
 }

@@ -7,6 +7,7 @@
 use rustc_hash::FxHashMap;
 
 use super::Summary;
+use crate::intern::Numbered;
 use crate::kind::InvariantKind;
 use paramcheck_certificate::data::UNBOUNDED;
 
@@ -91,8 +92,7 @@ pub struct ValuesId(u32);
 /// The sets of values met so far. They are few, so every operation is remembered.
 #[derive(Clone, Debug, Default)]
 pub struct Algebra {
-    sets: Vec<(Measure, Vec<Value>)>,
-    ids: FxHashMap<(Measure, Vec<Value>), ValuesId>,
+    sets: Numbered<(Measure, Vec<Value>)>,
     products: FxHashMap<(ValuesId, ValuesId), ValuesId>,
     unions: FxHashMap<(ValuesId, ValuesId, u16), ValuesId>,
 }
@@ -106,14 +106,11 @@ impl Algebra {
             values
                 .retain(|&value| !all.iter().any(|&other| other != value && measure.dominates(other, value)));
         }
-        *self.ids.entry((measure, values)).or_insert_with_key(|set| {
-            self.sets.push(set.clone());
-            ValuesId(self.sets.len() as u32 - 1)
-        })
+        ValuesId(self.sets.number((measure, values)))
     }
 
     pub(super) fn get(&self, id: ValuesId) -> (Measure, &[Value]) {
-        let (measure, values) = &self.sets[id.0 as usize];
+        let (measure, values) = self.sets.get(id.0);
         (*measure, values)
     }
 

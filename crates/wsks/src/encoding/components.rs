@@ -240,9 +240,10 @@ impl Encoder<'_> {
 
     /// The node and position of a component variable.
     pub(super) fn component_variable(&mut self, scope: &Scope, variable: Variable) -> Component {
-        let node = scope.nodes.get(&variable).copied().unwrap_or(self.x);
-        let j = scope.positions.get(variable.index()).copied().flatten().unwrap_or(0);
-        (self.store.node(node), j)
+        let Some(j) = scope.positions[variable.index()] else {
+            unreachable!("a bound variable has a position")
+        };
+        (self.store.node(scope.nodes[&variable]), j)
     }
 
     /// x = y

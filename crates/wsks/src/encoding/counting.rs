@@ -113,7 +113,7 @@ impl Encoder<'_> {
             let node = self.store.new_node(name);
             self.counted.push(node);
         }
-        self.counted.get(position.saturating_sub(1)).copied().unwrap_or(self.x)
+        self.counted[position - 1]
     }
 
     /// There are different nodes, one per part, at each of which at least that much holds.

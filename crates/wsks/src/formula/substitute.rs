@@ -77,15 +77,9 @@ impl Store {
                 open.pop();
                 continue;
             }
-            let current = self.formulas[*id].clone();
-            let (bound, inner) = match below.get(&task) {
-                Some(known) => known.clone(),
-                None => {
-                    let made = self.enter(&current, environment);
-                    below.insert(task.clone(), made.clone());
-                    made
-                }
-            };
+            let current = self.get(*id).clone();
+            let (bound, inner) =
+                below.entry(task.clone()).or_insert_with(|| self.enter(&current, environment)).clone();
             let tasks: Vec<Task> =
                 current.parts().iter().map(|&part| (part, self.restrict(&inner, part))).collect();
             let missing: Vec<Task> = tasks.iter().filter(|task| !done.contains_key(*task)).cloned().collect();
@@ -93,14 +87,15 @@ impl Store {
                 open.extend(missing);
                 continue;
             }
-            let mut results = tasks.iter().map(|task| done.get(task).copied().unwrap_or(task.0));
-            let rewritten = current.map_parts(|part| results.next().unwrap_or(part));
+            let mut results = tasks.iter().map(|task| done[task]);
+            let rewritten =
+                current.map_parts(|_| results.next().unwrap_or_else(|| unreachable!("one task per part")));
             let rewritten = self.rename(rewritten, bound, environment);
             let result = self.construct(rewritten);
             done.insert(task, result);
             open.pop();
         }
-        done.get(&first).copied().unwrap_or(formula)
+        done[&first]
     }
 
     /// The environment below `formula` and, if it is a quantifier, the variable it binds from now on.

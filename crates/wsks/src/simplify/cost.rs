@@ -14,7 +14,7 @@
 //! small, and one that shares none leaves it.
 
 use egg::{CostFunction, Id, RecExpr};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::graph::Node;
 use super::tracks::{Numbers, Tracks};
@@ -117,28 +117,18 @@ impl Cost {
 /// The order of conjuncts in which each next product is predicted to be the cheapest, the first one
 /// staying first; where two are alike the order stays.
 pub(crate) fn order(parts: &[Cost]) -> Vec<usize> {
-    if parts.len() > MAX_PRODUCT {
+    if parts.is_empty() || parts.len() > MAX_PRODUCT {
         return (0..parts.len()).collect();
     }
+    let (mut chosen, mut so_far) = (vec![0], parts[0]);
+    let key = |so_far: Cost, part: usize| {
+        let product = so_far.product(&parts[part]);
+        (product.work.saturating_sub(so_far.work).saturating_sub(parts[part].work), product.tracks.len())
+    };
     let mut left: Vec<usize> = (1..parts.len()).collect();
-    let mut chosen: Vec<usize> = if parts.is_empty() { Vec::new() } else { vec![0] };
-    let Some(&first) = parts.first() else { return chosen };
-    let mut so_far = first;
-    while !left.is_empty() {
-        let next = left.iter().enumerate().filter_map(|(place, &part)| {
-            let cost = parts.get(part)?;
-            let product = so_far.product(cost);
-            let added = product.work.saturating_sub(so_far.work).saturating_sub(cost.work);
-            Some((added, product.tracks.len(), part, place, product))
-        });
-        let Some((_, _, part, place, product)) =
-            next.min_by_key(|&(added, tracks, part, ..)| (added, tracks, part))
-        else {
-            break;
-        };
-        chosen.push(part);
-        left.remove(place);
-        so_far = product;
+    while let Some(at) = (0..left.len()).min_by_key(|&at| key(so_far, left[at])) {
+        so_far = so_far.product(&parts[left[at]]);
+        chosen.push(left.remove(at));
     }
     chosen
 }
@@ -149,6 +139,20 @@ fn multiply(parts: impl IntoIterator<Item = Cost>) -> Cost {
 
 /// What is known of leaves that are no atoms, from when they were pieces.
 pub(crate) type Leaves = FxHashMap<FormulaId, Cost>;
+
+/// A formula and what it is made of, down to the leaves.
+pub(crate) fn inside(store: &Store, root: FormulaId, leaves: &Leaves) -> Vec<FormulaId> {
+    let mut found = vec![root];
+    let mut seen = FxHashSet::from_iter([root]);
+    let mut next = 0;
+    while let Some(&part) = found.get(next) {
+        next += 1;
+        if part == root || !leaves.contains_key(&part) {
+            found.extend(store.get(part).parts().iter().filter(|&&part| seen.insert(part)));
+        }
+    }
+    found
+}
 
 /// For egg's extractor: conjuncts in the order in which they stand. (Tried: in that of [`order`], for every
 /// node: three times the time, and hardly another choice.)
@@ -193,35 +197,28 @@ impl Prediction<'_> {
     /// The cost of a formula as it is written, down to the leaves.
     pub(crate) fn of_formula(&self, root: FormulaId) -> Cost {
         let mut done: FxHashMap<FormulaId, Cost> = FxHashMap::default();
-        let mut open = vec![root];
-        while let Some(&next) = open.last() {
-            if done.contains_key(&next) {
-                open.pop();
-                continue;
-            }
-            let formula = self.store.get(next);
-            let is_leaf = next != root && self.leaves.contains_key(&next);
-            let parts = if is_leaf { &[] } else { formula.parts() };
-            let before = open.len();
-            open.extend(parts.iter().filter(|part| !done.contains_key(part)));
-            if open.len() > before {
-                continue;
-            }
-            open.pop();
-            let known: Vec<Cost> = parts.iter().filter_map(|part| done.get(part).copied()).collect();
-            let cost = match formula {
+        let mut all = inside(self.store, root, self.leaves);
+        // Parts have smaller ids than wholes.
+        all.sort_unstable();
+        for next in all {
+            let cost = match self.store.get(next) {
                 Formula::True | Formula::False => Cost::constant(),
-                _ if parts.is_empty() => self.leaf(next),
-                _ => self.connective(formula, &known),
+                formula
+                    if formula.parts().is_empty() || (next != root && self.leaves.contains_key(&next)) =>
+                {
+                    self.leaf(next)
+                }
+                formula => self
+                    .connective(formula, &formula.parts().iter().map(|part| done[part]).collect::<Vec<_>>()),
             };
             done.insert(next, cost);
         }
-        done.get(&root).copied().unwrap_or_else(Cost::constant)
+        done[&root]
     }
 
     /// The cost of a formula whose parts have these costs.
     pub(crate) fn connective(&self, formula: &Formula, parts: &[Cost]) -> Cost {
-        let first = parts.first().copied().unwrap_or_else(Cost::constant);
+        let first = parts[0];
         let track = formula.bound().map(|variable| self.numbers.track(variable)).unwrap_or_default();
         match formula {
             Formula::Not(_) => first.not(),
@@ -243,7 +240,7 @@ impl Prediction<'_> {
     pub(crate) fn of_parts(mut self, expression: &RecExpr<Node>) -> Vec<Cost> {
         let mut costs: Vec<Cost> = Vec::with_capacity(expression.len());
         for node in expression.as_ref() {
-            let known = |id: Id| costs.get(usize::from(id)).copied().unwrap_or_else(Cost::constant);
+            let known = |id: Id| costs[usize::from(id)];
             let cost = self.cost(node, known);
             costs.push(cost);
         }

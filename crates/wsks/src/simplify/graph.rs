@@ -1,7 +1,8 @@
 //! The language of the e-graph: formulas by few connectives, and what is known of a class of equals.
 
 use egg::{Analysis, DidMerge, EGraph, Id, Language};
-use rustc_hash::{FxHashMap, FxHashSet};
+use itertools::Itertools;
+use rustc_hash::FxHashMap;
 
 use super::tracks::{Numbers, Tracks};
 use crate::formula::{Formula, FormulaId, NodeVariable, Store, Variable};
@@ -153,9 +154,7 @@ pub(crate) fn negation(graph: &mut Graph, of: Id) -> Id {
 
 /// The conjunction of classes, each taken once.
 pub(crate) fn conjunction(graph: &mut Graph, parts: impl IntoIterator<Item = Id>) -> Id {
-    let mut seen: FxHashSet<Id> = FxHashSet::default();
-    let mut kept: Vec<Id> = parts.into_iter().map(|part| graph.find(part)).collect();
-    kept.retain(|&part| seen.insert(part));
+    let kept = parts.into_iter().map(|part| graph.find(part)).unique().collect_vec();
     match kept.as_slice() {
         [] => graph.add(Node::True),
         &[single] => single,
@@ -193,8 +192,7 @@ pub(crate) fn enter(graph: &mut Graph, root: FormulaId, is_leaf: impl Fn(Formula
             continue;
         }
         open.pop();
-        let part = |id: &FormulaId| done.get(id).copied();
-        let known: Vec<Id> = parts.iter().filter_map(part).collect();
+        let known: Vec<Id> = parts.iter().map(|part| done[part]).collect();
         let id = match (&formula, known.as_slice()) {
             (Formula::True, _) => graph.add(Node::True),
             (Formula::False, _) => falsity(graph),
@@ -211,21 +209,14 @@ pub(crate) fn enter(graph: &mut Graph, root: FormulaId, is_leaf: impl Fn(Formula
             (&Formula::ExistsSet(x, _), &[of]) => graph.add(Node::Exists(Variable::Set(x), of)),
             (&Formula::ExistsOneNode(x, _), &[of]) => graph.add(Node::ExistsOne(x, of)),
             (Formula::ForallNode(..) | Formula::ForallSet(..), &[of]) => {
+                let Some(variable) = formula.bound() else { unreachable!("a quantifier binds a variable") };
                 let not = negation(graph, of);
-                match formula.bound() {
-                    Some(variable) => {
-                        let some = graph.add(Node::Exists(variable, not));
-                        negation(graph, some)
-                    }
-                    None => of,
-                }
+                let some = graph.add(Node::Exists(variable, not));
+                negation(graph, some)
             }
             _ => graph.add(Node::Leaf(next)),
         };
         done.insert(next, id);
     }
-    match done.get(&root) {
-        Some(&id) => id,
-        None => graph.add(Node::Leaf(root)),
-    }
+    done[&root]
 }

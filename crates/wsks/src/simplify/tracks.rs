@@ -15,16 +15,12 @@ impl Tracks {
     /// One variable.
     pub(crate) fn single(number: usize) -> Tracks {
         let mut tracks = Tracks::default();
-        if let Some(word) = tracks.0.get_mut(number / 64) {
-            *word = 1 << (number % 64);
-        }
+        tracks.0[number / 64] = 1 << (number % 64);
         tracks
     }
 
     fn zip(self, other: Tracks, operation: impl Fn(u64, u64) -> u64) -> Tracks {
-        let mut result = self;
-        result.0.iter_mut().zip(other.0).for_each(|(one, two)| *one = operation(*one, two));
-        result
+        Tracks(std::array::from_fn(|word| operation(self.0[word], other.0[word])))
     }
 
     /// Those in either set.

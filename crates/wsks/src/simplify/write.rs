@@ -14,33 +14,21 @@ pub(crate) fn write(
 ) -> FormulaId {
     let mut done: Vec<FormulaId> = Vec::with_capacity(expression.len());
     for node in expression.as_ref() {
-        let part = |id: &Id| done.get(usize::from(*id)).copied();
-        let [first, second] = match node {
-            Node::Not(of) | Node::Exists(_, of) | Node::ExistsOne(_, of) => [part(of), None],
-            Node::Iff([left, right]) => [part(left), part(right)],
-            Node::True | Node::Leaf(_) | Node::And(_) => [None, None],
-        };
         // Parts come before wholes, so each is there.
-        let first = first.unwrap_or_else(|| store.falsity());
+        let part = |id: &Id| done[usize::from(*id)];
         let formula = match node {
             Node::True => store.truth(),
             Node::Leaf(formula) => *formula,
-            Node::Not(_) => negated(store, first),
-            Node::And(parts) => {
-                let parts: Vec<FormulaId> = order(parts).iter().filter_map(part).collect();
-                store.and(parts)
-            }
-            Node::Iff(_) => {
-                let second = second.unwrap_or_else(|| store.falsity());
-                store.iff(first, second)
-            }
-            Node::Exists(Variable::Node(x), _) => store.exists_node(*x, first),
-            Node::Exists(Variable::Set(x), _) => store.exists_set(*x, first),
-            Node::ExistsOne(x, _) => store.exists_one_node(*x, first),
+            Node::Not(of) => negated(store, part(of)),
+            Node::And(parts) => store.and(order(parts).iter().map(part)),
+            Node::Iff([left, right]) => store.iff(part(left), part(right)),
+            Node::Exists(Variable::Node(x), of) => store.exists_node(*x, part(of)),
+            Node::Exists(Variable::Set(x), of) => store.exists_set(*x, part(of)),
+            Node::ExistsOne(x, of) => store.exists_one_node(*x, part(of)),
         };
         done.push(formula);
     }
-    done.last().copied().unwrap_or_else(|| store.falsity())
+    done[done.len() - 1]
 }
 
 /// ¬φ

@@ -4,13 +4,14 @@
 //! these views and with sets it excludes more, and puts the question again. Rounds go on until one excludes
 //! nothing. Dead interactions are the same without views.
 
+use std::rc::Rc;
+
 use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
 use paramcheck_text::limits::Stop;
 
 use super::{MAX_ALONE, Selection, looks};
 use crate::direct::Session;
 use crate::direct::error::ErrorAutomaton;
-use crate::direct::exclusive::Exclusive;
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::{self, Precision, view::View};
@@ -51,7 +52,7 @@ impl Session<'_, '_> {
             loop {
                 let (before, mut has_changed) = (self.dropped.len(), false);
                 if before > 0 {
-                    let gone = self.learner.dead.all();
+                    let gone = self.learner.known.dead.all();
                     let found = pairs::exclusive_without(system, gone, precision, looks(effort), budget)?;
                     if let Some(found) = found.filter(|found| *found != *views) {
                         (views, has_changed) = (found.into(), true);
@@ -117,8 +118,8 @@ impl Session<'_, '_> {
         let (spent, mut selection) = (learner.spent, Selection::new(learner.engine, views));
         let mut question = learner.question(Some(suspect), ErrorAutomaton::suspect());
         let effort = MAX_ALONE.min(*left);
-        let answer = learner.refine((Some(suspect), &mut question), &mut selection, kinds, effort)?;
-        learner.exclusive = Exclusive::default();
+        let answer = learner.refine(Some(suspect), &mut question, &mut selection, kinds, effort)?;
+        learner.known.exclusive = Rc::default();
         *left = left.saturating_sub(learner.spent - spent);
         let Answer::Proved(proof) = answer else { return Ok(None) };
         Ok(Some((proof, selection.used.into_iter().collect())))

@@ -10,13 +10,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_certificate::data::live::Precision;
 use paramcheck_model::component::TypeId;
-use paramcheck_text::index::{IndexVec, Numbered};
+use paramcheck_text::index::IndexVec;
 
 use super::graph::{States, members};
 use super::junction::{Fired, Junction};
 use super::outline::{Motion, Outline, Slot};
 use super::{Question, Setting};
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
+use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
@@ -52,7 +53,7 @@ pub(super) struct Cells<'q> {
     pub(super) choices: Vec<Choice>,
     kins: Numbered<Outline>,
     kin_of: Vec<u32>,
-    joined: FxHashMap<(ProductionId, u32, u32), Range<usize>>,
+    joined: FxHashMap<(ProductionId, u32, Option<u32>), Range<usize>>,
 }
 
 impl<'q> Cells<'q> {
@@ -82,13 +83,13 @@ impl<'q> Cells<'q> {
         for (symbol, definition) in grammar.symbols.enumerate() {
             let (rule, variable, atom) = match definition.kind {
                 SymbolKind::Instance { rule, atom, variable } => {
-                    (rule, variable, grammar.instance(system, rule, atom))
+                    (rule, variable, Some(grammar.instance(system, rule, atom)))
                 }
                 SymbolKind::Borrowed { rule, variable } => (rule, variable, None),
                 SymbolKind::Predicate(_) | SymbolKind::Prefix => continue,
             };
             let junction =
-                Junction::of_leaf(question, setting, (symbol, rule, variable), atom.map(|it| it.component));
+                Junction::of_leaf(question, setting, symbol, rule, variable, atom.map(|it| it.component));
             let domains = if let Some(atom) = atom {
                 let domain = question.domain(&setting.never, rule, atom);
                 vec![(atom.component, domain.waiting, true), (atom.component, domain.anybody, false)]
@@ -127,7 +128,7 @@ impl<'q> Cells<'q> {
         right: Option<u32>,
         effort: &mut Meter<'_>,
     ) -> Result<Range<usize>, Halt> {
-        let key = (id, left, right.unwrap_or(0));
+        let key = (id, left, right);
         if let Some(known) = self.joined.get(&key) {
             return Ok(known.clone());
         }

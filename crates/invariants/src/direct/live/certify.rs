@@ -3,8 +3,8 @@
 use itertools::Itertools;
 
 use paramcheck_certificate::check::FORMAT;
+use paramcheck_certificate::data::VERSION;
 use paramcheck_certificate::data::live::{self as data, Claim, LiveCertificate, RulePart, Symbol, Word};
-use paramcheck_certificate::data::{ParameterSet, VERSION};
 use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Strength};
 use paramcheck_model::system::System;
@@ -18,7 +18,6 @@ use super::ranks::Trend;
 use super::{Question, Setting};
 use crate::direct::certify::named_move;
 use crate::direct::grammar::{SymbolId, SymbolKind};
-use crate::direct::sets::Part;
 use crate::direct::{Direct, level};
 use crate::summary::Site;
 
@@ -82,7 +81,7 @@ fn words(system: &System, fairness: &Fairness) -> data::Fairness {
         Strength::Strong => Word::Strong,
     };
     let named = fairness.named.iter().map(|(&(component, id), &strength)| data::FairItem {
-        transition: named_move(system, (component, id)),
+        transition: named_move(system, component, id),
         port: system.types[component].transitions[id].port.map(|port| system.ports[port].clone()),
         word: word(strength),
     });
@@ -134,21 +133,11 @@ fn symbols(Direct { system, grammar, .. }: &Direct<'_>) -> IndexVec<SymbolId, Sy
 
 /// The sets of a symbol, then its rankings but the one without weights.
 fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at: &Symbol) -> Vec<data::Set> {
-    let part = |Part { component, weights }: &Part, is_weighted: bool| {
-        let component = &cells.question.engine.system.types[*component];
-        let inside = component.states.iter().zip(weights).filter(|(_, weight)| **weight != 0);
-        let (states, weights) =
-            inside.map(|(state, &weight)| (state.name.clone(), i64::from(weight))).unzip();
-        ParameterSet { component: component.name.clone(), states, weights: is_weighted.then_some(weights) }
-    };
+    let system = cells.question.engine.system;
     let invariants = sets.symbols[id].states.iter().map(|state| data::Set {
         at: at.clone(),
         kind: state.kind.to_string(),
-        slots: state
-            .parts
-            .iter()
-            .map(|&one| Some(part(sets.parts.get(one), state.kind.is_weighted())))
-            .collect(),
+        slots: sets.named_parts(state).map(Some).collect(),
         initial: state.initial.into(),
     });
     let shown = match at {
@@ -158,7 +147,7 @@ fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at
     let rankings = shown[1..].iter().map(|parts| data::Set {
         at: at.clone(),
         kind: data::RANK.to_owned(),
-        slots: parts.iter().map(|one| one.map(|one| part(ranks.parts.get(one), true))).collect(),
+        slots: parts.iter().map(|one| one.map(|one| ranks.parts.get(one).named(system, true))).collect(),
         initial: 0,
     });
     invariants.chain(rankings).collect()

@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use paramcheck_model::component::TypeId;
-use paramcheck_text::index::{IndexVec, Numbered};
+use paramcheck_text::index::IndexVec;
 
 use super::cells::{Cells, Choice};
 use super::outline::Motion;
@@ -18,6 +18,7 @@ use super::ranks::{Combination, Ranks, Trend};
 use crate::direct::fixpoint::Origin;
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
 use crate::direct::sets::Sets;
+use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
@@ -115,7 +116,9 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         let (engine, leaf) = (self.cells.question.engine, &self.cells.leaves[position]);
         let (symbol, slot, choices) = (leaf.symbol, leaf.slot, leaf.choices.clone());
         let atom = match engine.grammar.symbols[symbol].kind {
-            SymbolKind::Instance { rule, atom, .. } => engine.grammar.instance(engine.system, rule, atom),
+            SymbolKind::Instance { rule, atom, .. } => {
+                Some(engine.grammar.instance(engine.system, rule, atom))
+            }
             _ => None,
         };
         let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());

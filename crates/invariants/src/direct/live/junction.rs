@@ -60,6 +60,13 @@ impl Step {
 /// Positions of steps of a junction.
 pub(super) type Fired = SmallVec<[u32; 6]>;
 
+/// The rule of a junction, and the variable in each of its slots.
+#[derive(Clone, Copy)]
+struct Scope<'a> {
+    rule: RuleId,
+    variables: &'a [VariableId],
+}
+
 /// The steps of a production or a leaf.
 pub(super) struct Junction {
     pub(super) steps: Vec<Step>,
@@ -74,7 +81,8 @@ pub(super) struct Junction {
 impl Junction {
     /// That of a production.
     pub(super) fn of_production(question: &Question<'_>, setting: &Setting, production: &Production) -> Self {
-        let (system, at) = (question.engine.system, (production.rule, &production.variables[..]));
+        let (system, at) =
+            (question.engine.system, Scope { rule: production.rule, variables: &production.variables });
         let parties =
             production.interactions.iter().map(|one| one.participants.iter().map(|it| it.1).collect_vec());
         let parties = parties.collect_vec();
@@ -85,7 +93,7 @@ impl Junction {
             }
         }
         for &slot in parties.iter().flatten().unique().filter(|_| question.live.form.is_possibility()) {
-            for &component in &system.rules[production.rule].variables[at.1[slot]].types {
+            for &component in &system.rules[production.rule].variables[at.variables[slot]].types {
                 for (id, _) in system.types[component].internal_transitions() {
                     junction.internal.push(junction.step(question, setting, at, &[slot], &[(component, id)]));
                 }
@@ -98,10 +106,12 @@ impl Junction {
     pub(super) fn of_leaf(
         question: &Question<'_>,
         setting: &Setting,
-        (leaf, rule, variable): (SymbolId, RuleId, VariableId),
+        leaf: SymbolId,
+        rule: RuleId,
+        variable: VariableId,
         creates: Option<TypeId>,
     ) -> Self {
-        let at = (rule, &[variable][..]);
+        let at = Scope { rule, variables: &[variable] };
         let mut junction = Self::empty(setting, at, &[vec![0]], leaf, vec![0]);
         if let Some(component) = creates {
             for (id, _) in question.engine.system.types[component].internal_transitions() {
@@ -114,7 +124,7 @@ impl Junction {
     /// Without steps, but with what is never together in one of these lists of slots.
     fn empty(
         setting: &Setting,
-        (rule, variables): (RuleId, &[VariableId]),
+        Scope { rule, variables }: Scope<'_>,
         parties: &[Vec<usize>],
         result: SymbolId,
         output: Vec<usize>,
@@ -136,7 +146,7 @@ impl Junction {
         &self,
         question: &Question<'_>,
         setting: &Setting,
-        (rule, variables): (RuleId, &[VariableId]),
+        Scope { rule, variables }: Scope<'_>,
         slots: &[usize],
         parts: &[(TypeId, TransitionId)],
     ) -> Step {
@@ -276,7 +286,9 @@ impl Junction {
                         outline.see(step.after())?;
                     }
                     let mut next = markings[at].clone();
-                    step.after().for_each(|(slot, to)| next[slot] = Some(to));
+                    for (slot, to) in step.after() {
+                        next[slot] = Some(to);
+                    }
                     if !markings.contains(&next) {
                         markings.push(next);
                     }

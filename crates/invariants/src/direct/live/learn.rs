@@ -4,16 +4,15 @@ use itertools::Itertools;
 
 use paramcheck_certificate::data::live::{LiveCertificate, Precision};
 use paramcheck_nets::instance::marking;
-use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Stop;
 
 use super::cells::Cells;
 use super::fixpoint::Fixpoint;
 use super::ranks::Ranks;
 use super::{Limit, Question, Setting, certify};
-use crate::direct::Direct;
 use crate::direct::dead::DeadInteractions;
-use crate::direct::derivation::{Derivation, Owner};
+use crate::direct::derivation::{Derivation, component};
 use crate::direct::fixpoint::Origin;
 use crate::direct::refute::{self, rank::ranking};
 use crate::direct::sets::{Interned, Part, Sets};
@@ -70,14 +69,9 @@ impl Failure {
         if fixpoint.get(root).size as usize > super::MAX_INSTANCE {
             return Err(Halt::Effort);
         }
-        let Direct { system, places, grammar, .. } = question.engine;
-        let derivation = Derivation::by(
-            (system, places, grammar),
-            |_, id| fixpoint.get(id).origin,
-            root,
-            question.budget,
-        )?;
-        let net = question.unfold(system, &derivation.tree)?;
+        let derivation =
+            Derivation::new(question.engine, |_, id| fixpoint.get(id).origin, root, question.budget)?;
+        let net = question.unfold(question.engine.system, &derivation.tree)?;
         let marking = marking::from_tree(&net, &derivation.marking).ok_or(Halt::Effort)?;
         let mut limit =
             Limit { tree: derivation.tree.clone(), marking, recurring: Vec::new(), waiting: None };
@@ -86,15 +80,14 @@ impl Failure {
             let junction = match configuration.origin {
                 Origin::Joined { production, .. } => &cells.productions[production],
                 _ if cells.outlines.get(configuration.choice.cell).waits => {
-                    limit.waiting = limit.waiting.or(component(&net, bound[0]));
+                    limit.waiting = limit.waiting.or(Some(component(&net, bound[0])));
                     &cells.at_leaves[&symbol]
                 }
                 _ => &cells.at_leaves[&symbol],
             };
             for &step in cells.steps.get(configuration.choice.fired) {
                 let moves = junction.steps[step as usize].moves.iter();
-                let moves =
-                    moves.filter_map(|one| Some((component(&net, bound[one.slot])?, one.from, one.to)));
+                let moves = moves.map(|one| (component(&net, bound[one.slot]), one.from, one.to));
                 let moves = moves.sorted().collect_vec();
                 let near = moves.iter().take(1).flat_map(|one| net.transitions_of(one.0));
                 limit.recurring.extend(near.filter(|&&id| {
@@ -117,14 +110,9 @@ impl Failure {
     fn learn_ranking(&self, question: &Question<'_>, ranks: &mut Ranks) -> Result<Option<bool>, Stop> {
         let Failure { derivation, net, limit } = self;
         let Some(weights) = ranking(net, &limit.recurring, question.budget)? else { return Ok(None) };
-        let part = |id: ComponentId| {
-            let component = net.components()[id].component_type;
-            let states = question.engine.system.types[component].states.indices();
-            Part { component, weights: states.map(|state| weights[net.place(id, state)]).collect() }
-        };
         let mut is_new = false;
         for (symbol, slots) in derivation.slots() {
-            let parts = slots.iter().filter_map(|&owner| component(net, owner)).map(part);
+            let parts = slots.iter().map(|&owner| Part::of(net, &weights, component(net, owner)));
             is_new |= ranks.learn(question, symbol, parts.collect());
         }
         Ok(Some(is_new))
@@ -137,7 +125,7 @@ impl Failure {
         if derivation.is_refuted(system, sets, budget)? {
             return Ok(Some(false));
         }
-        let joins = derivation.joins().map(|(created, parts)| (component(net, created), parts)).collect();
+        let joins = derivation.joins(net);
         for kind in
             question.invariants.kinds().into_iter().chain(question.invariants.last_resort.iter().copied())
         {
@@ -146,9 +134,7 @@ impl Failure {
             else {
                 continue;
             };
-            let weight =
-                |node, atom, state| net.component_at(node, atom).map_or(0, |id| set[net.place(id, state)]);
-            if let Some(states) = derivation.states(system, sets, kind, weight, budget)? {
+            if let Some(states) = derivation.states(system, sets, kind, net, &set, budget)? {
                 return Ok(Some(
                     states.into_iter().fold(false, |any, (symbol, state)| sets.learn(symbol, state) | any),
                 ));
@@ -156,8 +142,4 @@ impl Failure {
         }
         Ok(None)
     }
-}
-
-fn component(net: &Net, owner: Option<Owner>) -> Option<ComponentId> {
-    net.component_at(owner?.0, owner?.1)
 }

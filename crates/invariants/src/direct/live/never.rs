@@ -85,7 +85,7 @@ impl Question<'_> {
             }
             let asked = with_patterns(system, &["never"], never.iter().map(|one| one.pattern(group)));
             let (tree, candidate) =
-                match self.ask(&asked, ("never", ErrorFormula::Pattern(group)), invariants, joins)? {
+                match self.ask(&asked, "never", ErrorFormula::Pattern(group), invariants, joins)? {
                     Safety::Proved(proof) => return Ok(Some((never, *proof))),
                     Safety::Candidate(tree, marking) => (tree, marking),
                 };

@@ -148,7 +148,9 @@ impl Outline {
     pub(super) fn fire(&mut self, step: &Step) -> Option<()> {
         self.see(step.before())?;
         self.see(step.after())?;
-        step.moves.iter().for_each(|one| self.slots[one.slot].touched |= one.edge);
+        for one in &step.moves {
+            self.slots[one.slot].touched |= one.edge;
+        }
         let is_enabled =
             step.before().all(|(slot, from)| self.slots[slot].motion.state().is_none_or(|it| it == from));
         self.activity = self.activity.max(2 * step.priority + u32::from(is_enabled));

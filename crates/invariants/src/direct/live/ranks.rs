@@ -6,13 +6,14 @@
 
 use itertools::Itertools;
 
-use paramcheck_text::index::{Idx, IndexVec, Numbered};
+use paramcheck_text::index::{Idx, IndexVec};
 
 use super::Question;
 use super::cells::Cells;
 use super::junction::{Fired, Junction};
 use crate::direct::grammar::{ProductionId, SymbolId};
 use crate::direct::sets::Part;
+use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
@@ -49,15 +50,12 @@ pub(super) struct Combination {
 
 impl Ranks {
     pub(super) fn new(question: &Question<'_>) -> Self {
-        let mut ranks =
-            Ranks { parts: Numbered::default(), shown: IndexVec::new(), at_leaves: IndexVec::new() };
-        for (id, symbol) in question.engine.grammar.symbols.enumerate() {
-            ranks.shown.push(Numbered::default());
-            ranks.at_leaves.push(Numbered::default());
-            ranks.shown[id].number(vec![None; symbol.slots]);
-            ranks.at_leaves[id].number(None);
+        let symbols = &question.engine.grammar.symbols;
+        Ranks {
+            parts: Numbered::default(),
+            shown: symbols.iter().map(|symbol| Numbered::starting_with(vec![None; symbol.slots])).collect(),
+            at_leaves: symbols.iter().map(|_| Numbered::starting_with(None)).collect(),
         }
-        ranks
     }
 
     /// Learns that a ranking has these weights at the slots of a symbol. `false` if that was known.
@@ -98,8 +96,9 @@ impl Ranks {
         id: ProductionId,
         effort: &mut Meter<'_>,
     ) -> Result<Vec<Combination>, Halt> {
-        let (production, nothing) = (&cells.question.engine.grammar.productions[id], [Vec::new()]);
-        let rights = production.right.map_or(&nothing[..], |symbol| self.shown[symbol].values());
+        let (production, nothing) =
+            (&cells.question.engine.grammar.productions[id], Numbered::starting_with(Vec::new()));
+        let rights = production.right.map_or(&nothing, |symbol| &self.shown[symbol]).values();
         let lefts = self.shown[production.left].values();
         effort.spend(lefts.len() * rights.len())?;
         let all = lefts.iter().enumerate().cartesian_product(rights.iter().enumerate());
@@ -107,10 +106,13 @@ impl Ranks {
         let combine = |((left, x), (right, y)): ((usize, &Shown), (usize, &Shown))| {
             let both = [&x[..], y].concat();
             let kept = production.output.iter().map(|&slot| both[slot]);
-            let result =
-                self.shown[production.result].find(&self.showing(cells.question, production.result, kept))?;
+            let result = self.shown[production.result].values().get_index_of(&self.showing(
+                cells.question,
+                production.result,
+                kept,
+            ))?;
             let trends = self.trends(&cells.productions[id], &both);
-            Some(Combination { parts: [left, right], result: result as usize, trends })
+            Some(Combination { parts: [left, right], result, trends })
         };
         Ok(fitting.filter_map(combine).collect())
     }
@@ -118,9 +120,13 @@ impl Ranks {
     /// Those of a leaf, which has no parts.
     pub(super) fn of_leaf(&self, cells: &Cells<'_>, leaf: SymbolId) -> Vec<Combination> {
         let combine = |&part: &Option<u32>| {
-            let result = self.shown[leaf].find(&self.showing(cells.question, leaf, [part].into_iter()))?;
+            let result = self.shown[leaf].values().get_index_of(&self.showing(
+                cells.question,
+                leaf,
+                [part].into_iter(),
+            ))?;
             let trends = self.trends(&cells.at_leaves[&leaf], &[part]);
-            Some(Combination { parts: [0, 0], result: result as usize, trends })
+            Some(Combination { parts: [0, 0], result, trends })
         };
         self.at_leaves[leaf].values().iter().filter_map(combine).collect()
     }

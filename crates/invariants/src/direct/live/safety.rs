@@ -42,8 +42,12 @@ pub(super) fn with_patterns(
 ) -> System {
     let pattern_groups = groups.iter().map(|&name| name.to_owned()).collect();
     let mut system = System { pattern_groups, errors: IndexVec::new(), ..system.clone() };
-    system.rules.iter_mut().for_each(|rule| rule.patterns.clear());
-    patterns.into_iter().for_each(|(rule, pattern)| system.rules[rule].patterns.push(pattern));
+    for rule in system.rules.iter_mut() {
+        rule.patterns.clear();
+    }
+    for (rule, pattern) in patterns {
+        system.rules[rule].patterns.push(pattern);
+    }
     system
 }
 
@@ -107,7 +111,7 @@ impl Question<'_> {
             formula = ErrorFormula::And(vec![formula, ErrorFormula::Pattern(waits)]);
         }
         let asked = with_patterns(system, &["excused", "waits"], patterns);
-        let (tree, marking) = match self.ask(&asked, ("ending", formula), invariants, joins)? {
+        let (tree, marking) = match self.ask(&asked, "ending", formula, invariants, joins)? {
             Safety::Proved(proof) => return Ok(Ok(*proof)),
             Safety::Candidate(tree, marking) => (tree, marking),
         };
@@ -122,7 +126,8 @@ impl Question<'_> {
     pub(super) fn ask(
         &self,
         system: &System,
-        (name, formula): (&str, ErrorFormula),
+        name: &str,
+        formula: ErrorFormula,
         invariants: &InvariantChoice,
         joins: u64,
     ) -> Result<Safety, Halt> {

@@ -7,7 +7,7 @@ use paramcheck_text::limits::Stop;
 
 use super::{Limit, LiveOutcome, Question, Setting, learn};
 use crate::kind::InvariantKind;
-use crate::outcome::Halt;
+use crate::meter::within_effort;
 use crate::strategy::InvariantChoice;
 
 /// How many joins limits may take before it is asked which places are never together; these leave fewer.
@@ -38,15 +38,6 @@ pub(super) fn run(question: &Question<'_>, is_real: &mut dyn FnMut(&Limit) -> bo
         Ok(Some(certificate)) => LiveOutcome::Proved(Box::new(certificate)),
         Ok(None) => LiveOutcome::Open { limit: attempts.left, stopped: None },
         Err(stop) => LiveOutcome::Open { limit: attempts.left, stopped: Some(stop) },
-    }
-}
-
-/// `None` where the effort was not enough.
-fn within_effort<T>(result: Result<T, Halt>) -> Result<Option<T>, Stop> {
-    match result {
-        Ok(value) => Ok(Some(value)),
-        Err(Halt::Effort) => Ok(None),
-        Err(Halt::Stopped(stop)) => Err(stop),
     }
 }
 

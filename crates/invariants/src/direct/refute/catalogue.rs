@@ -48,7 +48,9 @@ impl Catalogue {
         let initial = encoder.marked(net, &net.initial());
         let above = encoder.counter(&initial, usize::from(most.unwrap_or(least)) + 1);
         let bounds = above[..least.into()].iter().copied().chain(most.map(|most| !above[usize::from(most)]));
-        bounds.for_each(|bound| encoder.clause([bound]));
+        for bound in bounds {
+            encoder.clause([bound]);
+        }
         let members = encoder.members.clone();
         let mut sets: Vec<Vec<i8>> = Vec::new();
         while sets.len() <= MAX_SETS {

@@ -82,12 +82,13 @@ fn options(net: &Net, collective: &Collective) -> (impl Iterator<Item = Options>
     for covered in &collective.quantified {
         let pick = if covered.quantifier == Quantifier::Some { picks + 1 } else { 0 };
         picks |= pick;
-        covered
-            .members
-            .iter()
-            .for_each(|menu| all.entry((false, menu.component)).or_default().add(net, pick, menu));
+        for menu in &covered.members {
+            all.entry((false, menu.component)).or_default().add(net, pick, menu);
+        }
     }
-    collective.named.iter().for_each(|menu| all.entry((true, menu.component)).or_default().add(net, 0, menu));
+    for menu in &collective.named {
+        all.entry((true, menu.component)).or_default().add(net, 0, menu);
+    }
     (all.into_values(), picks)
 }
 

@@ -9,26 +9,26 @@ use std::collections::BTreeSet;
 
 use batsat::Lit;
 
+use crate::direct::dead::DeadInteractions;
 use crate::kind::InvariantKind;
-use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
+use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Encoder, Joins, collective};
+use super::{Encoder, Joins, collective, is_dead};
 
-/// As [`super::find`], for weighted kinds; `alive` and `collectives` have the transitions that count.
-pub(super) fn find<'n>(
+/// As [`super::find`], for weighted kinds.
+pub(super) fn find(
     net: &Net,
     joins: &Joins<'_>,
-    (alive, collectives): (impl Iterator<Item = &'n NetTransition>, &[Collective]),
+    dead: &DeadInteractions,
     kind: InvariantKind,
     marking: &Marking,
     budget: &Budget,
 ) -> Result<Option<Vec<i8>>, Stop> {
     let mut clauses = Weighted::new(net, kind, budget);
     let mut seen = BTreeSet::new();
-    for transition in alive {
+    for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
         clauses.encoder.check()?;
         // A component that stays where it is takes nothing and gives nothing.
         let moves = || transition.moves.iter().filter(|m| m.from != m.to);
@@ -43,23 +43,18 @@ pub(super) fn find<'n>(
             }
         }
     }
-    let changes = net
-        .components()
-        .enumerate()
-        .map(|(id, component)| (net.place(id, component.initial), net.place(id, marking[id])));
-    match kind {
-        InvariantKind::Modulo(modulus) => {
-            let (initial, marked): (Vec<_>, Vec<_>) = changes.filter(|(start, now)| start != now).unzip();
-            clauses.changes_residue(modulus.into(), &initial, &marked);
-        }
-        _ => {
-            let change =
-                |id: ComponentId| (net.place(id, net.components()[id].initial), net.place(id, marking[id]));
-            clauses.grows(kind.cap().into(), joins, change);
-        }
+    let change = |id: ComponentId| (net.place(id, net.components()[id].initial), net.place(id, marking[id]));
+    if let InvariantKind::Modulo(modulus) = kind {
+        let changes = net.components().indices().map(change).filter(|(start, now)| start != now);
+        let (initial, marked): (Vec<_>, Vec<_>) = changes.unzip();
+        clauses.changes_residue(modulus.into(), &initial, &marked);
+    } else {
+        clauses.grows(kind.cap().into(), joins, change);
     }
     let Weighted { mut encoder, weights } = clauses;
-    collective::keep(&mut encoder, net, collectives, kind, |place, weight| lacks(&weights[place], weight))?;
+    collective::keep(&mut encoder, net, &dead.collectives_left(net), kind, |place, weight| {
+        lacks(&weights[place], weight)
+    })?;
     let found = encoder.minimal()?;
     Ok(found.map(|members| {
         let mut rest = members.into_iter();
@@ -107,12 +102,8 @@ impl<'a> Weighted<'a> {
     }
 
     /// The literals of `place` having `weight` (other than 0, and one it may have).
-    fn has(&self, place: usize, weight: i8) -> Vec<Lit> {
-        self.weights[place]
-            .iter()
-            .filter(|(known, _)| *known == weight)
-            .map(|&(_, literal)| literal)
-            .collect()
+    fn has(&self, place: usize, weight: i8) -> impl Iterator<Item = Lit> {
+        lacks(&self.weights[place], weight).into_iter().map(|literal| !literal)
     }
 
     /// A transition with these places before and after it does not make the weight grow.
@@ -181,7 +172,7 @@ impl<'a> Weighted<'a> {
             };
             parts[here].literals = literals;
         }
-        let grown = parts.first().and_then(|root| root.at(1)).unwrap_or(!always);
+        let Some(grown) = parts[0].at(1) else { unreachable!("the bound is at least 1") };
         self.encoder.clause([grown]);
     }
 

@@ -15,9 +15,9 @@ impl Sets<'_> {
         right: Option<&SetState>,
     ) -> Option<SummaryId> {
         let Some(summaries) = &mut self.summaries else { return Some(NOTHING) };
-        let mut lift = |side, state| lift(summaries, &self.parts, (id, side), state);
-        let factors = (lift(0, left), right.map(|right| lift(1, right)));
-        join(summaries, left.kind, id, factors)
+        let mut lift = |side, state| lift(summaries, &self.parts, id, side, state);
+        let (first, second) = (lift(0, left), right.map(|right| lift(1, right)));
+        join(summaries, left.kind, id, first, second)
     }
 
     /// The same of learnt states, whose factors are remembered.
@@ -32,12 +32,12 @@ impl Sets<'_> {
         let mut lift = |side, (symbol, state): (SymbolId, usize)| {
             let known = self.productions[id].lifted.entry((side, state));
             *known.or_insert_with(|| {
-                lift(summaries, &self.parts, (id, side), &self.symbols[symbol].states[state])
+                lift(summaries, &self.parts, id, side, &self.symbols[symbol].states[state])
             })
         };
-        let factors =
+        let (first, second) =
             (lift(0, (production.left, left)), production.right.zip(right).map(|right| lift(1, right)));
-        join(summaries, self.symbols[production.left].states[left].kind, id, factors)
+        join(summaries, self.symbols[production.left].states[left].kind, id, first, second)
     }
 
     /// Whether a set that shows `made` may be taken for one that shows `learnt`.
@@ -54,21 +54,23 @@ impl Sets<'_> {
 fn lift(
     summaries: &mut Summaries<'_>,
     parts: &Parts,
-    side: (ProductionId, usize),
+    id: ProductionId,
+    side: usize,
     state: &SetState,
 ) -> SummaryId {
     let parts = state.parts.iter().map(|&part| parts.get(part));
     let members: Vec<_> = parts.map(|part| Member::Weighted(part.component, &part.weights)).collect();
-    summaries.lift(Measure::Set(state.kind), side, state.summary, &members)
+    summaries.lift(Measure::Set(state.kind), id, side, state.summary, &members)
 }
 
 fn join(
     summaries: &mut Summaries<'_>,
     kind: InvariantKind,
     id: ProductionId,
-    factors: (SummaryId, Option<SummaryId>),
+    left: SummaryId,
+    right: Option<SummaryId>,
 ) -> Option<SummaryId> {
     let mut is_kept = true;
-    let summary = summaries.join(Measure::Set(kind), id, factors, |_| is_kept = false);
+    let summary = summaries.join(Measure::Set(kind), id, left, right, |_| is_kept = false);
     is_kept.then_some(summary)
 }

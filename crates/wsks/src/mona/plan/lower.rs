@@ -147,7 +147,7 @@ impl Lowering<'_> {
         built: &FxHashMap<FormulaId, Built>,
     ) -> Result<Built, TooManyTracks> {
         // Parts come before wholes, so each is there.
-        let part = |id| built.get(&id).cloned().unwrap_or(Built::Constant(false));
+        let part = |id| built[&id].clone();
         match *self.store.get(id) {
             Formula::True => Ok(Built::Constant(true)),
             Formula::False => Ok(Built::Constant(false)),
@@ -180,7 +180,7 @@ impl Lowering<'_> {
 
     fn rank(&self, variable: Variable) -> Rank {
         // Every variable of the formula is free in it or bound in it.
-        self.ranks.get(&variable).copied().unwrap_or_default()
+        self.ranks[&variable]
     }
 
     /// The first of the ranks below all variables.
@@ -362,7 +362,9 @@ impl Lowering<'_> {
         if !second.ranks.contains(&rank) {
             return Ok(Built::Constant(false));
         }
-        second.ranks.iter_mut().filter(|other| **other == rank).for_each(|other| *other = twin);
+        for other in second.ranks.iter_mut().filter(|other| **other == rank) {
+            *other = twin;
+        }
         let some = self.project(of.clone(), rank);
         let pair = self.product(of, Built::Literal(second), AND)?;
         let same = self.relation(rank, twin, Relation::SameNode);

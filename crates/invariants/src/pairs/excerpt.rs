@@ -1,8 +1,8 @@
-//! Constellations: how a few components stand to each other and to one interaction, over all trees.
+//! Excerpts: how a few components stand to each other and to one interaction, over all trees.
 //!
-//! A constellation of a subtree keeps some of its components, the *members*: those of the parameters, those that
+//! An excerpt of a subtree keeps some of its components, the *members*: those of the parameters, those that
 //! the interaction names (if its node is in the subtree), and a bounded number of *extras*, who will be picked
-//! or look on. A rule writes the constellations of its atoms side by side, and forgets the components of its own
+//! or look on. A rule writes the excerpts of its atoms side by side, and forgets the components of its own
 //! variables, but for the named and new extras. There are finitely many, found from the leaves up. Those of
 //! the root go out. No states are here.
 
@@ -23,10 +23,10 @@ use crate::outcome::Halt;
 
 /// How many quantified participants, and how many predicates of clusters, a mask tells apart.
 const MAX_BITS: usize = u64::BITS as usize;
-/// The effort of making a constellation, beside that for its size.
+/// The effort of making an excerpt, beside that for its size.
 const MAKING: usize = 40;
 
-/// Interactions of one rule that differ in their ports only: they have the same constellations.
+/// Interactions of one rule that differ in their ports only: they have the same excerpts.
 pub(super) type Site<'a> = Vec<&'a Interaction>;
 
 /// The sites of each rule.
@@ -86,7 +86,7 @@ pub(super) struct Event {
     beyond: Vec<Option<Beyond>>,
 }
 
-/// A constellation without its bystanders.
+/// An excerpt without its bystanders.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Core {
     /// In document order.
@@ -99,19 +99,19 @@ pub(super) struct Core {
 
 /// See the module's text.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Constellation {
+pub(super) struct Excerpt {
     pub core: Core,
     /// Ascending; none unless the precision asks for them.
     pub bystanders: Vec<Bystander>,
 }
 
-/// The constellations of whole instances.
+/// The excerpts of whole instances.
 pub(super) fn all(
     system: &System,
     sites: &Sites<'_>,
     precision: Precision,
     meter: &mut Meter<'_>,
-) -> Result<Vec<Rc<Constellation>>, Halt> {
+) -> Result<Vec<Rc<Excerpt>>, Halt> {
     let interactions = || system.rules.iter().flat_map(|rule| rule.interactions.iter());
     if interactions().any(|interaction| interaction.quantified.len() > MAX_BITS) {
         return Err(Halt::Effort);
@@ -128,7 +128,9 @@ pub(super) fn all(
     };
     let mut uses: IndexVec<PredicateId, Vec<_>> = system.predicates.iter().map(|_| Vec::new()).collect();
     for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
-        rule.predicate_atoms().enumerate().for_each(|(at, call)| uses[call.predicate].push((id, at)));
+        for (at, call) in rule.predicate_atoms().enumerate() {
+            uses[call.predicate].push((id, at));
+        }
         if rule.predicate_atoms().next().is_none() {
             search.apply(id, &[])?;
         }
@@ -137,7 +139,7 @@ pub(super) fn all(
     while let Some((predicate, new)) = search.waiting.pop_front() {
         done[predicate].push(Rc::clone(&new));
         for &(rule, at) in &uses[predicate] {
-            for children in search.families(rule, (at, &new), &done)? {
+            for children in search.families(rule, at, &new, &done)? {
                 search.apply(rule, &children)?;
             }
         }
@@ -167,8 +169,8 @@ fn clusters(system: &System) -> Vec<PredicateId> {
     named.chain(plain).unique().take(MAX_BITS).collect()
 }
 
-/// Per predicate the constellations that rules were applied to.
-type Done = IndexVec<PredicateId, Vec<Rc<Constellation>>>;
+/// Per predicate the excerpts that rules were applied to.
+type Done = IndexVec<PredicateId, Vec<Rc<Excerpt>>>;
 
 struct Search<'a, 'm> {
     system: &'a System,
@@ -178,7 +180,7 @@ struct Search<'a, 'm> {
     most_extras: usize,
     /// With which bystanders each core was found. More of them allow no more steps.
     known: FxHashMap<(PredicateId, Core), Vec<Vec<Bystander>>>,
-    waiting: VecDeque<(PredicateId, Rc<Constellation>)>,
+    waiting: VecDeque<(PredicateId, Rc<Excerpt>)>,
     meter: &'a mut Meter<'m>,
 }
 
@@ -187,18 +189,21 @@ impl Search<'_, '_> {
         event.map_or(self.most_extras, |event| extras(self.sites[event.rule][event.site][0], self.precision))
     }
 
-    /// Constellations for all predicate atoms of a rule, `new` for the one `at`: with one event at most, and
+    /// Excerpts for all predicate atoms of a rule, `new` for the one `at`: with one event at most, and
     /// not too many extras.
     fn families<'d>(
         &mut self,
         rule: RuleId,
-        (at, new): (usize, &'d Constellation),
+        at: usize,
+        new: &'d Excerpt,
         done: &'d Done,
-    ) -> Result<Vec<Vec<&'d Constellation>>, Halt> {
+    ) -> Result<Vec<Vec<&'d Excerpt>>, Halt> {
         let mut families = vec![(Vec::new(), new.core.event.as_ref(), new.core.extras)];
         for (position, call) in self.system.rules[rule].predicate_atoms().enumerate() {
             if position == at {
-                families.iter_mut().for_each(|family| family.0.push(new));
+                for family in families.iter_mut() {
+                    family.0.push(new);
+                }
                 continue;
             }
             for (begun, event, extras) in std::mem::take(&mut families) {
@@ -218,7 +223,7 @@ impl Search<'_, '_> {
     }
 
     /// Adds what a rule makes of its children: with their event or none, and with each site of its own.
-    fn apply(&mut self, id: RuleId, children: &[&Constellation]) -> Result<(), Halt> {
+    fn apply(&mut self, id: RuleId, children: &[&Excerpt]) -> Result<(), Halt> {
         let rule = &self.system.rules[id];
         let calls = rule.atoms.iter().positions(|atom| matches!(atom, Atom::Predicate(_)));
         if let Some((from, event)) =
@@ -245,13 +250,15 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Adds what is left of a constellation over all variables of a rule, for each choice of new extras.
-    fn forget(&mut self, id: RuleId, whole: &Constellation) -> Result<(), Halt> {
+    /// Adds what is left of an excerpt over all variables of a rule, for each choice of new extras.
+    fn forget(&mut self, id: RuleId, whole: &Excerpt) -> Result<(), Halt> {
         let rule = &self.system.rules[id];
         let Core { members, ties, event, extras } = &whole.core;
         let local = rule.parameter_count..rule.variables.len();
         let mut needed = (0..local.end + members.len()).map(|who| !local.contains(&who)).collect_vec();
-        event.iter().flat_map(|event| &event.named).for_each(|&who| needed[who] = true);
+        for &who in event.iter().flat_map(|event| &event.named) {
+            needed[who] = true;
+        }
         let room = self.allowed_extras(event.as_ref()) - extras;
         for chosen in local.filter(|&who| !needed[who]).powerset().take_while(|chosen| chosen.len() <= room) {
             let mut part = whole.keeping(|who| needed[who] || chosen.contains(&who), self.precision);
@@ -279,13 +286,8 @@ fn mask(bits: impl Iterator<Item = bool>) -> u64 {
 }
 
 /// The atoms of a rule one after the other, over all its variables. Each atom is in the `regions` given for it.
-fn side_by_side(
-    id: RuleId,
-    rule: &Rule,
-    children: &[&Constellation],
-    regions: impl Fn(usize) -> u64,
-) -> Constellation {
-    let mut whole = Constellation::default();
+fn side_by_side(id: RuleId, rule: &Rule, children: &[&Excerpt], regions: impl Fn(usize) -> u64) -> Excerpt {
+    let mut whole = Excerpt::default();
     let mut called = 0;
     for (at, atom) in rule.atoms.iter().enumerate() {
         match atom {
@@ -302,8 +304,8 @@ fn side_by_side(
     whole
 }
 
-impl Constellation {
-    fn append(&mut self, rule: &Rule, call: &PredicateAtom, child: &Constellation, regions: u64) {
+impl Excerpt {
+    fn append(&mut self, rule: &Rule, call: &PredicateAtom, child: &Excerpt, regions: u64) {
         let before = self.core.members.len();
         let here = |who: Who| match call.arguments.get(who) {
             Some(variable) => variable.index(),
@@ -324,7 +326,7 @@ impl Constellation {
     }
 
     /// With fewer members.
-    fn keeping(&self, is_kept: impl Fn(Who) -> bool, precision: Precision) -> Constellation {
+    fn keeping(&self, is_kept: impl Fn(Who) -> bool, precision: Precision) -> Excerpt {
         let mut core = self.core.clone();
         core.members.retain(|member| is_kept(member.who));
         core.ties.retain(|(_, ends)| ends.iter().all(|&who| is_kept(who)));
@@ -339,7 +341,7 @@ impl Constellation {
             bystanders.sort_unstable();
             bystanders.dedup();
         }
-        Constellation { core, bystanders }
+        Excerpt { core, bystanders }
     }
 }
 
@@ -354,7 +356,9 @@ impl Core {
         let inside =
             self.members.iter().filter(|member| member.enclosed >> bit & 1 == 0).map(|member| member.who);
         self.ties.extend(inside.array_combinations().map(|ends| (Tie::Within(rule.head), ends)));
-        self.members.iter_mut().for_each(|member| member.enclosed |= 1 << bit);
+        for member in &mut self.members {
+            member.enclosed |= 1 << bit;
+        }
     }
 
     /// Numbers the components, now all below `count`, for a context that knows the parameters only.
@@ -366,7 +370,9 @@ impl Core {
             member.who = parameters + at;
         }
         let named = self.event.iter_mut().flat_map(|event| &mut event.named);
-        named.chain(self.ties.iter_mut().flat_map(|(_, ends)| ends)).for_each(|who| *who = numbers[*who]);
+        for who in named.chain(self.ties.iter_mut().flat_map(|(_, ends)| ends)) {
+            *who = numbers[*who];
+        }
         self.ties.sort_unstable();
         self.ties.dedup();
     }

@@ -1,0 +1,98 @@
+//! The three [extensions](super::extension) as one: exclusive views, collectives and structural formulas.
+
+use paramcheck_certificate::data::Configuration;
+use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::rule::PredicateId;
+use paramcheck_text::limits::Stop;
+
+use super::exclusive::{Recognizer, Seen};
+use super::extension::{ErrorSoFar, Extension, Join};
+use super::grammar::{SymbolId, SymbolKind};
+use super::readiness::Readiness;
+use super::structure::{Failure, Structure, TermTable, TermsId};
+use super::summaries::{NOTHING, SummaryId};
+
+/// The extensions of one question.
+pub(crate) struct Extensions<'a> {
+    pub(crate) views: Recognizer,
+    /// `None` if no collective matters.
+    pub(crate) readiness: Option<Readiness<'a>>,
+    /// `None` if the error has no structural formula.
+    pub(crate) structure: Option<Structure<'a>>,
+}
+
+/// The note of each extension; 0 for one that is absent.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Notes {
+    seen: Seen,
+    ready: SummaryId,
+    terms: TermsId,
+}
+
+impl Extension for Extensions<'_> {
+    type Note = Notes;
+
+    fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<Notes> {
+        Some(Notes {
+            seen: self.views.enter(leaf, component, state)?,
+            ready: self.readiness.as_mut().map_or(Some(NOTHING), |it| it.enter(leaf, component, state))?,
+            terms: self.structure.as_mut().map_or(Some(0), |it| it.enter(leaf, component, state))?,
+        })
+    }
+
+    // Collectives come before terms: they add to the error state, which terms read.
+    fn join(&mut self, join: &Join<'_>, [x, y]: [Notes; 2], error: &mut ErrorSoFar<'_>) -> Option<Notes> {
+        Some(Notes {
+            seen: self.views.join(join, [x.seen, y.seen], error)?,
+            ready: self
+                .readiness
+                .as_mut()
+                .map_or(Some(NOTHING), |it| it.join(join, [x.ready, y.ready], error))?,
+            terms: self.structure.as_mut().map_or(Some(0), |it| it.join(join, [x.terms, y.terms], error))?,
+        })
+    }
+
+    fn end(&self, notes: Notes, error: &mut ErrorSoFar<'_>) -> bool {
+        self.views.end(notes.seen, error)
+            && self.readiness.as_ref().is_none_or(|it| it.end(notes.ready, error))
+            && self.structure.as_ref().is_none_or(|it| it.end(notes.terms, error))
+    }
+
+    fn covers(&self, symbol: SymbolId, one: Notes, other: Notes) -> bool {
+        self.views.covers(symbol, one.seen, other.seen)
+            && self.readiness.as_ref().is_none_or(|it| it.covers(symbol, one.ready, other.ready))
+            && self.structure.as_ref().is_none_or(|it| it.covers(symbol, one.terms, other.terms))
+    }
+}
+
+impl Extensions<'_> {
+    /// The reason why some terms were not computed, if there is one.
+    pub(crate) fn failure(&self) -> Option<Failure> {
+        self.structure.as_ref()?.failure
+    }
+
+    /// Makes sure that no cell is missing because its terms were not computed.
+    ///
+    /// # Errors
+    /// The reason why the budget ended; [`Stop::Work`] for a limit on terms.
+    pub(crate) fn check_complete(&self) -> Result<(), Stop> {
+        self.failure().map_or(Ok(()), |failure| Err(failure.stop().unwrap_or(Stop::Work)))
+    }
+
+    /// Writes the notes of a subtree of `predicate` into its configuration.
+    pub(crate) fn write(
+        &self,
+        predicate: PredicateId,
+        notes: Notes,
+        table: &mut TermTable,
+        into: &mut Configuration,
+    ) {
+        into.seen = self.views.pieces(notes.seen);
+        if let Some(readiness) = &self.readiness {
+            [into.error.interior, into.error.pending] = readiness.summaries.write(predicate, notes.ready);
+        }
+        if let Some(structure) = &self.structure {
+            into.error.terms = structure.write(notes.terms, table);
+        }
+    }
+}
