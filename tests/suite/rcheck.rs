@@ -7,7 +7,7 @@ use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
 use paramcheck_rcheck::semantics::explore::{Space, explore};
-use paramcheck_rcheck::semantics::lasso::{is_run, satisfies};
+use paramcheck_rcheck::semantics::property::value;
 use paramcheck_rcheck::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
@@ -23,8 +23,8 @@ fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fa
     match check(system, space, spec, fairness) {
         Answer::Holds => "proved",
         Answer::Violated(lasso) => {
-            assert!(is_run(system, space, spec, &lasso), "{what}: {lasso:?}");
-            assert_eq!(satisfies(system, space, spec, &lasso), Ok(false), "{what}: {lasso:?}");
+            let run = space.follow(&lasso).unwrap_or_else(|| panic!("{what}: {lasso:?}"));
+            assert_eq!(value(system, spec, &run), Ok(Some(false)), "{what}: {lasso:?}");
             "violated"
         }
         other => panic!("{what}: {other:?}"),
@@ -47,7 +47,7 @@ fn compare(entry: &Entry) -> usize {
         assert_eq!(found as u64, corpus::count(case, key).unwrap_or(found as u64), "{name}: {key}");
     }
     let fairness = match settings.fairness.unwrap_or_default() {
-        paramcheck::Fairness::None => Fairness::Unfair,
+        paramcheck::Fairness::None => Fairness::None,
         paramcheck::Fairness::Weak => Fairness::Weak,
         paramcheck::Fairness::Strong => Fairness::Strong,
     };
@@ -83,8 +83,8 @@ fn what_is_converted_has_the_same_meaning() {
     assert!(!after.diagnostics.iter().any(Diagnostic::is_error), "{today}\n{:#?}", after.diagnostics);
     let [before, after] = [before, after].map(|loaded| loaded.system.unwrap());
     let spaces = [&before, &after].map(explored);
-    assert_eq!(spaces[0].states, spaces[1].states);
-    assert_eq!(spaces[0].steps, spaces[1].steps);
+    assert_eq!(spaces[0].states.as_slice(), spaces[1].states.as_slice());
+    assert_eq!(spaces[0].transitions, spaces[1].transitions);
     for (one, other) in before.specs.iter().zip(&after.specs) {
         assert_eq!(one.formula, other.formula, "{}", one.text);
     }

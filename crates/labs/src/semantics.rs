@@ -12,7 +12,6 @@ pub mod control;
 pub mod domain;
 pub mod evaluate;
 pub mod explore;
-mod fair;
 pub mod inductive;
 pub mod judge;
 pub mod run;

@@ -51,7 +51,7 @@ fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
     };
     assert_eq!(explored.counts, counts, "{what}");
     assert_eq!(explored.incomplete, None, "{what}");
-    let length = |state: usize| space.way_to(state).len();
+    let length = |state: usize| space.path_to(state).len();
     let shortest = space.deadlocks().into_iter().map(length).min();
     assert_eq!(explored.deadlock.map(|run| run.positions.len() - 1), shortest, "{what}");
     let fault = space.fault.as_ref().map(|(state, _)| length(*state));
@@ -67,7 +67,7 @@ fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
         });
         match expanded.halt {
             None => {
-                let wanted: Vec<_> = space.steps[at]
+                let wanted: Vec<_> = space.transitions[at]
                     .iter()
                     .map(|(message, target)| {
                         let executed = std::iter::once(message.producer).chain(message.receivers.clone());
@@ -131,7 +131,7 @@ fn assert_same_answers(
     for (at, spec) in system.specs.iter().enumerate() {
         let what = format!("{what}: SPEC {}: {}", at + 1, spec.text);
         for (fairness, ours) in [
-            (Fairness::Unfair, system::Fairness::None),
+            (Fairness::None, system::Fairness::None),
             (Fairness::Weak, system::Fairness::Weak),
             (Fairness::Strong, system::Fairness::Strong),
         ] {

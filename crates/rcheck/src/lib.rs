@@ -22,7 +22,7 @@
 //! let system = load(text, Options::default()).system.ok_or("it has a meaning")?;
 //! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "it is small")?;
 //! assert_eq!((space.states.len(), space.transitions()), (2, 1));
-//! let answer = check::check(&system, &space, &system.specs[0], check::Fairness::Unfair);
+//! let answer = check::check(&system, &space, &system.specs[0], check::Fairness::None);
 //! assert_eq!(answer, check::Answer::Holds);
 //! # Ok::<(), &str>(())
 //! ```

@@ -6,8 +6,6 @@
 //! of truth 0 and 1; of an enum the position of the case; of channels 0 for `*`, then the declared ones; of
 //! locations the instance.
 
-use std::collections::BTreeSet;
-
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
@@ -430,17 +428,6 @@ impl<A: Copy> Term<A> {
 }
 
 impl Formula {
-    /// The commands whose labels the formula reads after their step.
-    pub fn past_labels(&self) -> BTreeSet<(InstanceId, usize)> {
-        let mut labels = BTreeSet::new();
-        self.state_atoms(&mut |atom| {
-            if let StateAtom::Label(instance, command, Moment::After) = atom {
-                labels.insert((instance, command));
-            }
-        });
-        labels
-    }
-
     /// Calls `visit` on every atom of conditions on states.
     pub fn state_atoms(&self, visit: &mut impl FnMut(StateAtom)) {
         match self {

@@ -6,12 +6,11 @@
 //! Coalgebraic Bisimilarity Minimization*, POPL 2023). Own code: the crates that exist know no termination,
 //! no limits, and would bring a toolset along.
 
-use std::collections::BTreeMap;
-
 use rustc_hash::FxHashMap;
 
+use crate::graph::Numbering;
 use crate::lts::{LabelId, Lts, Transition};
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 #[cfg(test)]
@@ -59,35 +58,29 @@ pub fn quotient(lts: &Lts, budget: &Budget) -> Result<Lts, Stop> {
 /// # Errors
 /// The budget ended.
 pub fn are_bisimilar(one: &Lts, other: &Lts, budget: &Budget) -> Result<bool, Stop> {
-    let mut labels = IndexVec::new();
-    let mut ids: BTreeMap<&str, LabelId> = BTreeMap::new();
+    let mut labels = Numbering::<&str>::default();
     let mut union = Lts::default();
     let no_agents = union.agent_set(&[]);
     let offsets = [0, one.states() as u32];
     let systems = [one, other];
     for lts in systems {
-        (0..lts.states() as u32).for_each(|state| {
+        for state in 0..lts.states() as u32 {
             union.add_state(lts.is_terminated(state));
-        });
+        }
     }
     for (lts, offset) in systems.into_iter().zip(offsets) {
         for state in 0..lts.states() as u32 {
             let mut moved = |transition: &Transition| Transition {
-                label: *ids
-                    .entry(&lts.labels[transition.label])
-                    .or_insert_with_key(|name| labels.push((*name).to_owned())),
+                label: LabelId::new(labels.insert_full(&lts.labels[transition.label]).0),
                 target: transition.target + offset,
                 agents: no_agents,
             };
             union.expand(lts.transitions(state).iter().map(&mut moved).collect());
         }
     }
-    union.labels = labels;
+    union.labels = labels.into_iter().map(str::to_owned).collect();
     let classes = classes(&union, budget)?;
-    match (classes.first(), classes.get(one.states())) {
-        (Some(first), Some(second)) => Ok(first == second),
-        (first, second) => Ok(first == second),
-    }
+    Ok(classes.first() == classes.get(one.states()))
 }
 
 /// How many states are looked at between two looks at the budget.
@@ -171,7 +164,9 @@ impl<'a> Refinement<'a> {
     fn add(&mut self, begin: usize, end: usize) -> u32 {
         let id = self.blocks.len() as u32;
         self.blocks.push(Block { begin, middle: begin, end });
-        self.elements[begin..end].iter().for_each(|state| self.block[*state as usize] = id);
+        for state in &self.elements[begin..end] {
+            self.block[*state as usize] = id;
+        }
         id
     }
 
@@ -268,12 +263,6 @@ impl<'a> Refinement<'a> {
 
 /// The blocks numbered in the order of their first states.
 fn in_order(block: &[u32]) -> Vec<u32> {
-    let mut numbers: FxHashMap<u32, u32> = FxHashMap::default();
-    block
-        .iter()
-        .map(|block| {
-            let next = numbers.len() as u32;
-            *numbers.entry(*block).or_insert(next)
-        })
-        .collect()
+    let mut numbers = Numbering::default();
+    block.iter().map(|block| numbers.insert_full(block).0 as u32).collect()
 }

@@ -34,6 +34,16 @@ pub enum Cut<E> {
     Failed(E),
 }
 
+impl<E> Cut<E> {
+    /// The error of the successor function, or `too_many` if there are too many states.
+    pub fn into_error(self, too_many: E) -> E {
+        match self {
+            Cut::States => too_many,
+            Cut::Failed(error) => error,
+        }
+    }
+}
+
 impl<S: Clone + Eq + Hash, L> Graph<S, L> {
     /// Explores at most `max_states` states. `successors` is called once for each state, in the order of their
     /// numbers, and reports each transition to its second argument.

@@ -11,7 +11,7 @@ use paramcheck_temporal::system::{End, Fairness, Run};
 use paramcheck_text::limits::Budget;
 
 use crate::fair::{Edge, FairSearch, Mark};
-use crate::graph::{Cut, Graph, Numbering, Visit};
+use crate::graph::{Graph, Numbering, Visit};
 use crate::incomplete::{Incomplete, Meter};
 use crate::kripke::{Extent, Kripke};
 use crate::tableau::{NodeId, Tableau};
@@ -41,10 +41,7 @@ pub fn lasso(kripke: &Kripke, formula: &Formula<Atom>, budget: &Budget) -> Resul
     let mut product = Product::new(kripke, formula, budget);
     let max_pairs = kripke.states.len().saturating_mul(MAX_PAIRS_PER_STATE).max(MIN_PAIRS);
     let graph = Graph::explore(initial(kripke), max_pairs, |pair, each| product.successors(*pair, each));
-    let graph = graph.map_err(|cut| match cut {
-        Cut::States => Incomplete::Formula,
-        Cut::Failed(incomplete) => incomplete,
-    })?;
+    let graph = graph.map_err(|cut| cut.into_error(Incomplete::Formula))?;
     let Product { tableau, mut meter, .. } = product;
     let position = |(pair, index): Edge| (graph.states[pair].state, graph.transitions[pair][index].0.step);
     let mark = |edge: Edge, condition: &Condition| {

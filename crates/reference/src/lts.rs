@@ -108,7 +108,7 @@ impl Lts {
     }
 
     /// Where the transitions of a state stand among all; empty where none is known.
-    pub fn range(&self, state: u32) -> std::ops::Range<usize> {
+    fn range(&self, state: u32) -> std::ops::Range<usize> {
         let state = state as usize;
         let end = self.ends.get(state).copied();
         let begin = if state == 0 { Some(0) } else { self.ends.get(state - 1).copied() };

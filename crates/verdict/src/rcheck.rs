@@ -14,7 +14,6 @@ use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::check as reference;
 use paramcheck_rcheck::semantics::explore::{Space, explore};
-use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_rcheck::semantics::step::Fault;
 use paramcheck_rcheck_engine::{Engine, Explored, NO_VALUE, Property, Reducer, Trace};
 use paramcheck_temporal::system::{End, Fairness};
@@ -31,16 +30,16 @@ mod judge;
 mod vacuity;
 
 pub use dialect::unchecked_warning;
-pub use evidence::Run;
+pub use evidence::{Run, truth};
 pub use foreign::Foreign;
-pub use judge::{starved, truth};
+pub use judge::starved;
 pub use paramcheck_rcheck_engine::sequential::Goal;
 pub use paramcheck_rcheck_engine::{Counts, Unfit};
 
 /// The maximum number of states of a system whose proofs are rechecked.
 pub const MAX_RECHECKED_STATES: usize = 500;
-/// The maximum work of rechecking one proof, in the units of [`reference::check_within`].
-const MAX_RECHECKING_WORK: usize = 2_000_000;
+/// The maximum work of rechecking one proof, in checks of the budget: some tenths of a second.
+const MAX_RECHECKING_WORK: u64 = 1 << 13;
 
 /// The result for one [`Goal`]. Its states are those of the largest search of the same call, up to symmetry. Its
 /// warning is that the published engine gives another verdict, or may.
@@ -213,8 +212,8 @@ fn confirmed(
             // A bad prefix is also checked on one of its continuations.
             let whole = (trace.end == End::Open)
                 .then(|| evidence::continued(system, &found.run, &budget.for_evidence()));
-            if value != Truth::False
-                || whole.flatten().is_some_and(|whole| truth(system, spec, &whole) == Ok(Truth::True))
+            if value != Some(false)
+                || whole.flatten().is_some_and(|whole| truth(system, spec, &whole) == Ok(Some(true)))
             {
                 return Err(Bug::new("on the reference semantics the run does not violate it"));
             }
@@ -316,23 +315,13 @@ impl<'a> Decider<'a> {
         {
             return Ok(open);
         }
-        let fairness = match fairness {
-            Fairness::None => reference::Fairness::Unfair,
-            Fairness::Weak => reference::Fairness::Weak,
-            Fairness::Strong => reference::Fairness::Strong,
-        };
         let is_small = self.reducer.states <= MAX_RECHECKED_STATES;
         let (system, budget) = (self.system, self.budget);
         let space = self.space.get_or_insert_with(|| {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
         });
         let Some(space) = space else { return Ok(Status::Proved(Proof::Explored)) };
-        let (mut spent, mut pace) = (0, budget.pace());
-        let mut affords = |work: usize| {
-            spent += work;
-            spent <= MAX_RECHECKING_WORK && pace().is_ok()
-        };
-        match reference::check_within(system, space, spec, fairness, &mut affords) {
+        match reference::check_within(system, space, spec, fairness, &budget.with_work(MAX_RECHECKING_WORK)) {
             reference::Answer::Holds => Ok(Status::Proved(Proof::Rechecked)),
             reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
             other => Err(Bug::new(format!("on the reference semantics it does not hold: {other:?}"))),

@@ -94,7 +94,7 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
                     Err(NotWritten::Division) => break,
                     written => written.unwrap(),
                 };
-                let holds = check(&system, &space, spec, Fairness::Unfair) == Answer::Holds;
+                let holds = check(&system, &space, spec, Fairness::None) == Answer::Holds;
                 let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
                 assert_eq!(answers(&what, &written, 1), [true, holds], "{what}");
                 verdicts[usize::from(holds)] += 1;

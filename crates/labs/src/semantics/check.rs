@@ -1,15 +1,26 @@
 //! The answers to properties, from all states and all transitions.
 //!
-//! Each modality is decided as it is defined (`docs/labs.md`, properties). A formula that has no value in
-//! some reachable state is a fault, and no answer. A state in which nothing can happen is the end of a run.
+//! Each modality is decided as it is defined (`docs/labs.md`, properties), with the textbook algorithms of the crate
+//! `reference`. A formula that has no value in some reachable state is a fault, and no answer. A state in which
+//! nothing can happen is the end of a run.
 
-use rustc_hash::FxHashMap;
+use paramcheck_reference::alphabet::{Alphabet, letter};
+use paramcheck_reference::graph::Graph;
+use paramcheck_reference::kripke::{Extent, Kripke, Step};
+use paramcheck_reference::ltl::lasso;
+use paramcheck_temporal::formula::{Atom, Formula};
+use paramcheck_temporal::letter::Letter;
+use paramcheck_temporal::system::Kind;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
 
 use super::evaluate::Halt;
 use super::explore::{Space, holds_in};
-use super::fair::staying;
-use super::step::{Fairness, Label, Rules};
+use super::step::{Label, Rules};
 use crate::model::{Expr, Modality, Property, System, Within};
+
+/// The maximum work for an LTL formula, in checks of the budget: some tenths of a second.
+const MAX_WORK: u64 = 1 << 13;
 
 /// The answer to a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,19 +40,29 @@ pub enum Answer {
 /// The formula has no value in some state.
 pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules) -> Result<Answer, Halt> {
     let holds = truths(system, space, &property.formula, rules)?;
+    let runs = Runs { system, space, rules };
     let violated = match &property.modality {
         Modality::Always => holds.iter().position(|holds| !holds),
         Modality::Eventually { .. } => {
-            let ends = |state: usize| space.is_stuck(state);
-            staying(&space.transitions, 0..space.initial, |state| !holds[state], ends, rules.fairness)
+            return Ok(runs.check_condition(space, |state| state, |state| holds[state], Formula::finally));
         }
         Modality::Fairly => {
-            let can = can_reach(space, &holds);
-            let without = reachable_within(space, |state| !holds[state]);
-            (0..holds.len()).find(|state| without[*state] && !can[*state])
+            let can = space.can_reach(&holds);
+            let fails: Vec<bool> = holds.iter().map(|holds| !holds).collect();
+            space.reachable_within(&fails).into_iter().filter(|state| !can[*state]).min()
         }
-        Modality::FairlyInfinite => can_reach(space, &holds).iter().position(|can| !can),
-        Modality::Ltl(temporal) => return temporal.decide(system, space, rules),
+        Modality::FairlyInfinite => space.can_reach(&holds).iter().position(|can| !can),
+        Modality::Ltl(temporal) => {
+            let letters = space.states.iter().map(|state| temporal.letter(system, state, rules));
+            let kripke =
+                runs.kripke(space, |state| state, temporal.alphabet(), letters.collect::<Result<_, _>>()?);
+            return Ok(answer(
+                &kripke,
+                &temporal.formula,
+                |state| state,
+                &Budget::unlimited().with_work(MAX_WORK),
+            ));
+        }
         Modality::Scope { is_open, opens, closes, within } => {
             let opens = truths(system, space, opens, rules)?;
             let closes = truths(system, space, closes, rules)?;
@@ -49,7 +70,7 @@ pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules
                 Within::Precedes(first) => truths(system, space, first, rules)?,
                 Within::ThereIs | Within::Always => Vec::new(),
             };
-            Scopes { space, is_open: *is_open, within, opens, closes, holds, first }.violated(rules.fairness)
+            return Ok(Scopes { is_open: *is_open, within, opens, closes, holds, first }.decide(&runs));
         }
     };
     Ok(violated.map_or(Answer::Holds, Answer::Violated))
@@ -59,41 +80,61 @@ fn truths(system: &System, space: &Space, formula: &Expr, rules: &Rules) -> Resu
     space.states.iter().map(|state| holds_in(system, formula, &state.store.cells, rules)).collect()
 }
 
-/// The states that are reached through states that are `allowed`, themselves among them.
-fn reachable_within(space: &Space, allowed: impl Fn(usize) -> bool) -> Vec<bool> {
-    let mut seen = vec![false; space.states.len()];
-    let mut open: Vec<usize> = (0..space.initial).filter(|state| allowed(*state)).collect();
-    for state in &open {
-        seen[*state] = true;
-    }
-    while let Some(state) = open.pop() {
-        for (_, to) in &space.transitions[state] {
-            if allowed(*to) && !std::mem::replace(&mut seen[*to], true) {
-                open.push(*to);
-            }
-        }
-    }
-    seen
+/// The runs of a space. They are searched in a graph of nodes: the space itself, or its product with a monitor.
+struct Runs<'a> {
+    system: &'a System,
+    space: &'a Space,
+    rules: &'a Rules,
 }
 
-/// From which states one that `holds` can be reached.
-fn can_reach(space: &Space, holds: &[bool]) -> Vec<bool> {
-    let mut before: Vec<Vec<usize>> = vec![Vec::new(); space.states.len()];
-    for (from, transitions) in space.transitions.iter().enumerate() {
-        for (_, to) in transitions {
-            before[*to].push(from);
+impl Runs<'_> {
+    /// The graph with a letter for each node. `state_of` maps a node to its state in the space.
+    fn kripke<S>(
+        &self,
+        graph: &Graph<S, Label>,
+        state_of: impl Fn(usize) -> usize,
+        alphabet: Alphabet,
+        letters: Vec<Letter>,
+    ) -> Kripke {
+        let empty = alphabet.empty();
+        let step = |(label, target): &(Label, usize)| Step {
+            target: *target,
+            letter: empty.clone(),
+            units: vec![label.agent().index()],
+        };
+        let mut kripke =
+            Kripke::new(alphabet, graph.initial, vec![self.rules.fairness; self.system.agents.len()]);
+        for (node, letter) in letters.into_iter().enumerate() {
+            let extent =
+                if self.space.faulty.contains(&state_of(node)) { Extent::Partial } else { Extent::Complete };
+            kripke.add_state(letter, graph.transitions[node].iter().map(step), extent);
         }
+        kripke
     }
-    let mut can = holds.to_vec();
-    let mut open: Vec<usize> = (0..can.len()).filter(|state| can[*state]).collect();
-    while let Some(state) = open.pop() {
-        for from in &before[state] {
-            if !std::mem::replace(&mut can[*from], true) {
-                open.push(*from);
-            }
-        }
+
+    /// Decides the formula that `operators` builds around a condition on nodes.
+    fn check_condition<S>(
+        &self,
+        graph: &Graph<S, Label>,
+        state_of: impl Fn(usize) -> usize,
+        holds: impl Fn(usize) -> bool,
+        operators: fn(Formula<Atom>) -> Formula<Atom>,
+    ) -> Answer {
+        let letters = (0..graph.states.len()).map(|node| letter([holds(node)].into_iter())).collect();
+        let kripke = self.kripke(graph, &state_of, Alphabet::new(&[Kind::State]), letters);
+        answer(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
     }
-    can
+}
+
+fn answer(
+    kripke: &Kripke,
+    formula: &Formula<Atom>,
+    state_of: impl Fn(usize) -> usize,
+    budget: &Budget,
+) -> Answer {
+    let Ok(report) = lasso(kripke, formula, budget) else { return Answer::TooLarge };
+    let Some(run) = report.counterexample else { return Answer::Holds };
+    Answer::Violated(state_of(run.positions[run.positions.len() - 1].0))
 }
 
 /// Where a run stands with respect to scopes.
@@ -112,21 +153,12 @@ enum Place {
 
 /// Scopes on the states of a space, with where each formula is true.
 struct Scopes<'a> {
-    space: &'a Space,
     is_open: bool,
     within: &'a Within,
     opens: Vec<bool>,
     closes: Vec<bool>,
     holds: Vec<bool>,
     first: Vec<bool>,
-}
-
-/// The states of a space with where a run stands in them.
-struct Product {
-    nodes: Vec<(usize, Place)>,
-    transitions: Vec<Vec<(Label, usize)>>,
-    /// A state that violates the property. Nothing is behind it.
-    violation: Option<usize>,
 }
 
 impl Scopes<'_> {
@@ -152,50 +184,26 @@ impl Scopes<'_> {
         if is_lost && self.is_open { None } else { Some(after) }
     }
 
-    /// All nodes, breadth first, up to a violation.
-    fn product(&self) -> Product {
-        let mut product = Product { nodes: Vec::new(), transitions: Vec::new(), violation: None };
-        let mut known: FxHashMap<(usize, Place), usize> = FxHashMap::default();
-        let mut add = |product: &mut Product, node| {
-            *known.entry(node).or_insert_with(|| {
-                product.nodes.push(node);
-                product.nodes.len() - 1
-            })
-        };
-        for state in 0..self.space.initial {
-            let Some(place) = self.next(Place::Outside, state) else {
-                product.violation = Some(state);
-                return product;
-            };
-            add(&mut product, (state, place));
-        }
-        while let Some((state, place)) = product.nodes.get(product.transitions.len()).copied() {
-            let mut all = Vec::new();
-            for (label, to) in &self.space.transitions[state] {
-                let Some(next) = self.next(place, *to) else {
-                    product.violation = Some(*to);
-                    return product;
-                };
-                all.push((label.clone(), add(&mut product, (*to, next))));
-            }
-            product.transitions.push(all);
-        }
-        product
-    }
-
-    /// A state in which the property is violated.
-    fn violated(&self, fairness: Fairness) -> Option<usize> {
-        let product = self.product();
-        if product.violation.is_some() {
-            return product.violation;
+    fn decide(&self, runs: &Runs<'_>) -> Answer {
+        let enter = |before, state| (state, self.next(before, state));
+        let initial = (0..runs.space.initial).map(|state| enter(Place::Outside, state));
+        let product = Graph::of(initial, |&(state, place)| {
+            let steps = runs.space.transitions[state].iter();
+            steps.filter_map(move |(label, target)| Some((label.clone(), enter(place?, *target))))
+        });
+        if let Some((state, _)) = product.states.iter().find(|(_, place)| place.is_none()) {
+            return Answer::Violated(*state);
         }
         if !self.is_open || !matches!(self.within, Within::ThereIs) {
-            return None;
+            return Answer::Holds;
         }
-        // A scope that stays open without what is to be there: a cycle, or an end, of owing states.
-        let is_owing = |node: usize| product.nodes[node].1 == Place::Owing;
-        let ends = |node: usize| self.space.is_stuck(product.nodes[node].0);
-        let found = staying(&product.transitions, 0..product.nodes.len(), is_owing, ends, fairness);
-        found.map(|node| product.nodes[node].0)
+        // No run may stay in a scope forever without the state that it requires.
+        let is_fine = |node: usize| product.states[node].1 != Some(Place::Owing);
+        runs.check_condition(
+            &product,
+            |node| product.states[node].0,
+            is_fine,
+            |fine| fine.finally().globally(),
+        )
     }
 }

@@ -96,9 +96,9 @@ impl Choices {
         }
         let sets = open.sets.clone();
         let value = sets[cell].value(self.choose(sets[cell].count()));
-        self.open.iter_mut().for_each(|open| {
+        if let Some(open) = &mut self.open {
             open.known.insert(cell, value);
-        });
+        }
         value
     }
 

@@ -1,7 +1,10 @@
 //! All reachable states, and all transitions between them.
 
+use std::ops::Deref;
+
+use paramcheck_reference::graph::Graph;
 use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::evaluate::{Choices, Evaluator, Halt, Value};
 use super::step::{Label, Rules, State, Stepper};
@@ -12,18 +15,19 @@ use crate::number::Fault;
 /// The reachable states of a system.
 #[derive(Clone, Debug)]
 pub struct Space {
-    /// The states, those with the shortest ways first.
-    pub states: Vec<State>,
-    /// How many of them are initial: the first ones.
-    pub initial: usize,
-    /// Per state its transitions.
-    pub transitions: Vec<Vec<(Label, usize)>>,
+    graph: Graph<State, Label>,
     /// The first state found that leads out of the language, by which step, and why.
     pub fault: Option<(usize, Label, Fault)>,
     /// The states in which some step leads out of the language.
     pub faulty: FxHashSet<usize>,
-    /// Per state the one from which it was reached first; initial states have none.
-    pub parents: Vec<Option<usize>>,
+}
+
+impl Deref for Space {
+    type Target = Graph<State, Label>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.graph
+    }
 }
 
 impl Space {
@@ -45,7 +49,7 @@ impl Space {
 
     /// How many steps lead to a state, at least.
     pub fn depth(&self, state: usize) -> usize {
-        std::iter::successors(self.parents[state], |state| self.parents[*state]).count()
+        self.path_to(state).len()
     }
 }
 
@@ -144,79 +148,30 @@ pub fn explore_by(
 ) -> Result<Space, NoSpace> {
     stepper.set_budget(budget);
     let (system, rules) = (stepper.system(), stepper.rules());
-    let mut growing = Growing {
-        space: Space {
-            states: Vec::new(),
-            initial: 0,
-            transitions: Vec::new(),
-            fault: None,
-            faulty: FxHashSet::default(),
-            parents: Vec::new(),
-        },
-        known: FxHashMap::default(),
-        max_states,
-    };
-    let mut pace = budget.pace();
+    let (mut initial, mut pace) = (Vec::new(), budget.pace());
     for cells in initial_values(system, &rules, max_states, budget)? {
         pace().map_err(NoSpace::Stopped)?;
-        growing.add(stepper.initial(cells), None)?;
+        initial.push(stepper.initial(cells));
     }
-    growing.space.initial = growing.space.states.len();
-    growing.grow(stepper, budget, ends)?;
-    Ok(growing.space)
-}
-
-/// A space while it is explored.
-struct Growing {
-    space: Space,
-    known: FxHashMap<State, usize>,
-    max_states: usize,
-}
-
-impl Growing {
-    fn add(&mut self, state: State, parent: Option<usize>) -> Result<usize, NoSpace> {
-        if let Some(at) = self.known.get(&state) {
-            return Ok(*at);
+    let (mut fault, mut faulty, mut number) = (None, FxHashSet::default(), 0);
+    let graph = Graph::explore(initial, max_states, |state, each| {
+        budget.check().map_err(NoSpace::Stopped)?;
+        let successors = if ends(&state.store) { Vec::new() } else { stepper.successors(state) };
+        if stepper.is_cut() {
+            return Err(stepper.stop().map_or(NoSpace::TooMany, NoSpace::Stopped));
         }
-        let space = &mut self.space;
-        if space.states.len() >= self.max_states {
-            return Err(NoSpace::TooMany);
-        }
-        self.known.insert(state.clone(), space.states.len());
-        space.states.push(state);
-        space.transitions.push(Vec::new());
-        space.parents.push(parent);
-        Ok(space.states.len() - 1)
-    }
-
-    fn grow(
-        &mut self,
-        stepper: &mut Stepper<'_>,
-        budget: &Budget,
-        ends: impl Fn(&Store) -> bool,
-    ) -> Result<(), NoSpace> {
-        let mut at = 0;
-        while let Some(state) = self.space.states.get(at).cloned() {
+        for (label, outcome) in successors {
             budget.check().map_err(NoSpace::Stopped)?;
-            let successors = if ends(&state.store) { Vec::new() } else { stepper.successors(&state) };
-            if stepper.is_cut() {
-                return Err(stepper.stop().map_or(NoSpace::TooMany, NoSpace::Stopped));
-            }
-            for (label, outcome) in successors {
-                budget.check().map_err(NoSpace::Stopped)?;
-                match outcome {
-                    Ok(next) => {
-                        let to = self.add(next, Some(at))?;
-                        self.space.transitions[at].push((label, to));
-                    }
-                    Err(fault) => {
-                        self.space.fault.get_or_insert((at, label, fault));
-                        self.space.faulty.insert(at);
-                    }
+            match outcome {
+                Ok(next) => each(label, next),
+                Err(found) => {
+                    fault.get_or_insert((number, label, found));
+                    faulty.insert(number);
                 }
             }
-            at += 1;
         }
+        number += 1;
         Ok(())
-    }
+    });
+    Ok(Space { graph: graph.map_err(|cut| cut.into_error(NoSpace::TooMany))?, fault, faulty })
 }

@@ -235,7 +235,7 @@ fn classes(system: &System, sets: &[Domain]) -> Vec<usize> {
     let mut known: FxHashMap<(KindId, &[Domain]), usize> = FxHashMap::default();
     let class = |(agent, kind): (AgentId, &KindId)| {
         let first = system.first_cells[agent];
-        let own = sets.get(first..first + system.kinds[*kind].cells).unwrap_or_default();
+        let own = &sets[first..first + system.kinds[*kind].cells];
         let next = known.len();
         *known.entry((*kind, own)).or_insert(next)
     };

@@ -48,7 +48,7 @@ pub fn judge(
         stores.map(|cells| holds_in(system, formula, cells, &rules)).collect()
     };
     let holds = truths(&property.formula)?;
-    let (never, in_the_end) = (holds.iter().all(|holds| !holds), holds.last().copied().unwrap_or(true));
+    let (never, in_the_end) = (holds.iter().all(|holds| !holds), holds[holds.len() - 1]);
     let is_long = max_steps.is_some_and(|most| holds.len() > most);
     let is_over = matches!(ending, Ending::Stuck | Ending::BackTo(_)) || is_long;
     let goes_on = "the run could go on, and the formula become true later";

@@ -5,9 +5,12 @@
 //! first step that they do not make. A store may belong to several states, which differ in what is left to
 //! do; of these the ways to the last state are kept.
 
+use std::collections::BTreeSet;
+
+use paramcheck_reference::graph::Graph;
+use paramcheck_reference::starved;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashSet;
 
 use super::evaluate::Value;
 use super::explore::holds_in;
@@ -144,30 +147,24 @@ fn closed(
     is_such: impl Fn(&Store) -> bool,
 ) -> Behind {
     let mut pace = budget.pace();
-    let mut known: FxHashSet<State> = FxHashSet::default();
-    known.insert(from.clone());
-    let mut open = vec![from];
-    while let Some(state) = open.pop() {
+    let graph = Graph::explore([from], most, |state, each| {
         if !is_such(&state.store) {
-            return Behind::Other;
+            return Err(Behind::Other);
         }
-        if stepper.is_cut() {
-            return Behind::TooMuch;
+        if stepper.is_cut() || pace().is_err() {
+            return Err(Behind::TooMuch);
         }
-        for (_, outcome) in stepper.successors(&state) {
-            let Ok(next) = outcome else { continue };
-            if known.contains(&next) {
-                continue;
-            }
-            if known.len() >= most || pace().is_err() {
-                return Behind::TooMuch;
-            }
-            known.insert(next.clone());
-            open.push(next);
+        for next in stepper.successors(state).into_iter().filter_map(|(_, outcome)| outcome.ok()) {
+            each((), next);
         }
+        Ok(())
+    });
+    match graph {
+        // With outcomes that were not looked at, others may lie behind.
+        Ok(_) if stepper.is_cut() => Behind::TooMuch,
+        Ok(graph) => Behind::Closed(graph.states.len()),
+        Err(cut) => cut.into_error(Behind::TooMuch),
     }
-    // With outcomes that were not looked at, others may lie behind.
-    if stepper.is_cut() { Behind::TooMuch } else { Behind::Closed(known.len()) }
 }
 
 /// Goes through a run by the rules. Its states, the initial one first.
@@ -223,7 +220,7 @@ pub fn replay_all<'a>(
         }
         layers.push(next);
     }
-    let ways = layers.last().map_or(0, Vec::len);
+    let ways = layers[run.steps.len()].len();
     let mut all = (0..ways).map(|end| way(&layers, end));
     let labels: Vec<&Label> = run.steps.iter().map(|(label, _)| label).collect();
     let found = all.find(|states| ends_so(&mut stepper, rules.fairness, (states, &labels), ending));
@@ -246,10 +243,10 @@ fn way(layers: &[Vec<(State, usize)>], end: usize) -> Vec<State> {
     let mut states: Vec<State> = layers
         .iter()
         .rev()
-        .filter_map(|layer| {
-            let (state, from) = layer.get(at)?;
+        .map(|layer| {
+            let (state, from) = &layer[at];
             at = *from;
-            Some(state.clone())
+            state.clone()
         })
         .collect();
     states.reverse();
@@ -281,7 +278,7 @@ fn is_fair(stepper: &mut Stepper<'_>, fairness: Fairness, states: &[State], labe
     if fairness == Fairness::None {
         return true;
     }
-    let mut able: Vec<FxHashSet<AgentId>> = Vec::new();
+    let mut able: Vec<BTreeSet<AgentId>> = Vec::new();
     for state in &states[..labels.len()] {
         able.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
         // Who can do what was not looked at is not known to rest.
@@ -289,12 +286,7 @@ fn is_fair(stepper: &mut Stepper<'_>, fairness: Fairness, states: &[State], labe
             return false;
         }
     }
-    let agents: FxHashSet<AgentId> = able.iter().flatten().copied().collect();
-    agents.into_iter().all(|agent| {
-        let acts = labels.iter().any(|label| label.agent() == agent);
-        // It is able somewhere, so that under strong fairness it must act.
-        acts || fairness == Fairness::Weak && able.iter().any(|able| !able.contains(&agent))
-    })
+    starved(fairness, &able, &labels.iter().map(|label| label.agent()).collect()).is_none()
 }
 
 /// The cells that differ between two stores, with their values in the second.

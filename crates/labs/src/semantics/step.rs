@@ -15,6 +15,8 @@ use crate::number::{Fault, Width};
 
 mod message;
 
+pub use paramcheck_temporal::system::Fairness;
+
 /// Which rules for messages a run follows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Semantics {
@@ -38,18 +40,6 @@ pub enum Schedule {
     StrictTurns,
 }
 
-/// Which endless runs count. The steps of an agent are what it does, and the messages that it sends.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Fairness {
-    /// All.
-    #[default]
-    None,
-    /// Those in which no agent stops for ever while it can act in every state.
-    Weak,
-    /// Those in which no agent stops for ever while it can act infinitely often.
-    Strong,
-}
-
 /// The rules of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rules {
@@ -57,7 +47,8 @@ pub struct Rules {
     pub semantics: Semantics,
     /// Who acts next.
     pub schedule: Schedule,
-    /// Which endless runs count; it is no matter where agents take turns.
+    /// The fairness assumption. The steps of an agent are its actions and its messages. It has no effect where agents
+    /// take turns.
     pub fairness: Fairness,
     /// Whether all messages are delivered within the step that causes them.
     pub is_sync: bool,
@@ -544,7 +535,7 @@ impl<'a> Stepper<'a> {
         }
         let mut picked = Vec::new();
         for _ in 0..count {
-            let chosen = usize::try_from(choices.choose(candidates.len() as u64)).unwrap_or(0);
+            let chosen = choices.choose(candidates.len() as u64) as usize;
             picked.push(candidates.remove(chosen));
         }
         Ok(Some(picked))

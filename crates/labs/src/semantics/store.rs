@@ -93,7 +93,10 @@ impl Store {
 
     /// Makes the agent the strictly newest.
     pub fn renew(&mut self, system: &System, agent: AgentId, tuple: TupleId) {
-        let newest = system.holders(tuple).map(|one| self.rank(system, one, tuple)).max().unwrap_or(0);
+        let newest = system
+            .holders(tuple)
+            .map(|one| self.rank(system, one, tuple))
+            .fold(self.rank(system, agent, tuple), u32::max);
         let at = self.at(system, agent, tuple);
         self.ranks[at] = newest + 1;
         self.close_gaps(system, tuple);
@@ -115,9 +118,7 @@ impl Store {
         used.dedup();
         for agent in system.holders(tuple) {
             let at = self.at(system, agent, tuple);
-            if let Ok(rank) = used.binary_search(&self.ranks[at]) {
-                self.ranks[at] = u32::try_from(rank).unwrap_or(u32::MAX);
-            }
+            self.ranks[at] = used.partition_point(|rank| *rank < self.ranks[at]) as u32;
         }
     }
 }

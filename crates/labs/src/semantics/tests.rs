@@ -18,13 +18,13 @@ fn space(system: &System, rules: Rules) -> Space {
 
 /// The way to a state, as evidence.
 fn run_to(space: &Space, state: usize) -> Run {
-    let mut way: Vec<usize> = std::iter::successors(Some(state), |state| space.parents[*state]).collect();
-    way.reverse();
-    let steps = way.windows(2).map(|pair| {
-        let (label, _) = space.transitions[pair[0]].iter().find(|(_, to)| *to == pair[1]).expect("a step");
-        (label.clone(), space.states[pair[1]].store.clone())
+    let path = space.path_to(state);
+    let steps = path.iter().map(|(source, step)| {
+        let (label, target) = &space.transitions[*source][*step];
+        (label.clone(), space.states[*target].store.clone())
     });
-    Run { initial: space.states[way[0]].store.cells.clone(), steps: steps.collect() }
+    let first = path.first().map_or(state, |(source, _)| *source);
+    Run { initial: space.states[first].store.cells.clone(), steps: steps.collect() }
 }
 
 #[test]

@@ -12,7 +12,6 @@ use paramcheck_interface::{
 use paramcheck_rcheck::constraint::Constraint;
 use paramcheck_rcheck::model::{BROADCAST, InstanceId, System, Type};
 use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, Unfit, initial_values};
-use paramcheck_rcheck::semantics::prefix;
 use paramcheck_rcheck::semantics::step::{self, Executed, Fault, State, Step, steps};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -200,9 +199,9 @@ impl Semantics for Rules<'_> {
             )));
         }
         Ok(match truth(self.system, &self.system.specs[position], run) {
-            Ok(prefix::Truth::False) => Truth::Violated,
-            Ok(prefix::Truth::True) => Truth::NotViolated("the run satisfies it".to_owned()),
-            Ok(prefix::Truth::Open) => Truth::NotViolated("it depends on later steps".to_owned()),
+            Ok(Some(false)) => Truth::Violated,
+            Ok(Some(true)) => Truth::NotViolated("the run satisfies it".to_owned()),
+            Ok(None) => Truth::NotViolated("it depends on later steps".to_owned()),
             Err(why) => Truth::Undecided(why),
         })
     }

@@ -176,11 +176,19 @@ impl<'a> Behaviours<'a> {
         match &self.items[id] {
             Behaviour::Term(term) => match &self.system.terms[*term] {
                 Term::Constant(constant) => visit(self.of_term[self.system.constants[*constant].body]),
-                Term::Choice(parts) => parts.iter().for_each(|part| visit(self.of_term[*part])),
+                Term::Choice(parts) => {
+                    for part in parts {
+                        visit(self.of_term[*part]);
+                    }
+                }
                 _ => {}
             },
             Behaviour::Sequence(first, _) => visit(*first),
-            Behaviour::Parallel(_, parts) => parts.iter().for_each(|part| visit(*part)),
+            Behaviour::Parallel(_, parts) => {
+                for part in parts {
+                    visit(*part);
+                }
+            }
             Behaviour::Restrict(inside, _) | Behaviour::Relabel(inside, _) => visit(*inside),
         }
     }

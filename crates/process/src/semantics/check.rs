@@ -1,6 +1,7 @@
 //! Whether the checks of a system hold: `always`, `eventually`, `ltl`, `deadlock`, under a scheduler.
 //!
-//! [`decide`] answers a check from the labelled transition system that `explore` made; `docs/processes.md`
+//! [`decide`] answers a check from the labelled transition system that `explore` built, with the textbook
+//! algorithms of the crate `reference`; `docs/processes.md`
 //! defines the answers. A violation comes as a run: steps from the initial state, for infinite runs with the
 //! step that the loop goes back to; [`replay`](fn@replay) executes it again by the rules and looks whether it
 //! violates the check. Where not all states are known, a violation in the known part counts, and otherwise
@@ -13,9 +14,8 @@ use super::network::{Incomplete, Step};
 use crate::model::{Goal, LabelId};
 use paramcheck_text::limits::{Budget, Stop};
 
+mod atoms;
 mod execution;
-mod formula;
-mod ltl;
 mod replay;
 mod retrace;
 mod runs;
@@ -23,12 +23,12 @@ mod runs;
 #[cfg(test)]
 mod tests;
 
+pub use atoms::Atoms;
 pub use execution::{Execution, ExecutionStep, RunEnd};
 pub use paramcheck_reference::Schedule;
 pub use replay::{Evidence, Mismatch, replay};
 pub use retrace::retrace;
 
-use formula::Valuation;
 use runs::Runs;
 
 /// The answer to a check.
@@ -116,62 +116,24 @@ pub fn find(lts: &Lts, goal: &Goal, schedule: Schedule, budget: &Budget) -> Resu
         // Not even the first state is known; there is a reason.
         return Ok(lts.incomplete.map_or(Finding::Holds, Finding::Unknown));
     }
-    let runs = Runs::new(lts, schedule, budget)?;
-    let found =
-        match goal {
-            Goal::NoDeadlock => Found::of(runs.find(budget, |node, _| {
-                let state = runs.state(node);
-                Ok(runs.is_known(node) && runs.edge_positions(node).is_empty() && !lts.is_terminated(state))
-            })?),
-            Goal::Always(formula) => {
-                let valuation = Valuation::new(lts, &runs, formula, budget)?;
-                Found::of(runs.find(budget, |node, last| {
-                    Ok(valuation.is_decided(node) && !valuation.holds(node, last)?)
-                })?)
-            }
-            Goal::Eventually(formula) => {
-                let valuation = Valuation::new(lts, &runs, formula, budget)?;
-                ltl::find_avoiding(&runs, lts, schedule, &valuation, budget)?
-            }
-            Goal::Ltl(formula) => ltl::find(&runs, lts, schedule, formula, budget)?,
-        };
-    Ok(match (found, lts.incomplete) {
-        (Found::Violated(way), _) => Finding::Violated(path(lts, &runs, way)),
-        (_, Some(incomplete)) => Finding::Unknown(incomplete),
-        (Found::NotKnown, None) => Finding::Unknown(Incomplete::Formula),
-        (Found::Holds, None) => Finding::Holds,
-    })
-}
-
-/// What was found among the runs.
-enum Found {
-    /// All of them are as they should be.
-    Holds,
-    /// This one is not.
-    Violated(Way),
-    /// Not all states are known, or the automaton of the formula would be too large.
-    NotKnown,
-}
-
-impl Found {
-    fn of(way: Option<Way>) -> Found {
-        way.map_or(Found::Holds, Found::Violated)
-    }
-}
-
-/// A way through the graph of runs: positions of edges, and how many come before a loop.
-struct Way {
-    edges: Vec<usize>,
-    loop_start: Option<usize>,
-}
-
-fn path(lts: &Lts, runs: &Runs<'_>, way: Way) -> Path {
-    let mut path = Path { states: vec![0], steps: Vec::new(), loop_start: way.loop_start };
-    for edge in way.edges {
-        let transition = runs.transition(edge);
-        let agents = lts.agent_sets[transition.agents].clone();
-        path.steps.push(RunStep { label: transition.label, agents });
+    let runs = Runs { lts, schedule, budget };
+    let found = match goal {
+        Goal::NoDeadlock => Ok(runs.deadlock()?),
+        Goal::Always(formula) => Ok(runs.always(formula)?),
+        Goal::Eventually(formula) => runs.ltl(&formula.to_temporal().finally()),
+        Goal::Ltl(formula) => runs.ltl(formula),
+    };
+    let found = match (found, lts.incomplete) {
+        (Err(Incomplete::Stopped(stop)), _) => return Err(stop),
+        (Ok(Some(found)), _) => found,
+        (_, Some(incomplete)) | (Err(incomplete), None) => return Ok(Finding::Unknown(incomplete)),
+        (Ok(None), None) => return Ok(Finding::Holds),
+    };
+    let mut path = Path { states: vec![0], steps: Vec::new(), loop_start: found.loop_start };
+    for transition in found.transitions {
+        path.steps
+            .push(RunStep { label: transition.label, agents: lts.agent_sets[transition.agents].clone() });
         path.states.push(transition.target);
     }
-    path
+    Ok(Finding::Violated(path))
 }

@@ -1,12 +1,9 @@
 //! From a system to its labelled transition system, breadth first.
 //!
-//! States are kept once, as one behaviour per agent in one growing array; a table of positions, hashed by
-//! content, decides whether one is new. Where agents take turns, whose turn it is belongs to the state: then
-//! only what is reached in turn is explored, which may be much less.
+//! A state is one behavior per agent. Where agents take turns, the turn belongs to the state: then only the states
+//! that are reached in turn are explored, which may be far fewer.
 
-use std::hash::Hasher;
-
-use rustc_hash::{FxHashMap, FxHasher};
+use paramcheck_reference::graph::{Graph, Numbering};
 
 use super::behaviour::BehaviourId;
 use super::combine::Algebra;
@@ -14,7 +11,6 @@ use super::lts::{Lts, Transition};
 use super::network::{Incomplete, Interpreter, Step};
 use crate::model::System;
 use crate::show;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase};
 
 #[cfg(test)]
@@ -24,11 +20,8 @@ mod tests;
 pub struct Space {
     /// The labelled transition system; incomplete where a limit was reached.
     pub lts: Lts,
-    /// Behaviours per agent, state after state.
-    states: Vec<BehaviourId>,
-    width: usize,
-    /// Per state whose turn it is; that of the first agent where none are taken.
-    turns: Vec<u32>,
+    /// The behaviors of the agents, and the turn; that of the first agent where none are taken.
+    states: Numbering<(Vec<BehaviourId>, u32)>,
 }
 
 /// In which order agents act.
@@ -41,8 +34,7 @@ enum Order {
 impl Space {
     /// The behaviours of the agents in a state.
     pub(crate) fn state(&self, state: u32) -> &[BehaviourId] {
-        let begin = state as usize * self.width;
-        self.states.get(begin..begin + self.width).unwrap_or(&[])
+        &self.states[state as usize].0
     }
 }
 
@@ -53,7 +45,7 @@ pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Space {
         .unwrap_or_else(|incomplete| {
             let mut lts = Lts::new(show::labels(system), Vec::new());
             lts.incomplete = Some(incomplete);
-            Space { lts, states: Vec::new(), width: 0, turns: Vec::new() }
+            Space { lts, states: Numbering::default() }
         })
 }
 
@@ -101,54 +93,31 @@ fn search(
     budget: &Budget,
 ) -> Space {
     budget.progress.enter(Phase::Exploring);
-    let width = interpreter.agents();
-    let lts = Lts::new(show::labels(system), interpreter.agent_names());
-    let mut space = Space { lts, states: Vec::new(), width, turns: Vec::new() };
-    let mut table = Table::default();
-    let initial = interpreter.initial();
-    let mut limit = table
-        .insert(&mut space, interpreter, (&initial, 0), max_states)
-        .is_none()
-        .then_some(Incomplete::States(max_states));
-    let mut pace = budget.pace();
-    let mut next = 0;
-    while limit.is_none() && next < space.lts.states() {
-        let state = space.state(next as u32).to_vec();
-        let mut steps = match interpreter.steps(&state) {
-            Ok(steps) => steps,
-            Err(stop) => {
-                limit = Some(stop.into());
-                break;
+    let mut lts = Lts::new(show::labels(system), interpreter.agent_names());
+    let (mut pace, mut visited) = (budget.pace(), 0);
+    let (graph, cut) =
+        Graph::explore_partly([(interpreter.initial(), 0)], max_states, |(state, turn), each| {
+            let mut steps = interpreter.steps(state)?;
+            let next = (order == Order::Turns).then(|| take_turn(&mut steps, *turn, state.len())).flatten();
+            for step in steps {
+                pace()?;
+                let agents = lts.agent_set(&step.changes.iter().map(|(agent, _)| *agent).collect::<Vec<_>>());
+                each((step.label, agents), (after(state, &step), next.unwrap_or(*turn)));
             }
-        };
-        let now = space.turns.get(next).filter(|_| order == Order::Turns);
-        let turn = now.and_then(|now| take_turn(&mut steps, *now, width)).unwrap_or(0);
-        let mut transitions = Vec::with_capacity(steps.len());
-        for step in steps {
-            if let Err(stop) = pace() {
-                limit = Some(stop.into());
-                break;
-            }
-            let Some(target) =
-                table.insert(&mut space, interpreter, (&after(&state, &step), turn), max_states)
-            else {
-                limit = Some(Incomplete::States(max_states));
-                continue;
-            };
-            let participants: Vec<u32> = step.changes.iter().map(|(agent, _)| *agent).collect();
-            let agents = space.lts.agent_set(&participants);
-            transitions.push(Transition { label: step.label, target, agents });
-        }
-        if limit.is_some() {
-            space.lts.expand_partly(transitions);
-            break;
-        }
-        space.lts.expand(transitions);
-        next += 1;
-        budget.progress.set(space.lts.states() as u64);
+            visited += 1;
+            budget.progress.set(visited);
+            Ok::<(), Incomplete>(())
+        });
+    for (state, _) in &graph.states {
+        lts.add_state(interpreter.is_terminated(state));
     }
-    space.lts.incomplete = limit;
-    space
+    for (state, steps) in graph.transitions.into_iter().enumerate().take(graph.expanded + 1) {
+        let transition = |((label, agents), target)| Transition { label, target: target as u32, agents };
+        let transitions = steps.into_iter().map(transition).collect();
+        if state < graph.expanded { lts.expand(transitions) } else { lts.expand_partly(transitions) }
+    }
+    lts.incomplete = cut.map(|cut| cut.into_error(Incomplete::States(max_states)));
+    Space { lts, states: graph.states }
 }
 
 /// The state after a step.
@@ -169,43 +138,4 @@ pub fn take_turn(steps: &mut Vec<Step>, turn: u32, agents: usize) -> Option<u32>
     let actor = able.min_by_key(|agent| wait(*agent))?;
     steps.retain(|step| step.changes.iter().any(|(agent, _)| *agent == actor));
     Some((actor + 1) % agents)
-}
-
-/// Positions of states by the hash of their content; states of equal hash are linked.
-#[derive(Default)]
-struct Table {
-    last: FxHashMap<u64, u32>,
-    before: Vec<Option<u32>>,
-}
-
-impl Table {
-    /// The number of a state and whose turn it is, a new one if it is not there; `None` if there would be
-    /// more than `max_states`.
-    fn insert(
-        &mut self,
-        space: &mut Space,
-        interpreter: &Interpreter<'_>,
-        (state, turn): (&[BehaviourId], u32),
-        max_states: usize,
-    ) -> Option<u32> {
-        let mut hasher = FxHasher::default();
-        hasher.write_u32(turn);
-        state.iter().for_each(|behaviour| hasher.write_usize(behaviour.index()));
-        let hash = hasher.finish();
-        let mut candidate = self.last.get(&hash).copied();
-        while let Some(position) = candidate {
-            if space.state(position) == state && space.turns.get(position as usize) == Some(&turn) {
-                return Some(position);
-            }
-            candidate = self.before.get(position as usize).copied().flatten();
-        }
-        if space.lts.states() >= max_states {
-            return None;
-        }
-        let position = space.lts.add_state(interpreter.is_terminated(state));
-        space.states.extend_from_slice(state);
-        space.turns.push(turn);
-        self.before.push(self.last.insert(hash, position));
-        Some(position)
-    }
 }

@@ -174,10 +174,11 @@ impl<'a> Interpreter<'a> {
         let names: Vec<String> =
             self.network.agents.iter().map(|term| show::term(self.system, *term, MAX_SHOWN)).collect();
         let mut count: FxHashMap<&str, (usize, usize)> = FxHashMap::default();
-        names.iter().for_each(|name| count.entry(name).or_default().0 += 1);
+        for name in &names {
+            count.entry(name).or_default().0 += 1;
+        }
         let numbered = |name: &String| match count.get_mut(name.as_str()) {
-            Some((several @ 2.., number)) => {
-                let _ = several;
+            Some((2.., number)) => {
                 *number += 1;
                 format!("{name}#{number}")
             }
@@ -270,7 +271,7 @@ impl<'a> Interpreter<'a> {
             of_node.push(steps);
         }
         self.budget.check()?;
-        let mut steps = of_node.pop().unwrap_or_default();
+        let Some(mut steps) = of_node.pop() else { unreachable!("a network has a root") };
         steps.sort();
         Ok(steps)
     }

@@ -126,7 +126,7 @@ fn a_quantifier_over_nothing_is_checked_all_the_same() {
                 agent B local: y : bool repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\nSPEC ";
     let made = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
     let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    let holds = |spec| check(&made, &space, &made.specs[spec], Fairness::Unfair) == Answer::Holds;
+    let holds = |spec| check(&made, &space, &made.specs[spec], Fairness::None) == Answer::Holds;
     assert!(holds(0) && !holds(1));
     assert_eq!(codes(&format!("{text} forall k : B . k-x")), ["E1006"]);
 }
@@ -152,7 +152,7 @@ fn what_is_nested_as_deep_as_may_be_has_a_meaning() {
     assert!(load(&chain, Options { as_rcheck: true }).diagnostics.iter().all(|one| one.code.id != "E0908"));
     let made = load(&chain, Options::default()).system.unwrap();
     let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    assert_eq!(check(&made, &space, &made.specs[0], Fairness::Unfair), Answer::Holds);
+    assert_eq!(check(&made, &space, &made.specs[0], Fairness::None), Answer::Holds);
     let chain = format!("{text}SPEC F one-x{}", " <-> F one-x".repeat(60));
     assert!(load(&chain, Options::default()).system.is_some());
 }

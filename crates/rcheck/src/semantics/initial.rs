@@ -87,7 +87,11 @@ fn search(
 
 fn conjuncts_of<'a>(expr: &'a Expr, found: &mut Vec<&'a Expr>) {
     match expr {
-        Term::All(all) => all.iter().for_each(|one| conjuncts_of(one, found)),
+        Term::All(all) => {
+            for one in all {
+                conjuncts_of(one, found);
+            }
+        }
         one => found.push(one),
     }
 }

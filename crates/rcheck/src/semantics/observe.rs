@@ -105,7 +105,7 @@ impl<'a> Sight<'a> {
 
     /// The locals of the producer.
     fn locals(self) -> &'a [i64] {
-        self.state.locals.get(self.message.producer.0.index()).map_or(&[], Vec::as_slice)
+        &self.state.locals[self.message.producer.0.index()]
     }
 
     fn addressed(self, is_universal: bool, body: &Observation) -> Result<bool, NoValue> {
@@ -124,25 +124,20 @@ impl<'a> Sight<'a> {
         let Some(to) = self.send_guard() else { return Ok(is_universal) };
         // Those that nothing mentions may have any value: they are left out.
         let mut mentioned = vec![false; count];
-        let mut mention = |id: usize| {
-            if let Some(place) = mentioned.get_mut(id) {
-                *place = true;
-            }
-        };
         to.atoms(&mut |atom| {
             if let Atom::Property(id) = atom {
-                mention(id)
+                mentioned[id] = true;
             }
         });
         body.atoms(&mut |atom| {
             if let MessageAtom::Property(id) = atom {
-                mention(id)
+                mentioned[id] = true;
             }
         });
         let mut bounds = Vec::new();
         let mut size: u64 = 1;
         for (id, variable) in self.system.properties.iter().enumerate() {
-            if mentioned.get(id) != Some(&true) {
+            if !mentioned[id] {
                 continue;
             }
             let (low, high) = self.system.bounds(variable.ty).ok_or(NoValue::TooMany)?;
@@ -153,7 +148,9 @@ impl<'a> Sight<'a> {
             return Err(NoValue::TooMany);
         }
         let mut values: Vec<Option<i64>> = vec![None; count];
-        bounds.iter().for_each(|(id, low, _)| set(&mut values, *id, *low));
+        for (id, low, _) in &bounds {
+            values[*id] = Some(*low);
+        }
         loop {
             if self.addresses(to, &values)? && self.holds(body, Some(&values))? != is_universal {
                 return Ok(!is_universal);
@@ -161,13 +158,12 @@ impl<'a> Sight<'a> {
             // The next ones, as a number is counted up.
             let mut goes_on = false;
             for (id, low, high) in &bounds {
-                let value = values.get(*id).copied().flatten().unwrap_or(*high);
-                if value < *high {
-                    set(&mut values, *id, value + 1);
+                if let Some(value) = values[*id].filter(|value| value < high) {
+                    values[*id] = Some(value + 1);
                     goes_on = true;
                     break;
                 }
-                set(&mut values, *id, *low);
+                values[*id] = Some(*low);
             }
             if !goes_on {
                 return Ok(is_universal);
@@ -193,11 +189,5 @@ impl<'a> Sight<'a> {
             Atom::Property(id) => values.get(id).copied().flatten().ok_or(NoValue::Missing),
         });
         Ok(value? != 0)
-    }
-}
-
-fn set(values: &mut [Option<i64>], id: usize, value: i64) {
-    if let Some(place) = values.get_mut(id) {
-        *place = Some(value);
     }
 }

@@ -62,11 +62,6 @@ impl Message {
         std::iter::once(self.producer).chain(self.receivers.iter().copied())
     }
 
-    /// Whether an instance takes part.
-    pub fn involves(&self, id: InstanceId) -> bool {
-        self.producer.0 == id || self.receivers.iter().any(|(receiver, _)| *receiver == id)
-    }
-
     /// Whether this command is executed.
     pub fn executes(&self, executed: Executed) -> bool {
         self.producer == executed || self.receivers.contains(&executed)
@@ -256,12 +251,12 @@ impl<'a> Now<'a> {
     }
 
     fn locals(self, id: InstanceId) -> &'a [i64] {
-        self.state.locals.get(id.index()).map_or(&[], Vec::as_slice)
+        &self.state.locals[id.index()]
     }
 
     /// The commands at the location of an instance.
     fn commands(self, id: InstanceId) -> impl Iterator<Item = (usize, &'a Command)> {
-        let location = self.state.locations.get(id.index()).copied().unwrap_or(0);
+        let location = self.state.locations[id.index()];
         self.agent(id).commands.iter().enumerate().filter(move |(_, one)| one.source == location)
     }
 
@@ -280,13 +275,9 @@ impl<'a> Now<'a> {
         let view = self.view(id, &[]);
         for (variable, expr) in &command.data {
             let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
-            let (Some(place), Some(declared)) =
-                (data.get_mut(*variable), self.system.messages.get(*variable))
-            else {
-                continue;
-            };
+            let declared = &self.system.messages[*variable];
             self.check_range(id, command, &declared.name, declared.ty, value)?;
-            *place = Some(value);
+            data[*variable] = Some(value);
         }
         Ok(data)
     }
@@ -299,10 +290,10 @@ impl<'a> Now<'a> {
         ty: Type,
         value: i64,
     ) -> Result<(), Fault> {
-        if is_within(self.system, ty, value) {
+        let Some((low, high)) = self.system.bounds(ty).filter(|(low, high)| value < *low || value > *high)
+        else {
             return Ok(());
-        }
-        let (low, high) = self.system.bounds(ty).unwrap_or((i64::MIN, i64::MAX));
+        };
         let message = format!("`{name} := {value}` leaves the range {low}..{high}");
         Err(Fault { instance, span: command.span, message, is_out_of_range: true })
     }
@@ -315,20 +306,15 @@ impl<'a> Now<'a> {
         data: &[Option<i64>],
     ) -> Result<(), Fault> {
         let agent = self.agent(id);
-        let Some(command) = agent.commands.get(position) else { return Ok(()) };
+        let command = &agent.commands[position];
         let view = self.view(id, data);
         for (local, expr) in &command.update {
             let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
-            if let Some(declared) = agent.locals.get(*local) {
-                self.check_range(id, command, &declared.name, declared.ty, value)?;
-            }
-            if let Some(place) = target.locals.get_mut(id.index()).and_then(|all| all.get_mut(*local)) {
-                *place = value;
-            }
+            let declared = &agent.locals[*local];
+            self.check_range(id, command, &declared.name, declared.ty, value)?;
+            target.locals[id.index()][*local] = value;
         }
-        if let Some(place) = target.locations.get_mut(id.index()) {
-            *place = command.target;
-        }
+        target.locations[id.index()] = command.target;
         Ok(())
     }
 
@@ -424,7 +410,9 @@ impl<'a> Now<'a> {
         for (id, role) in &offer.roles {
             let Role::Receives(commands) = role else { continue };
             if let [only] = commands[..] {
-                choices.iter_mut().for_each(|choice| choice.push((*id, only)));
+                for choice in &mut choices {
+                    choice.push((*id, only));
+                }
                 continue;
             }
             let with = |choice: &Vec<Executed>, command: usize| {
@@ -469,7 +457,9 @@ fn lacks(command: &Command, data: &[Option<i64>]) -> Option<usize> {
         });
     };
     look(&command.guard);
-    command.update.iter().for_each(|(_, value)| look(value));
+    for (_, value) in &command.update {
+        look(value);
+    }
     lacking
 }
 

@@ -1,17 +1,16 @@
 //! Tests of the rules, cell by cell, and of the check of properties against the definition on single runs.
 
-use std::collections::HashMap;
-
 use pretty_assertions::assert_eq;
 
-use super::check::{Answer, Fairness, Position, Runs, check};
+use super::check::{Answer, Fairness, check};
 use super::explore::{Space, explore};
 use super::initial::initial_states;
-use super::lasso::{Lasso, is_run, satisfies};
+use super::property::value;
 use super::step::{NotReady, Reason, Role, offers, steps};
 use crate::load;
-use crate::model::System;
+use crate::model::{Spec, System};
 use crate::parser::Options;
+use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
@@ -132,22 +131,25 @@ fn formula(random: &mut Random, depth: u64) -> String {
 }
 
 /// A random run: on until a position returns.
-fn lasso(random: &mut Random, runs: &Runs<'_>) -> Lasso {
-    let mut positions: Vec<Position> = Vec::new();
-    let mut seen: HashMap<Position, usize> = HashMap::new();
-    let (mut state, mut received) = (0, std::collections::BTreeSet::new());
+fn lasso(random: &mut Random, space: &Space) -> Run<usize, usize> {
+    let (mut positions, mut state) = (Vec::new(), 0);
     loop {
-        let count = runs.space.steps[state].len() as u64;
-        let step = (count > 0).then(|| random.below(count) as usize);
-        let position = Position { state, received: received.clone(), step };
-        if let Some(first) = seen.get(&position) {
-            let cycle = positions.split_off(*first);
-            return Lasso { prefix: positions, cycle };
+        let count = space.transitions[state].len() as u64;
+        if count == 0 {
+            positions.push((state, None));
+            return Run { positions, end: End::Stops };
         }
-        seen.insert(position.clone(), positions.len());
-        (state, received) = runs.behind(&position);
-        positions.push(position);
+        let step = random.below(count) as usize;
+        if let Some(first) = positions.iter().position(|known| *known == (state, Some(step))) {
+            return Run { positions, end: End::Loop(first) };
+        }
+        positions.push((state, Some(step)));
+        state = space.transitions[state][step].1;
     }
+}
+
+fn satisfies(system: &System, space: &Space, spec: &Spec, run: &Run<usize, usize>) -> Option<bool> {
+    value(system, spec, &space.follow(run).expect("a run")).unwrap()
 }
 
 #[test]
@@ -160,21 +162,18 @@ fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
         let space = explored(&system);
         let mut answers = Vec::new();
         for spec in &system.specs {
-            for fairness in [Fairness::Unfair, Fairness::Weak, Fairness::Strong] {
+            for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
                 let answer = check(&system, &space, spec, fairness);
                 if let Answer::Violated(lasso) = &answer {
-                    assert!(is_run(&system, &space, spec, lasso), "{formula}: {lasso:?}");
-                    assert_eq!(satisfies(&system, &space, spec, lasso), Ok(false), "{formula}: {lasso:?}");
+                    assert_eq!(satisfies(&system, &space, spec, lasso), Some(false), "{formula}: {lasso:?}");
                 }
                 answers.push(matches!(answer, Answer::Holds));
             }
             if answers[answers.len() - 3] {
                 held += 1;
-                let runs = Runs::new(&system, &space, spec);
                 for _ in 0..20 {
-                    let lasso = lasso(&mut random, &runs);
-                    assert!(is_run(&system, &space, spec, &lasso), "{lasso:?}");
-                    assert_eq!(satisfies(&system, &space, spec, &lasso), Ok(true), "{formula}: {lasso:?}");
+                    let lasso = lasso(&mut random, &space);
+                    assert_eq!(satisfies(&system, &space, spec, &lasso), Some(true), "{formula}: {lasso:?}");
                 }
             } else {
                 violated += 1;
@@ -222,7 +221,7 @@ fn an_observation_of_what_a_message_lacks_is_false() {
     let system = system(text);
     let space = explored(&system);
     for spec in &system.specs {
-        assert_eq!(check(&system, &space, spec, Fairness::Unfair), Answer::Holds, "{}", spec.text);
+        assert_eq!(check(&system, &space, spec, Fairness::None), Answer::Holds, "{}", spec.text);
     }
     assert_eq!(system.specs.len(), 5);
 }
@@ -236,7 +235,7 @@ fn faults_end_a_run_and_nothing_holds() {
         );
         let system = system(&text);
         let space = explored(&system);
-        let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::Unfair));
+        let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
         assert_eq!(answers.collect::<Vec<_>>(), [Answer::Fault, Answer::Fault], "{command}");
         space.fault.unwrap().1.message
     };

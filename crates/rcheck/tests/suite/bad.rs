@@ -18,7 +18,7 @@ fn folder() -> PathBuf {
 fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
     let system = load(text, options).system.expect("it has a meaning");
     let space = explore(&system, 1_000, &Budget::unlimited()).expect("it is small");
-    let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::Unfair));
+    let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
     let name = |answer| match answer {
         Answer::Holds => "holds",
         Answer::Violated(_) => "violated",
@@ -72,7 +72,7 @@ fn an_assignment_outside_its_range_is_an_error_of_the_model() {
     let space = explore(&system, 1_000, &Budget::unlimited()).unwrap();
     let (state, fault) = space.fault.clone().expect("it has one");
     assert_eq!(fault.message, "`n := 3` leaves the range 0..2");
-    assert_eq!(space.way_to(state).len(), 2);
+    assert_eq!(space.path_to(state).len(), 2);
     // What is violated without it stays so; nothing holds.
     assert_eq!(verdicts(&text, Options::default()), ["fault", "fault"]);
 }

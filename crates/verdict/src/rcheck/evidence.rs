@@ -3,19 +3,17 @@
 //! In: a trace of the engine. Out: the states and messages that the rules find along it, or what is
 //! wrong; and whether it violates a property by the definition of formulas.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use paramcheck_interface::{Bug, End};
 use paramcheck_rcheck::model::{Spec, System};
-use paramcheck_rcheck::semantics::check::Position;
-use paramcheck_rcheck::semantics::explore::Space;
 use paramcheck_rcheck::semantics::initial::is_initial;
-use paramcheck_rcheck::semantics::lasso::{Lasso, is_run, satisfies};
+use paramcheck_rcheck::semantics::property::value;
 use paramcheck_rcheck::semantics::step::{
-    Halt, MAX_FEW_VALUES, Message, State, Step, step_by, steps, steps_within,
+    Halt, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within,
 };
 use paramcheck_rcheck_engine::Trace;
-use paramcheck_temporal::system::End as FoundEnd;
+use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
 use paramcheck_text::limits::Budget;
 
 use super::Violation;
@@ -109,63 +107,24 @@ pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<R
     None
 }
 
-/// Whether a run that is known to its end violates a property, by the definition of formulas.
+/// The value of a property on a run, by the definition of formulas. Only an open run can have none.
 ///
 /// # Errors
-/// It is no run, or the property has no value on it.
-pub(super) fn violates(system: &System, spec: &Spec, run: &Run) -> Result<bool, Bug> {
-    let labels = spec.formula.past_labels();
-    // The states of the run, each once, and the steps taken in them.
-    let mut numbers: HashMap<&State, usize> = HashMap::new();
-    let mut states: Vec<State> = Vec::new();
-    let order: Vec<usize> = self::states(run)
-        .map(|state| {
-            *numbers.entry(state).or_insert_with(|| {
-                states.push(state.clone());
-                states.len() - 1
-            })
-        })
-        .collect();
-    let mut taken: Vec<Vec<(Message, usize)>> = vec![Vec::new(); states.len()];
-    let mut positions: Vec<Position> = Vec::new();
-    let mut received = BTreeSet::new();
-    let mut begins = None;
-    // The cycle of a lasso is taken twice, so that the labels of the previous step repeat too.
-    let again = if let End::Loop { from } = run.end { from } else { run.steps.len() };
-    for at in (0..run.steps.len()).chain(again..run.steps.len()) {
-        if positions.len() == run.steps.len() {
-            begins = Some(positions.len());
+/// The reason why it cannot be evaluated.
+pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Option<bool>, String> {
+    let messages = run.steps.iter().map(|step| Some(&step.message)).chain([None]);
+    let mut positions: Vec<_> = states(run).zip(messages).collect();
+    let end = match run.end {
+        End::Loop { from } => {
+            positions.pop();
+            if positions.get(from).is_none_or(|(state, _)| *state != last_state(run)) {
+                return Err("the run is none by the rules".to_owned());
+            }
+            FoundEnd::Loop(from)
         }
-        let (step, state) = (&run.steps[at], order[at]);
-        let (here, one) = (&mut taken[state], (step.message.clone(), order[at + 1]));
-        let position = here.iter().position(|known| *known == one).unwrap_or_else(|| {
-            here.push(one);
-            here.len() - 1
-        });
-        let heard = step.message.commands().filter(|one| labels.contains(one)).collect();
-        let received = std::mem::replace(&mut received, heard);
-        positions.push(Position { state, received, step: Some(position) });
-    }
-    let cycle = match begins {
-        Some(begin) => positions.split_off(begin),
-        None => {
-            let state = order.last().copied().unwrap_or(0);
-            positions.push(Position { state, received, step: None });
-            vec![Position { state, received: BTreeSet::new(), step: None }]
-        }
+        End::Open | End::Fault { .. } => FoundEnd::Open,
+        _ => FoundEnd::Stops,
     };
-    let space = Space {
-        initial: 1,
-        parents: vec![None; states.len()],
-        states,
-        steps: taken,
-        fault: None,
-        faulty: BTreeSet::new(),
-    };
-    let lasso = Lasso { prefix: positions, cycle };
-    if !is_run(system, &space, spec, &lasso) {
-        return Err(Bug::new("the run is none by the rules"));
-    }
-    Ok(!satisfies(system, &space, spec, &lasso)
-        .map_err(|why| Bug::new(format!("the property has no value: {}", why.message())))?)
+    value(system, spec, &FoundRun { positions, end })
+        .map_err(|why| format!("the property has no value: {}", why.message()))
 }

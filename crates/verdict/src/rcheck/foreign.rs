@@ -14,7 +14,7 @@ use paramcheck_rcheck_engine::Engine;
 use paramcheck_rcheck_engine::sequential::{Goal, NotProgrammed, Sequential};
 use paramcheck_text::limits::Budget;
 
-use super::{End, Truth, Violation, confirmed, evidence, truth};
+use super::{End, Violation, confirmed, evidence, truth};
 use crate::labs::{for_replay, share};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
@@ -72,7 +72,7 @@ impl Foreign<'_> {
         if let (Goal::Spec(position, _), End::Open) = (goal, run.end)
             && let Ok(trace) = space.trace(&run)
             && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run)
-                == Ok(Truth::Open)
+                == Ok(None)
             && let Some((last, _)) = run.positions.pop()
         {
             let rest =

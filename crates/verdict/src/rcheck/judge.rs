@@ -1,45 +1,23 @@
-//! What a given run shows, by the rules as they are written: for `replay` and the interpreter.
-//!
-//! In: a run whose steps the rules have gone through. Out: the truth of a property on it, and whether it is fair.
-//! Nothing of the search is used.
+//! The fairness of a given run, on the reference semantics.
+
+use std::collections::BTreeSet;
 
 use paramcheck_interface::End;
-use paramcheck_rcheck::model::{InstanceId, Spec, System};
-use paramcheck_rcheck::semantics::prefix::{Prefix, Truth};
+use paramcheck_rcheck::model::{InstanceId, System};
 use paramcheck_rcheck::semantics::step::{Step, steps};
 use paramcheck_temporal::system::Fairness;
 
-use super::evidence::{Run, last_state, states, violates};
-
-/// The truth of a property on a run. It is open only if the run is.
-///
-/// # Errors
-/// The reason why the property has no value on it.
-pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Truth, String> {
-    if !matches!(run.end, End::Open | End::Fault { .. }) {
-        return violates(system, spec, run)
-            .map(|is_violated| Truth::from(!is_violated))
-            .map_err(|why| why.message);
-    }
-    let positions = states(run).zip(run.steps.iter().map(|step| Some(&step.message)).chain([None])).collect();
-    let progress = steps(system, last_state(run)).map_or(Truth::Open, |all| Truth::from(!all.is_empty()));
-    let truth = Prefix { system, positions, progress }.truth(spec);
-    truth.map_err(|why| format!("the property has no value: {}", why.message()))
-}
+use super::evidence::Run;
 
 /// An instance to which the cycle of a run is unfair. Runs without a cycle are fair.
 pub fn starved(system: &System, fairness: Fairness, run: &Run) -> Option<InstanceId> {
     let End::Loop { from } = run.end else { return None };
     let cycle = run.steps.get(from..)?;
-    let possible: Vec<Vec<Step>> =
-        cycle.iter().map(|step| steps(system, &step.target).unwrap_or_default()).collect();
-    system.instances.indices().find(|id| {
-        let involves = |steps: &[Step]| steps.iter().any(|step| step.message.involves(*id));
-        let is_owed = match fairness {
-            Fairness::None => false,
-            Fairness::Weak => possible.iter().all(|here| involves(here)),
-            Fairness::Strong => possible.iter().any(|here| involves(here)),
-        };
-        is_owed && !involves(cycle)
-    })
+    let instances = |steps: &[Step]| -> BTreeSet<InstanceId> {
+        steps.iter().flat_map(|step| step.message.commands()).map(|(instance, _)| instance).collect()
+    };
+    // A state with too many steps to list them enables no instance that is known.
+    let enabled =
+        |step: &Step| steps(system, &step.target).map_or_else(|_| BTreeSet::new(), |all| instances(&all));
+    paramcheck_reference::starved(fairness, &cycle.iter().map(enabled).collect::<Vec<_>>(), &instances(cycle))
 }

@@ -4,7 +4,6 @@ use paramcheck_interface::{End, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options as Reading;
-use paramcheck_rcheck::semantics::prefix::Truth;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::rcheck::{Goal, Outcome, Run, decide, starved, truth};
@@ -54,7 +53,7 @@ fn evidence_about_random_systems_stands_up() {
             let Ok(decision) = within(&system, fairness, 3_000) else { continue };
             for (answer, spec) in decision.answers.iter().zip(&system.specs) {
                 if let Ok(Status::Violated(found)) = &answer.status {
-                    assert_eq!(truth(&system, spec, &found.run), Ok(Truth::False), "seed {seed}:\n{text}");
+                    assert_eq!(truth(&system, spec, &found.run), Ok(Some(false)), "seed {seed}:\n{text}");
                     assert_eq!(starved(&system, fairness, &found.run), None, "seed {seed}:\n{text}");
                     assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
                 }
@@ -74,7 +73,7 @@ fn prefixes_agree(system: &System, run: &Run) -> bool {
         let prefix =
             Run { steps: run.steps[..length].to_vec(), initial: run.initial.clone(), end: End::Open };
         system.specs.iter().all(|spec| match (truth(system, spec, &prefix), truth(system, spec, run)) {
-            (Ok(early), Ok(whole)) => early == Truth::Open || early == whole,
+            (Ok(early), Ok(whole)) => early.is_none() || early == whole,
             (_, whole) => whole.is_err(),
         })
     })
@@ -84,9 +83,12 @@ fn prefixes_agree(system: &System, run: &Run) -> bool {
 fn a_large_property_of_few_states_is_not_checked_again() {
     let instances: Vec<String> = (0..8).map(|number| format!("A(a{number}, true)")).collect();
     let agent = "agent A local: x : bool init: !x repeat: {true} *! (false)()[x := !x]";
-    let text = format!("{agent} system = {} SPEC exists k : A . G F k-x", instances.join(" || "));
+    let specs = "SPEC exists k : A . G (k-x -> F !k-x); SPEC exists k : A . G F k-x";
+    let text = format!("{agent} system = {} {specs}", instances.join(" || "));
     let decision = decided(&system(&text, false).unwrap(), Fairness::None);
     assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Explored))));
+    // Recurrences are conditions on cycles, and do not enlarge the automaton.
+    assert!(matches!(decision.answers[1].status, Ok(Status::Proved(Proof::Rechecked))));
 }
 
 #[test]

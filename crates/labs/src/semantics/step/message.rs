@@ -4,6 +4,13 @@ use super::{Label, Outcome, Semantics, State, Stepper};
 use crate::model::{AgentId, TupleId};
 use crate::semantics::evaluate::{Choices, Evaluator, Halt, Value};
 
+/// The kind of a message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Message {
+    Confirm,
+    Propagate,
+}
+
 impl Stepper<'_> {
     /// The messages that are to be sent.
     pub(super) fn messages(&self, state: &State) -> Vec<Label> {
@@ -28,13 +35,14 @@ impl Stepper<'_> {
     pub(super) fn sent(&self, state: &State, label: &Label) -> Option<Outcome> {
         match *label {
             Label::Act(_) => None,
-            Label::Confirm(agent, tuple) => Some(self.message(state, agent, tuple, true)),
-            Label::Propagate(agent, tuple) => Some(self.message(state, agent, tuple, false)),
+            Label::Confirm(agent, tuple) => Some(self.message(state, agent, tuple, Message::Confirm)),
+            Label::Propagate(agent, tuple) => Some(self.message(state, agent, tuple, Message::Propagate)),
         }
     }
 
     /// An agent sends what it has of a tuple: propagated, or as a question.
-    fn message(&self, state: &State, sender: AgentId, tuple: TupleId, is_confirm: bool) -> Outcome {
+    fn message(&self, state: &State, sender: AgentId, tuple: TupleId, kind: Message) -> Outcome {
+        let is_confirm = kind == Message::Confirm;
         let system = self.system;
         let before = &state.store;
         let mut store = before.clone();
@@ -84,15 +92,15 @@ impl Stepper<'_> {
                 let confirm = tuples().find(|tuple| state.store.confirms(self.system, agent, *tuple));
                 let propagate = || tuples().find(|tuple| state.store.propagates(self.system, agent, *tuple));
                 confirm
-                    .map(|tuple| (agent, tuple, true))
-                    .or_else(|| propagate().map(|tuple| (agent, tuple, false)))
+                    .map(|tuple| (agent, tuple, Message::Confirm))
+                    .or_else(|| propagate().map(|tuple| (agent, tuple, Message::Propagate)))
             });
-            let Some((agent, tuple, is_confirm)) = pending else { return Some(Ok(state)) };
+            let Some((agent, tuple, kind)) = pending else { return Some(Ok(state)) };
             sent = sent.wrapping_add(1);
             if self.is_stopped(sent == 0) {
                 return None;
             }
-            match self.message(&state, agent, tuple, is_confirm) {
+            match self.message(&state, agent, tuple, kind) {
                 Ok(next) => state = next,
                 fault => return Some(fault),
             }

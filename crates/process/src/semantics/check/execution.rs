@@ -49,8 +49,7 @@ pub enum RunEnd {
 impl Execution {
     /// Writes out a run with what the rules make of it.
     pub fn new(interpreter: &mut Interpreter<'_>, run: &Run, evidence: &Evidence) -> Self {
-        let first = run.states.first().map_or(&[][..], Vec::as_slice);
-        let last = run.states.last().map_or(&[][..], Vec::as_slice);
+        let (first, last) = (&run.states[0], &run.states[run.steps.len()]);
         let end = match run.loop_start {
             Some(_) => None,
             None if interpreter.is_terminated(last) => Some(RunEnd::Terminated),

@@ -5,13 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use super::ltl::Atoms;
+use super::atoms::Atoms;
 use super::{Run, Schedule};
 use crate::model::{Formula, Goal, LabelId};
 use crate::semantics::behaviour::BehaviourId;
 use crate::semantics::explore::after;
 use crate::semantics::network::{Interpreter, Step};
-use paramcheck_temporal::letter::Letter;
+use paramcheck_reference::starved;
+use paramcheck_temporal::system::{self, End};
 use paramcheck_text::limits::Stop;
 
 /// Why a run is no violation.
@@ -113,8 +114,17 @@ pub fn replay(
                 goes_round(schedule, run, &possible, turns.as_deref(), start)?;
             }
             let atoms = Atoms::new(formula);
-            let letters = (0..=last).map(|moment| moments.letter(&atoms, moment)).collect();
-            if atoms.is_violated(letters, run.loop_start, possible[last].is_empty()) {
+            let (length, end) = match run.loop_start {
+                Some(start) => (last, End::Loop(start)),
+                None if possible[last].is_empty() => (last + 1, End::Stops),
+                None => (last + 1, End::Open),
+            };
+            let letters = |moment: usize| {
+                let is_terminated = interpreter.is_terminated(&run.states[moment]);
+                let of_state = atoms.state_letter(is_terminated, |labels| moments.can(labels, moment));
+                (of_state, run.steps.get(moment).map(|step| atoms.step_letter(step.label)))
+            };
+            if atoms.is_violated(&system::Run { positions: (0..length).map(letters).collect(), end }) {
                 Ok(taken)
             } else {
                 wrong("it satisfies the formula")
@@ -139,7 +149,9 @@ fn goes_round(
     if turns.is_some_and(|turns| turns[start] != turns[last]) {
         return wrong("its loop ends in another turn than it began");
     }
-    if !is_fair(schedule, run, possible, start) {
+    let enabled: Vec<BTreeSet<u32>> = possible[start..last].iter().map(|steps| able(steps)).collect();
+    let acting = run.steps[start..].iter().flat_map(|step| &step.agents).copied().collect();
+    if starved(schedule.fairness(), &enabled, &acting).is_some() {
         return wrong("its loop is not fair");
     }
     Ok(())
@@ -154,21 +166,6 @@ pub(super) fn whose_turn(steps: &[Step], turn: u32, agents: usize) -> Option<u32
 
 fn able(steps: &[Step]) -> BTreeSet<u32> {
     steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent)).collect()
-}
-
-fn is_fair(schedule: Schedule, run: &Run, possible: &[Vec<Step>], start: usize) -> bool {
-    let able: Vec<BTreeSet<u32>> = possible[start..run.steps.len()].iter().map(|steps| able(steps)).collect();
-    let acting: BTreeSet<u32> =
-        run.steps[start..].iter().flat_map(|step| step.agents.iter().copied()).collect();
-    let concerned: BTreeSet<u32> = able.iter().flatten().copied().collect();
-    concerned.iter().all(|agent| {
-        acting.contains(agent)
-            || match schedule {
-                Schedule::Any | Schedule::RoundRobin => true,
-                Schedule::WeaklyFair => !able.iter().all(|able| able.contains(agent)),
-                Schedule::StronglyFair => false,
-            }
-    })
 }
 
 /// The moments of a run.
@@ -193,15 +190,6 @@ impl Moments<'_, '_> {
         let is_allowed =
             |step: &Step| actor.is_none_or(|actor| step.changes.iter().any(|(agent, _)| *agent == actor));
         steps.iter().any(|step| labels.contains(&step.label) && is_allowed(step))
-    }
-
-    /// Which atoms of a temporal formula hold. The last moment of an infinite run is followed by the first of its
-    /// loop.
-    fn letter(&self, atoms: &Atoms<'_>, moment: usize) -> Letter {
-        let next = self.run.steps.get(moment).or_else(|| self.run.steps.get(self.run.loop_start?));
-        let is_terminated = self.interpreter.is_terminated(&self.run.states[moment]);
-        let can = |labels: &[LabelId]| self.can(labels, moment);
-        atoms.letter(self.last(moment), next.map(|step| step.label), is_terminated, can)
     }
 
     fn holds(&self, formula: &Formula, moment: usize) -> bool {

@@ -143,12 +143,12 @@ fn ways(
         moments.push(next);
         histories = next_histories;
     }
-    let ends = 0..moments.last().map_or(0, Vec::len);
+    let ends = 0..moments[steps.len()].len();
     let way = |end: usize| {
         let mut position = end;
         let mut way: Vec<Node> = Vec::new();
         for moment in moments.iter().rev() {
-            let Some((node, before)) = moment.get(position) else { break };
+            let (node, before) = &moment[position];
             way.push(node.clone());
             position = *before;
         }

@@ -1,199 +1,150 @@
-//! The graph whose paths are the runs that a scheduler allows.
+//! The runs that a scheduler allows in a labeled transition system, and the searches for counterexamples among them.
 //!
-//! Without round-robin it is the labelled transition system itself. With it, a node is a state and whose
-//! turn it is, and passing is no edge: the first agent from the turn on that can act takes a step.
+//! Under round-robin, passing is no step: the first agent from the turn on that can act takes one.
 
-use std::collections::VecDeque;
-
-use rustc_hash::FxHashMap;
-
-use super::{Schedule, Way};
-use crate::semantics::lts::{Lts, Transition};
+use paramcheck_reference::graph::{Graph, Visit};
+use paramcheck_reference::kripke::{Extent, Kripke, Step};
+use paramcheck_reference::ltl::{bad_prefix, lasso};
+use paramcheck_reference::lts::{Lts, Transition};
+use paramcheck_reference::{Incomplete, Meter, Schedule};
+use paramcheck_temporal::formula::Formula as Temporal;
+use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// How many nodes are looked at between two looks at the budget.
-const STEPS_PER_CHECK: usize = 1024;
+use super::atoms::Atoms;
+use crate::model::{Atom, Formula, LabelId};
 
-/// The graph; node 0 is where all runs begin.
-pub(crate) struct Runs<'a> {
-    lts: &'a Lts,
-    /// With round-robin only; else the nodes are the states and the edges the transitions.
-    turns: Option<Turns>,
+/// The number of atoms whose evaluation is one unit of work.
+const ATOMS_PER_UNIT: usize = 16;
+
+/// A state, and the agent whose turn it is; always the first one unless agents take turns.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Node {
+    state: u32,
+    turn: u32,
 }
 
-/// States with whose turn it is, and the steps that are allowed then.
-#[derive(Default)]
-struct Turns {
-    /// The state of each node.
-    states: Vec<u32>,
-    /// Where the edges of each node end.
-    ends: Vec<usize>,
-    edges: Vec<Edge>,
+const START: Node = Node { state: 0, turn: 0 };
+
+/// The transitions of a run from the initial state, and the number of those that come before its cycle.
+pub(super) struct Counterexample<'a> {
+    pub(super) transitions: Vec<&'a Transition>,
+    pub(super) loop_start: Option<usize>,
 }
 
-/// A step that the scheduler allows.
-#[derive(Clone, Copy)]
-pub(crate) struct Edge {
-    /// The node it leads to.
-    pub(crate) target: u32,
-    /// Which of all transitions it is.
-    pub(crate) transition: usize,
+impl<'a> Counterexample<'a> {
+    fn new<S>(transitions: Run<S, &'a Transition>) -> Self {
+        let loop_start = if let End::Loop(from) = transitions.end { Some(from) } else { None };
+        let transitions =
+            transitions.positions.into_iter().filter_map(|(_, transition)| transition).collect();
+        Counterexample { transitions, loop_start }
+    }
+}
+
+/// The runs that `schedule` allows in `lts`, which has an initial state.
+pub(super) struct Runs<'a> {
+    pub(super) lts: &'a Lts,
+    pub(super) schedule: Schedule,
+    pub(super) budget: &'a Budget,
 }
 
 impl<'a> Runs<'a> {
-    /// The runs that `schedule` allows; fairness allows all steps.
-    ///
-    /// # Errors
-    /// The budget ended.
-    pub(crate) fn new(lts: &'a Lts, schedule: Schedule, budget: &Budget) -> Result<Self, Stop> {
-        let turns = match schedule {
-            Schedule::RoundRobin => Some(Turns::new(lts, budget)?),
-            Schedule::Any | Schedule::WeaklyFair | Schedule::StronglyFair => None,
-        };
-        Ok(Runs { lts, turns })
-    }
-
-    /// How many nodes there are.
-    pub(crate) fn len(&self) -> usize {
-        self.turns.as_ref().map_or(self.lts.states(), |turns| turns.states.len())
-    }
-
-    /// The state of a node.
-    pub(crate) fn state(&self, node: u32) -> u32 {
-        self.turns.as_ref().map_or(node, |turns| turns.states[node as usize])
-    }
-
-    /// Whether all edges of a node are known.
-    pub(crate) fn is_known(&self, node: u32) -> bool {
-        self.lts.is_expanded(self.state(node))
-    }
-
-    /// The positions of a node's edges.
-    pub(crate) fn edge_positions(&self, node: u32) -> std::ops::Range<usize> {
-        let Some(turns) = &self.turns else { return self.lts.range(node) };
-        let begin = (node as usize).checked_sub(1).map_or(0, |before| turns.ends[before]);
-        begin..turns.ends[node as usize]
-    }
-
-    /// An edge by its position.
-    pub(crate) fn edge(&self, position: usize) -> Edge {
-        match &self.turns {
-            Some(turns) => turns.edges[position],
-            None => Edge { target: self.lts.all_transitions()[position].target, transition: position },
+    /// The known steps that the scheduler allows.
+    fn steps(&self, node: Node) -> impl Iterator<Item = (&'a Transition, Node)> + use<'a> {
+        let (lts, agents) = (self.lts, self.lts.agents.len() as u32);
+        let (mut transitions, mut actor) = (lts.transitions(node.state), None);
+        if self.schedule == Schedule::RoundRobin {
+            // The agent whose turn it is cannot be determined from some of the steps.
+            transitions = if lts.is_expanded(node.state) { transitions } else { &[] };
+            let enabled = transitions.iter().flat_map(|transition| &lts.agent_sets[transition.agents]);
+            actor = enabled.copied().min_by_key(|agent| (agent + agents - node.turn) % agents);
         }
+        let turn = actor.map_or(0, |actor| (actor + 1) % agents);
+        let is_allowed =
+            move |it: &&Transition| actor.is_none_or(|actor| lts.agent_sets[it.agents].contains(&actor));
+        transitions.iter().filter(is_allowed).map(move |it| (it, Node { state: it.target, turn }))
     }
 
-    /// The transition of an edge.
-    pub(crate) fn transition(&self, position: usize) -> &'a Transition {
-        &self.lts.all_transitions()[self.edge(position).transition]
+    fn can(&self, node: Node, labels: &[LabelId]) -> bool {
+        self.steps(node).any(|(transition, _)| labels.binary_search(&transition.label).is_ok())
     }
 
-    /// A shortest run to a node that `is_wanted` after the step that leads there (none for the first).
-    pub(crate) fn find(
+    /// The work of evaluating `atoms` atoms in a node.
+    fn cost(&self, node: Node, atoms: usize) -> usize {
+        1 + atoms * (1 + self.lts.transitions(node.state).len()) / ATOMS_PER_UNIT
+    }
+
+    /// A shortest run to a deadlock.
+    pub(super) fn deadlock(&self) -> Result<Option<Counterexample<'a>>, Stop> {
+        let lts = self.lts;
+        self.reach(0, |Node { state, .. }, _| {
+            lts.is_expanded(state) && lts.transitions(state).is_empty() && !lts.is_terminated(state)
+        })
+    }
+
+    /// A shortest run to a moment at which a formula is false.
+    pub(super) fn always(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Stop> {
+        let temporal = formula.to_temporal();
+        let atoms = temporal.atoms();
+        let needs_steps = atoms.iter().any(|atom| matches!(atom, Atom::Can(_)));
+        self.reach(atoms.len(), |node, last| {
+            (self.lts.is_expanded(node.state) || !needs_steps)
+                && !formula.holds(last, self.lts.is_terminated(node.state), &|labels| self.can(node, labels))
+        })
+    }
+
+    /// A shortest run to a node that `is_bad` after the last step. Each call of `is_bad` evaluates `atoms` atoms.
+    fn reach(
         &self,
-        budget: &Budget,
-        is_wanted: impl Fn(u32, Option<&Transition>) -> Result<bool, Stop>,
-    ) -> Result<Option<Way>, Stop> {
-        if is_wanted(0, None)? {
-            return Ok(Some(Way { edges: Vec::new(), loop_start: None }));
-        }
-        let mut search = Search::new(self.len(), 0);
-        let mut pace = budget.pace();
-        while let Some(node) = search.queue.pop_front() {
-            for position in self.edge_positions(node) {
-                pace()?;
-                let target = self.edge(position).target;
-                if is_wanted(target, Some(self.transition(position)))? {
-                    let mut edges = search.way_to(node);
-                    edges.push(position);
-                    return Ok(Some(Way { edges, loop_start: None }));
-                }
-                search.reach(node, position, target);
+        atoms: usize,
+        is_bad: impl Fn(Node, Option<LabelId>) -> bool,
+    ) -> Result<Option<Counterexample<'a>>, Stop> {
+        let mut meter = Meter::new(self.budget);
+        // All bad moments are the one state `None`.
+        let moment = |node, last| (!is_bad(node, last)).then_some(node);
+        let found = Graph::search([moment(START, None)], |node, each| {
+            let Some(node) = *node else { return Ok(Visit::Goal) };
+            for (transition, target) in self.steps(node) {
+                meter.charge(self.cost(target, atoms))?;
+                let next = moment(target, Some(transition.label));
+                each(transition, next);
             }
-        }
-        Ok(None)
+            Ok::<_, Stop>(Visit::Expanded)
+        })?;
+        Ok(found.map(Counterexample::new))
     }
-}
 
-impl Turns {
-    fn new(lts: &Lts, budget: &Budget) -> Result<Turns, Stop> {
-        let mut found = Turns::default();
-        let agents = lts.agents.len().max(1) as u32;
-        let mut nodes: FxHashMap<(u32, u32), u32> = FxHashMap::default();
-        let mut turns = vec![0];
-        found.states.push(0);
-        nodes.insert((0, 0), 0);
-        let mut node = 0;
-        while node < found.states.len() {
-            if node.is_multiple_of(STEPS_PER_CHECK) {
-                budget.check()?;
+    /// A fair run that violates an LTL formula; a shortest one if it is a safety property.
+    pub(super) fn ltl(&self, formula: &Temporal<Atom>) -> Result<Option<Counterexample<'a>>, Incomplete> {
+        let (lts, atoms, mut meter) = (self.lts, Atoms::new(formula), Meter::new(self.budget));
+        let graph = Graph::explore([START], usize::MAX, |node, each| {
+            for (transition, target) in self.steps(*node) {
+                each(transition, target);
             }
-            let (state, turn) = (found.states[node], turns[node]);
-            // How long an agent has to wait for its turn, least first.
-            let wait = |agent: &u32| (agent + agents - turn) % agents;
-            let least = |transition: &Transition| lts.agent_sets[transition.agents].iter().map(wait).min();
-            let first = lts.transitions(state).iter().filter_map(least).min();
-            // Who comes first is not known where only some steps are.
-            let allowed = if lts.is_expanded(state) { lts.range(state) } else { 0..0 };
-            for position in allowed {
-                let transition = &lts.all_transitions()[position];
-                let Some(first) = first else { continue };
-                let actor = (turn + first) % agents;
-                if !lts.agent_sets[transition.agents].contains(&actor) {
-                    continue;
-                }
-                let next = (transition.target, (actor + 1) % agents);
-                let target = *nodes.entry(next).or_insert_with(|| {
-                    found.states.push(next.0);
-                    turns.push(next.1);
-                    found.states.len() as u32 - 1
-                });
-                found.edges.push(Edge { target, transition: position });
-            }
-            found.ends.push(found.edges.len());
-            node += 1;
+            meter.charge(1 + lts.transitions(node.state).len()).map_err(Incomplete::from)
+        });
+        let graph = graph.map_err(|cut| cut.into_error(Incomplete::States(usize::MAX)))?;
+        let mut kripke =
+            Kripke::new(atoms.alphabet.clone(), 1, vec![self.schedule.fairness(); lts.agents.len()]);
+        for (node, steps) in graph.states.iter().zip(&graph.transitions) {
+            meter.charge(self.cost(*node, atoms.count()))?;
+            let step = |&(transition, target): &(&Transition, usize)| {
+                let units = lts.agent_sets[transition.agents].iter().map(|agent| *agent as usize).collect();
+                Step { target, letter: atoms.step_letter(transition.label), units }
+            };
+            let letter = atoms.state_letter(lts.is_terminated(node.state), |labels| self.can(*node, labels));
+            let extent = if lts.is_expanded(node.state) { Extent::Complete } else { Extent::Unexplored };
+            kripke.add_state(letter, steps.iter().map(step), extent);
         }
-        Ok(found)
-    }
-}
-
-/// A breadth-first search that remembers the way.
-pub(crate) struct Search {
-    /// The nodes to be looked at.
-    pub(crate) queue: VecDeque<u32>,
-    root: u32,
-    /// The edge that first led to each node, and the node it came from.
-    from: Vec<Option<(u32, usize)>>,
-}
-
-impl Search {
-    /// A search from `root` in a graph of `count` nodes.
-    pub(crate) fn new(count: usize, root: u32) -> Self {
-        Search { queue: VecDeque::from([root]), root, from: vec![None; count] }
-    }
-
-    /// Whether a node has been reached.
-    pub(crate) fn is_reached(&self, node: u32) -> bool {
-        node == self.root || self.from[node as usize].is_some()
-    }
-
-    /// Reaches `target` by an edge of `node`, if it has not been reached.
-    pub(crate) fn reach(&mut self, node: u32, edge: usize, target: u32) {
-        if !self.is_reached(target) {
-            self.from[target as usize] = Some((node, edge));
-            self.queue.push_back(target);
-        }
-    }
-
-    /// The edges from the root to a node that has been reached.
-    pub(crate) fn way_to(&self, node: u32) -> Vec<usize> {
-        let mut edges = Vec::new();
-        let mut node = node;
-        while let Some((before, edge)) = self.from[node as usize] {
-            edges.push(edge);
-            node = before;
-        }
-        edges.reverse();
-        edges
+        let found = match bad_prefix(&kripke, &atoms.formula, self.budget)? {
+            None => lasso(&kripke, &atoms.formula, self.budget)?.counterexample,
+            found => found,
+        };
+        Ok(found.map(|Run { positions, end }| {
+            let taken = |(node, step): (usize, Option<usize>)| {
+                (node, step.map(|step| graph.transitions[node][step].0))
+            };
+            Counterexample::new(Run { positions: positions.into_iter().map(taken).collect(), end })
+        }))
     }
 }

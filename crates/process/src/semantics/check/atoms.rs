@@ -1,0 +1,96 @@
+//! The values of formulas at a moment of a run: a state, the step before it and the step that is taken in it.
+//!
+//! `can` speaks of the steps that the scheduler allows. A run that has ended keeps its last step.
+
+use paramcheck_reference::alphabet::{Alphabet, letter};
+use paramcheck_reference::graph::Numbering;
+use paramcheck_temporal::formula::{self as temporal, Atom as Bit};
+use paramcheck_temporal::letter::Letter;
+use paramcheck_temporal::system::{Kind, Run};
+
+use crate::model::{Atom, Formula, LabelId};
+
+impl Formula {
+    /// Whether it holds after the step `last` (none at first), where `can` says whether a step with one of some
+    /// labels is possible. Recursion is bounded by the parser's limit on nesting.
+    pub fn holds(
+        &self,
+        last: Option<LabelId>,
+        is_terminated: bool,
+        can: &dyn Fn(&[LabelId]) -> bool,
+    ) -> bool {
+        let holds = |part: &Formula| part.holds(last, is_terminated, can);
+        match self {
+            Formula::Did(labels) => last.is_some_and(|last| labels.binary_search(&last).is_ok()),
+            Formula::Can(labels) => can(labels),
+            Formula::Terminated => is_terminated,
+            Formula::Not(inner) => !holds(inner),
+            Formula::And(parts) => parts.iter().all(holds),
+            Formula::Or(parts) => parts.iter().any(holds),
+        }
+    }
+
+    /// The same condition as an LTL formula.
+    pub fn to_temporal(&self) -> temporal::Formula<Atom> {
+        match self {
+            Formula::Did(labels) => temporal::Formula::Atom(Atom::Did(labels.clone())),
+            Formula::Can(labels) => temporal::Formula::Atom(Atom::Can(labels.clone())),
+            Formula::Terminated => temporal::Formula::Atom(Atom::Terminated),
+            Formula::Not(inner) => inner.to_temporal().negated(),
+            Formula::And(parts) => temporal::Formula::And(parts.iter().map(Self::to_temporal).collect()),
+            Formula::Or(parts) => temporal::Formula::Or(parts.iter().map(Self::to_temporal).collect()),
+        }
+    }
+}
+
+/// An LTL formula whose distinct atoms are numbered.
+pub struct Atoms<'f> {
+    atoms: Numbering<&'f Atom>,
+    pub(super) alphabet: Alphabet,
+    pub(super) formula: temporal::Formula<Bit>,
+}
+
+impl<'f> Atoms<'f> {
+    /// Numbers the atoms of a formula.
+    pub fn new(formula: &'f temporal::Formula<Atom>) -> Self {
+        let atoms: Numbering<&Atom> = formula.atoms().into_iter().collect();
+        let formula = formula.map(|atom| match atoms.get_index_of(atom) {
+            Some(number) => Bit(number as u32),
+            None => unreachable!("all atoms were numbered"),
+        });
+        let kind = |atom: &&Atom| match atom {
+            Atom::Did(_) => Kind::Last,
+            Atom::Can(_) | Atom::Terminated => Kind::State,
+            Atom::Takes(_) | Atom::TakesAny => Kind::Step,
+        };
+        let alphabet = Alphabet::new(&atoms.iter().map(kind).collect::<Vec<_>>()).keeping_last();
+        Atoms { atoms, alphabet, formula }
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.atoms.len()
+    }
+
+    /// The letter of a state, where `can` is whether a step with one of some labels is possible.
+    pub fn state_letter(&self, is_terminated: bool, can: impl Fn(&[LabelId]) -> bool) -> Letter {
+        letter(self.atoms.iter().map(|atom| match atom {
+            Atom::Can(labels) => can(labels),
+            Atom::Terminated => is_terminated,
+            Atom::Did(_) | Atom::Takes(_) | Atom::TakesAny => false,
+        }))
+    }
+
+    /// The letter of a step.
+    pub fn step_letter(&self, label: LabelId) -> Letter {
+        letter(self.atoms.iter().map(|atom| match atom {
+            Atom::Did(labels) | Atom::Takes(labels) => labels.binary_search(&label).is_ok(),
+            Atom::TakesAny => true,
+            Atom::Can(_) | Atom::Terminated => false,
+        }))
+    }
+
+    /// Whether the formula is false on a run, however that continues if it is open.
+    pub fn is_violated(&self, run: &Run<Letter, Letter>) -> bool {
+        self.alphabet.value(&self.formula, run) == Some(false)
+    }
+}
