@@ -9,9 +9,7 @@ use paramcheck_interface::{Bug, End};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck::semantics::initial::is_initial;
 use paramcheck_rcheck::semantics::property::value;
-use paramcheck_rcheck::semantics::step::{
-    Halt, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within,
-};
+use paramcheck_rcheck::semantics::step::{Halt, MAX_FEW_VALUES, State, Step, step_by, steps, steps_within};
 use paramcheck_rcheck_engine::Trace;
 use paramcheck_temporal::system::{End as FoundEnd, Run as FoundRun};
 use paramcheck_text::limits::Budget;

@@ -71,8 +71,7 @@ impl Foreign<'_> {
         // The automaton may see that no continuation helps before the definition does, which then needs a whole run.
         if let (Goal::Spec(position, _), End::Open) = (goal, run.end)
             && let Ok(trace) = space.trace(&run)
-            && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run)
-                == Ok(None)
+            && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run) == Ok(None)
             && let Some((last, _)) = run.positions.pop()
         {
             let rest =
