@@ -130,14 +130,10 @@ fn assert_same_answers(
     let budget = Budget::unlimited();
     for (at, spec) in system.specs.iter().enumerate() {
         let what = format!("{what}: SPEC {}: {}", at + 1, spec.text);
-        for (fairness, ours) in [
-            (Fairness::None, system::Fairness::None),
-            (Fairness::Weak, system::Fairness::Weak),
-            (Fairness::Strong, system::Fairness::Strong),
-        ] {
+        for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let wanted = reference::check(system, space, spec, fairness);
             let property = &Property::new(engine, &spec.formula, &spec.observations);
-            let checked = Checked { space: engine.space(&budget), property, fairness: ours };
+            let checked = Checked { space: engine.space(&budget), property, fairness };
             let report = ltl(&checked, property.formula(), &Limits::new(&budget));
             let is_undefined = matches!(&report.answer, Answer::Fault(fault) if fault.id == NO_VALUE);
             let kind = match (&wanted, &report.answer) {
