@@ -24,7 +24,7 @@ use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{self as reference, Fairness};
 use paramcheck_rcheck::semantics::explore::{Incomplete, Space, explore};
 use paramcheck_rcheck_engine::{Checked, Counts, Engine, NO_VALUE, Property, RUNTIME_ERROR, Reducer};
-use paramcheck_temporal::system::{self, End};
+use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
@@ -268,8 +268,7 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
         let [found, wanted] =
             [reduced, plain].map(|all| [all.deadlock, all.fault].map(|run| Some(run?.positions.len())));
         assert_eq!(found, wanted, "seed {seed}: {text}");
-        let fairness =
-            [system::Fairness::None, system::Fairness::Weak, system::Fairness::Strong][seed as usize % 3];
+        let fairness = [Fairness::None, Fairness::Weak, Fairness::Strong][seed as usize % 3];
         // Beside a fault, searches differ in what they meet first.
         for spec in system.specs.iter().filter(|_| wanted[1].is_none()) {
             let what = format!("seed {seed}: {}\n{text}", spec.text);
