@@ -24,7 +24,7 @@ use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck::semantics::check::{self as reference, Fairness};
 use paramcheck_rcheck::semantics::explore::{Incomplete, Space, explore};
 use paramcheck_rcheck_engine::{Checked, Counts, Engine, NO_VALUE, Property, RUNTIME_ERROR, Reducer};
-use paramcheck_temporal::system::{self, End};
+use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Budget;
 use pretty_assertions::assert_eq;
 
@@ -51,7 +51,7 @@ fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
     };
     assert_eq!(explored.counts, counts, "{what}");
     assert_eq!(explored.incomplete, None, "{what}");
-    let length = |state: usize| space.way_to(state).len();
+    let length = |state: usize| space.path_to(state).len();
     let shortest = space.deadlocks().into_iter().map(length).min();
     assert_eq!(explored.deadlock.map(|run| run.positions.len() - 1), shortest, "{what}");
     let fault = space.fault.as_ref().map(|(state, _)| length(*state));
@@ -67,7 +67,7 @@ fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
         });
         match expanded.halt {
             None => {
-                let wanted: Vec<_> = space.steps[at]
+                let wanted: Vec<_> = space.transitions[at]
                     .iter()
                     .map(|(message, target)| {
                         let executed = std::iter::once(message.producer).chain(message.receivers.clone());
@@ -130,14 +130,10 @@ fn assert_same_answers(
     let budget = Budget::unlimited();
     for (at, spec) in system.specs.iter().enumerate() {
         let what = format!("{what}: SPEC {}: {}", at + 1, spec.text);
-        for (fairness, ours) in [
-            (Fairness::Unfair, system::Fairness::None),
-            (Fairness::Weak, system::Fairness::Weak),
-            (Fairness::Strong, system::Fairness::Strong),
-        ] {
+        for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let wanted = reference::check(system, space, spec, fairness);
             let property = &Property::new(engine, &spec.formula, &spec.observations);
-            let checked = Checked { space: engine.space(&budget), property, fairness: ours };
+            let checked = Checked { space: engine.space(&budget), property, fairness };
             let report = ltl(&checked, property.formula(), &Limits::new(&budget));
             let is_undefined = matches!(&report.answer, Answer::Fault(fault) if fault.id == NO_VALUE);
             let kind = match (&wanted, &report.answer) {
@@ -272,8 +268,7 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
         let [found, wanted] =
             [reduced, plain].map(|all| [all.deadlock, all.fault].map(|run| Some(run?.positions.len())));
         assert_eq!(found, wanted, "seed {seed}: {text}");
-        let fairness =
-            [system::Fairness::None, system::Fairness::Weak, system::Fairness::Strong][seed as usize % 3];
+        let fairness = [Fairness::None, Fairness::Weak, Fairness::Strong][seed as usize % 3];
         // Beside a fault, searches differ in what they meet first.
         for spec in system.specs.iter().filter(|_| wanted[1].is_none()) {
             let what = format!("seed {seed}: {}\n{text}", spec.text);
