@@ -1,12 +1,17 @@
 //! Structures for Graphviz, drawn as the figures of the paper are: triples as boxes of three parts, edges to
 //! the triples that they are symbolically linked to, agents as clusters; with a legend, so that the picture
 //! can be read alone.
+//!
+//! [`Drawing`] draws the [`Row`]s of any language; [`dot`] supplies those of a [`Structure`].
 
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
 use quick_xml::escape::escape;
 use rustc_hash::FxHashMap;
 
-use super::table::{Entries, MAX_VECTOR_LENGTH, offered, row};
-use super::triple::{CounterId, LocationId, OfferId, Structure, Triple, TripleId};
+use super::table::{Row, condition, offered, row, section_of};
+use super::triple::{CounterId, LocationId, OfferId, Structure, TripleId};
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -20,19 +25,81 @@ const MAX_LOCATIONS: usize = 100;
 /// Longer titles of clusters are cut; the legend has the whole name.
 const MAX_TITLE_LENGTH: usize = 12;
 
+/// A graph of triples.
+pub struct Drawing {
+    /// The graph, for edges, notes and the ends of clusters.
+    pub graph: Graph,
+    /// The counters whose conditions the current cluster shows.
+    counters: Vec<usize>,
+}
+
+/// The appearance of a box.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Style {
+    /// Whether it has a cell for the guard.
+    pub has_guard: bool,
+    /// Whether it is shaded, as start and join triples are.
+    pub is_silent: bool,
+    /// Whether it is faded, since it is never enabled.
+    pub is_dead: bool,
+}
+
+impl Drawing {
+    /// Starts a graph. `heading` becomes a comment.
+    pub fn new(name: &str, heading: &str) -> Drawing {
+        let mut graph = Graph::directed(name, heading);
+        let font = ("fontname", "Helvetica");
+        graph.defaults("graph", &[font, ("fontsize", "12"), ("nodesep", "0.25"), ("ranksep", "0.45")]);
+        graph.defaults("node", &[("shape", "plain"), font, ("fontsize", "10")]);
+        graph.defaults("edge", &[("arrowsize", "0.6"), ("color", "gray40")]);
+        Drawing { graph, counters: Vec::new() }
+    }
+
+    /// Begins a cluster whose boxes show the conditions on `counters`.
+    pub fn begin_cluster(&mut self, number: usize, title: &str, counters: Vec<usize>) {
+        let style =
+            [("label", title), ("style", "rounded,filled"), ("color", "gray60"), ("fillcolor", "gray95")];
+        self.graph.begin_cluster(number, &style);
+        self.counters = counters;
+    }
+
+    /// Draws a row as a box. Its note is the tooltip.
+    pub fn triple(&mut self, id: &str, row: &Row, style: Style) {
+        let [entry, exit] =
+            [&row.entry, &row.exit].map(|side| condition(side, &self.counters, |all| all.join(" ")));
+        let parts = [Some(&entry), style.has_guard.then_some(&row.guard), Some(&row.action), Some(&exit)];
+        let cells: String =
+            parts.into_iter().flatten().map(|part| format!("<td>{}</td>", escape(part))).collect();
+        let fill = if style.is_silent { "gray85" } else { "white" };
+        let color = if style.is_dead { " color=\"gray75\"" } else { "" };
+        let table = format!("border=\"0\" cellborder=\"1\" cellspacing=\"0\" bgcolor=\"{fill}\"{color}");
+        let attributes = [("tooltip", row.note.as_str()), ("fontcolor", "gray65")];
+        let attributes = if style.is_dead { &attributes } else { &attributes[..1] };
+        self.graph.html_node(id, &format!("<table {table}><tr>{cells}</tr></table>"), attributes);
+    }
+}
+
 /// A structure in the language of Graphviz. `name` is what it is called.
 ///
 /// # Errors
 /// The budget ended.
 pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
-    let mut links = links(structure, &mut pace)?;
-    let is_reached = reached(structure);
+    let mut wanting: Wanting = FxHashMap::default();
+    let mut clusters = vec![Vec::new(); structure.agents.len() + 1];
+    let cluster_of = |id: TripleId| section_of(structure, &structure.triples[id]);
+    for (id, triple) in structure.triples.enumerate() {
+        clusters[cluster_of(id)].push(id);
+        for (_, offer) in &triple.entry {
+            wanting.entry(*offer).or_default().push(id);
+        }
+    }
+    let mut links = links(structure, &wanting, &mut pace)?;
+    let is_reached = reached(structure, wanting);
     let is_thinned = links.len() > MAX_EDGES;
     if is_thinned {
-        links.retain(|(from, to)| {
-            let [from, to] = [from, to].map(|id| cluster_of(structure, &structure.triples[*id]));
-            from == to && from < structure.agents.len()
+        links.retain(|&(from, to)| {
+            cluster_of(from) == cluster_of(to) && cluster_of(from) < structure.agents.len()
         });
     }
     let mut heading =
@@ -43,160 +110,65 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
         heading
             .push_str("Edges from and to what several agents do together are left out: they are too many.\n");
     }
-    let mut graph = Graph::directed(name, &heading);
-    let fonts = |size| [("fontname", "Helvetica"), ("fontsize", size)];
-    graph.defaults("graph", &[&fonts("12")[..], &[("nodesep", "0.25"), ("ranksep", "0.45")]].concat());
-    graph.defaults("node", &[&[("shape", "plain")], &fonts("10")[..]].concat());
-    graph.defaults("edge", &[("arrowsize", "0.6"), ("color", "gray40")]);
-    // Of each cluster its counters and triples; the last one has all counters.
-    let together = structure.agents.len();
-    let mut clusters: Vec<Cluster> = vec![Cluster::default(); together + 1];
-    for (id, counter) in structure.counters.enumerate() {
-        for number in [counter.agent as usize, together] {
-            if let Some(cluster) = clusters.get_mut(number) {
-                cluster.counters.push(id.index());
-            }
+    let mut drawing = Drawing::new(name, &heading);
+    let mut counters =
+        structure.counters.enumerate().map(|(id, own)| (own.agent as usize, id.index())).into_group_map();
+    for (number, triples) in clusters.iter().enumerate().filter(|(_, triples)| !triples.is_empty()) {
+        // The last cluster shows all counters.
+        let counters = counters.remove(&number).unwrap_or_else(|| (0..structure.counters.len()).collect());
+        let agent = structure.agents.get(number);
+        let title = agent.map_or("together".to_owned(), |agent| title(&agent.name, &counters));
+        drawing.begin_cluster(number, &title, counters);
+        for &id in triples {
+            pace()?;
+            let triple = &structure.triples[id];
+            let mut targets = triple.exit.iter().map(|&(id, at)| &structure.counters[id].locations[at].name);
+            let row = Row { note: format!("then {}", targets.join(", ")), ..row(structure, triple) };
+            let style =
+                Style { has_guard: false, is_silent: triple.label().is_none(), is_dead: !is_reached[id] };
+            drawing.triple(&format!("t{}", id.index()), &row, style);
         }
+        drawing.graph.end_cluster();
     }
-    for (id, triple) in structure.triples.enumerate() {
-        if let Some(cluster) = clusters.get_mut(cluster_of(structure, triple)) {
-            cluster.triples.push(id);
-        }
-    }
-    for (number, cluster) in clusters.iter().enumerate().filter(|(_, cluster)| !cluster.triples.is_empty()) {
-        let title = match structure.agents.get(number) {
-            Some(agent) => title(&agent.name, &cluster.counters),
-            None => "together".to_owned(),
-        };
-        cluster.write(structure, &mut graph, number, &title, &is_reached, &mut pace)?;
-    }
+    let mut graph = drawing.graph;
     legend(structure, &mut graph, is_reached.iter().all(|is_reached| *is_reached));
     for (from, to) in links {
-        let [begin, end] = [from, to].map(|id| cluster_of(structure, &structure.triples[id]));
         // Clusters keep the form that they have alone.
         let across = [("constraint", "false"), ("style", "dashed"), ("color", "gray65")];
-        let style = if begin == end { &[][..] } else { &across };
+        let style = if cluster_of(from) == cluster_of(to) { &[][..] } else { &across };
         graph.edge(format_args!("t{}", from.index()), format_args!("t{}", to.index()), style);
     }
     Ok(graph.finish())
 }
 
-/// The number of the cluster that a triple is in: its agent, or the one behind all agents.
-fn cluster_of(structure: &Structure, triple: &Triple) -> usize {
-    match triple.agents.as_slice() {
-        [only] => *only as usize,
-        _ => structure.agents.len(),
-    }
-}
+/// Per offer, the triples whose entry condition has it.
+type Wanting = FxHashMap<OfferId, Vec<TripleId>>;
 
-/// What is drawn together: triples, with conditions on some counters.
-#[derive(Clone, Default)]
-struct Cluster {
-    counters: Vec<usize>,
-    triples: Vec<TripleId>,
-}
-
-impl Cluster {
-    fn write(
-        &self,
-        structure: &Structure,
-        graph: &mut Graph,
-        number: usize,
-        name: &str,
-        is_reached: &IndexVec<TripleId, bool>,
-        pace: &mut impl FnMut() -> Result<(), Stop>,
-    ) -> Result<(), Stop> {
-        let counters = &self.counters;
-        graph.begin_cluster(
-            number,
-            &[("label", name), ("style", "rounded,filled"), ("color", "gray60"), ("fillcolor", "gray95")],
-        );
-        for &id in &self.triples {
-            pace()?;
-            let triple = &structure.triples[id];
-            let row = row(structure, triple);
-            let fill = if triple.label().is_none() { "gray85" } else { "white" };
-            // What can never be enabled stays in the background.
-            let color = if is_reached[id] { "" } else { " color=\"gray75\"" };
-            let tooltip: Vec<&str> = triple
-                .exit
-                .iter()
-                .filter_map(|(counter, location)| {
-                    structure.counters.get(*counter)?.locations.get(*location).map(|one| one.name.as_str())
-                })
-                .collect();
-            let label = format!(
-                "<table border=\"0\" cellborder=\"1\" cellspacing=\"0\" bgcolor=\"{fill}\"{color}><tr>\
-                 <td>{}</td><td>{}</td><td>{}</td></tr></table>",
-                escape(condition(&row.entry, counters)),
-                escape(row.action),
-                escape(condition(&row.exit, counters)),
-            );
-            let tooltip = format!("then {}", tooltip.join(", "));
-            let attributes = [("tooltip", tooltip.as_str()), ("fontcolor", "gray65")];
-            let attributes = if is_reached[id] { &attributes[..1] } else { &attributes };
-            graph.html_node(format_args!("t{}", id.index()), &label, attributes);
-        }
-        graph.end_cluster();
-        Ok(())
-    }
-}
-
-/// A condition on the counters of a cluster: a vector, or the conditions that there are.
-fn condition(condition: &Entries, counters: &[usize]) -> String {
-    if counters.len() > MAX_VECTOR_LENGTH {
-        let parts: Vec<String> =
-            condition.iter().map(|(counter, text)| format!("pc{counter}={text}")).collect();
-        return parts.join(" ");
-    }
-    let elements: Vec<&str> = counters
-        .iter()
-        .map(|counter| {
-            condition.iter().find(|(own, _)| own == counter).map_or("·", |(_, text)| text.as_str())
-        })
-        .collect();
-    elements.join(" ")
-}
-
-/// Which triples are symbolically linked.
+/// The pairs of triples that are symbolically linked.
 fn links(
     structure: &Structure,
+    wanting: &Wanting,
     pace: &mut impl FnMut() -> Result<(), Stop>,
 ) -> Result<Vec<(TripleId, TripleId)>, Stop> {
-    let mut wanting: FxHashMap<OfferId, Vec<TripleId>> = FxHashMap::default();
-    for (id, triple) in structure.triples.enumerate() {
-        for (_, offer) in &triple.entry {
-            wanting.entry(*offer).or_default().push(id);
-        }
-    }
     let mut links = Vec::new();
     for (id, triple) in structure.triples.enumerate() {
-        let offers = |(counter, location): &(CounterId, LocationId)| {
-            Some(structure.counters.get(*counter)?.locations.get(*location)?.offers.as_slice())
-        };
-        let mut targets: Vec<TripleId> = Vec::new();
-        for offer in triple.targets().flat_map(|exit| offers(&exit).unwrap_or_default()) {
-            for target in wanting.get(offer).into_iter().flatten() {
-                pace()?;
-                if triple.may_enable(structure, &structure.triples[*target]) {
-                    targets.push(*target);
-                }
+        let offers =
+            triple.targets().flat_map(|(counter, at)| &structure.counters[counter].locations[at].offers);
+        let mut targets = BTreeSet::new();
+        for target in offers.filter_map(|offer| wanting.get(offer)).flatten() {
+            pace()?;
+            if triple.may_enable(structure, &structure.triples[*target]) {
+                targets.insert((id, *target));
             }
         }
-        targets.sort_unstable();
-        targets.dedup();
-        links.extend(targets.into_iter().map(|target| (id, target)));
+        links.extend(targets);
     }
     Ok(links)
 }
 
 /// Which triples may be enabled at some time: those that want only ids that are offered at first or by such
 /// triples. All others never are.
-fn reached(structure: &Structure) -> IndexVec<TripleId, bool> {
-    let mut wanting: FxHashMap<OfferId, Vec<TripleId>> = FxHashMap::default();
-    for (id, triple) in structure.triples.enumerate() {
-        triple.entry.iter().for_each(|(_, offer)| wanting.entry(*offer).or_default().push(id));
-    }
+fn reached(structure: &Structure, mut wanting: Wanting) -> IndexVec<TripleId, bool> {
     let mut missing: IndexVec<TripleId, usize> =
         structure.triples.iter().map(|triple| triple.entry.len()).collect();
     let mut is_reached: IndexVec<TripleId, bool> = missing.iter().map(|missing| *missing == 0).collect();
@@ -208,10 +180,9 @@ fn reached(structure: &Structure) -> IndexVec<TripleId, bool> {
         }
     }
     while let Some((counter, location)) = places.pop() {
-        let location = structure.counters.get(counter).and_then(|counter| counter.locations.get(location));
-        for offer in location.map_or(&[][..], |location| &location.offers) {
+        for offer in &structure.counters[counter].locations[location].offers {
             // Each id is offered for the first time once.
-            for id in wanting.remove(offer).unwrap_or_default() {
+            for id in wanting.remove(offer).into_iter().flatten() {
                 missing[id] -= 1;
                 if missing[id] == 0 {
                     is_reached[id] = true;

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use paramcheck_text::index::{Idx, IndexVec};
 
-use super::expression::Expression;
+use super::expression::{Expression, Reference};
 use super::triple::{CounterId, Location, LocationId, Structure, Triple, TripleId};
 
 /// A state of a structure.
@@ -27,13 +27,32 @@ impl State {
 }
 
 impl Structure {
+    /// Evaluates an expression in a state. Returns `None` if it has no value.
+    pub fn value(&self, expression: &Expression, state: &State) -> Option<i64> {
+        expression.value(&mut |reference| match reference {
+            Reference::Variable(variable) => Some(state.values[variable.index()]),
+            Reference::Element(array, index) => {
+                let index = usize::try_from(self.value(index, state)?).ok()?;
+                let array = &self.arrays[*array];
+                (index < array.count).then(|| state.values[array.first.index() + index])
+            }
+            Reference::At(counter, locations) => Some(locations.contains(&state.location(*counter)).into()),
+            Reference::Defined(id) | Reference::Truth(id) => self.value(&self.definitions[*id].value, state),
+        })
+    }
+
+    /// Whether an expression has a value other than 0 in a state.
+    pub(crate) fn holds(&self, expression: &Expression, state: &State) -> bool {
+        expression.is_true() || self.value(expression, state).is_some_and(|value| value != 0)
+    }
+
     /// Whether the entry condition and the guard of a triple hold.
     pub(crate) fn is_enabled(&self, state: &State, triple: &Triple) -> bool {
         let offers = |counter: CounterId| {
             self.location(counter, state.location(counter)).map_or(&[][..], |location| &location.offers)
         };
         triple.entry.iter().all(|(counter, offer)| offers(*counter).binary_search(offer).is_ok())
-            && (triple.guard.is_true() || triple.guard.value(self, state).is_some_and(|value| value != 0))
+            && self.holds(&triple.guard, state)
     }
 
     /// Whether every agent has terminated.
@@ -126,9 +145,7 @@ impl<'a> Evolution<'a> {
         choices.filter_map(move |values| {
             let mut state = State { counters: counters.clone(), values };
             let assumption = self.structure.assumption.as_ref();
-            let is_allowed =
-                |one: &Expression| one.value(self.structure, &state).is_some_and(|value| value != 0);
-            if !assumption.is_none_or(is_allowed) {
+            if assumption.is_some_and(|assumption| !self.structure.holds(assumption, &state)) {
                 return None;
             }
             self.settle(&mut state, &mut changed.clone());
@@ -272,7 +289,7 @@ impl<'a> Evolution<'a> {
     fn assigned(&self, state: &State, triple: &Triple) -> Option<Vec<i64>> {
         let mut new = state.values.clone();
         for assignment in &triple.assignments {
-            let value = assignment.value.value(self.structure, state)?;
+            let value = self.structure.value(&assignment.value, state)?;
             let variable = self.structure.variables.get(assignment.variable)?;
             if !(variable.least..=variable.greatest).contains(&value) {
                 return None;

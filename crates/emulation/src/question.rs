@@ -111,9 +111,7 @@ impl Condition {
                     terms.iter().filter(is_there).fold(0, |sum: u64, term| sum.saturating_add(term.weight));
                 comparison.holds(sum, *bound)
             }
-            Condition::Holds(expression) => {
-                expression.value(structure, moment.state).is_some_and(|value| value != 0)
-            }
+            Condition::Holds(expression) => structure.holds(expression, moment.state),
             Condition::Not(inside) => !inside.holds(structure, moment),
             Condition::And(parts) => parts.iter().all(|part| part.holds(structure, moment)),
             Condition::Or(parts) => parts.iter().any(|part| part.holds(structure, moment)),

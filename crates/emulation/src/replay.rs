@@ -10,13 +10,35 @@ use paramcheck_reference::LabelId;
 use paramcheck_reference::Schedule;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::backend::Counterexample;
 use super::evolution::{Evolution, State};
 use super::program::Program;
 use super::question::{self, Condition, Demand};
 use super::triple::{Structure, Triple, TripleId};
 
 mod outcomes;
+
+/// A run that a back end claims to be a violation: steps as triples. Start and join triples are no steps;
+/// they are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Counterexample {
+    /// The steps.
+    pub steps: Vec<TripleId>,
+    /// For an infinite run, the number of steps before the loop (fewer than there are); all others repeat for
+    /// ever.
+    pub loop_start: Option<usize>,
+}
+
+impl Counterexample {
+    /// A run without a loop, for a verifier that is not one of the built-in back ends.
+    pub fn finite(steps: Vec<TripleId>) -> Counterexample {
+        Counterexample { steps, loop_start: None }
+    }
+
+    /// Drops a loop without steps, by which verifiers show a run that ends.
+    pub(crate) fn without_empty_loop(self) -> Counterexample {
+        Counterexample { loop_start: self.loop_start.filter(|start| *start < self.steps.len()), ..self }
+    }
+}
 
 /// A run of a structure that violates a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,7 +140,7 @@ fn from(
         let found = moment.successors.iter().find(|(id, _)| id == triple);
         let (_, next) = found.ok_or(Mismatch::Impossible(number))?;
         let turn = moment.turn_after(structure, *triple).ok_or(Mismatch::OutOfTurn(number))?;
-        let label = structure.triples.get(*triple).and_then(|triple| triple.label());
+        let label = structure.triples[*triple].label();
         moments.push(Moment::new(program, evolution, next.clone(), label, turn));
         steps.push(*triple);
     }
@@ -142,9 +164,8 @@ fn from(
                     if (&first.state, first.actor) != (&last.state, last.actor) {
                         return Err(Mismatch::OpenLoop);
                     }
-                    let inside = moments.get(start..).unwrap_or_default();
-                    let taken = steps.get(start..).unwrap_or_default();
-                    if !is_fair(structure, program.schedule, inside, taken) {
+                    let inside = &moments[start..];
+                    if !is_fair(structure, program.schedule, inside, &steps[start..]) {
                         return Err(Mismatch::Unfair);
                     }
                 }
@@ -193,9 +214,9 @@ impl Moment {
         match self.actor {
             None => Some(self.turn),
             Some(_) if participants(structure, triple).is_empty() => Some(self.turn),
-            Some(actor) => self
-                .may_take(structure, triple)
-                .then(|| (actor + 1) % u32::try_from(structure.agents.len()).unwrap_or(u32::MAX)),
+            Some(actor) => {
+                self.may_take(structure, triple).then(|| (actor + 1) % structure.agents.len() as u32)
+            }
         }
     }
 
@@ -208,7 +229,7 @@ impl Moment {
     fn holds(&self, structure: &Structure, condition: &Condition) -> bool {
         let can = |labels: &[LabelId]| {
             self.successors.iter().any(|(id, _)| {
-                let label = structure.triples.get(*id).and_then(|triple| triple.label());
+                let label = structure.triples[*id].label();
                 label.is_some_and(|label| labels.contains(&label)) && self.may_take(structure, *id)
             })
         };
@@ -219,7 +240,7 @@ impl Moment {
 }
 
 fn participants(structure: &Structure, triple: TripleId) -> &[u32] {
-    structure.triples.get(triple).map_or(&[], |triple| &triple.agents)
+    &structure.triples[triple].agents
 }
 
 /// Who can act.

@@ -1,5 +1,6 @@
 //! Structures as tables, written as the figures of the paper are: entry condition, action, exit condition.
 //!
+//! [`write`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a [`Structure`].
 //! Conditions are vectors with an element per counter, `·` where it does not matter, or, where there are many
 //! counters, conjunctions.
 
@@ -13,7 +14,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// More counters are not written as vectors.
-pub const MAX_VECTOR_LENGTH: usize = 8;
+const MAX_VECTOR_LENGTH: usize = 8;
 
 /// Per counter, by its number, what is offered or required; counters that do not matter are left out.
 pub type Entries = Vec<(usize, String)>;
@@ -48,37 +49,52 @@ pub struct Section {
 /// The budget ended.
 pub fn table(structure: &Structure, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
-    let mut text = counted(structure);
-    let mut sections: Vec<Section> = structure
-        .agents
-        .iter()
-        .map(|agent| Section { title: agent.name.clone(), rows: Vec::new() })
-        .chain(std::iter::once(Section { title: "together".to_owned(), rows: Vec::new() }))
-        .collect();
+    let titles = structure.agents.iter().map(|agent| agent.name.as_str()).chain(["together"]);
+    let mut sections =
+        titles.map(|title| Section { title: title.to_owned(), rows: Vec::new() }).collect_vec();
     for triple in &structure.triples {
         pace()?;
-        let section = match triple.agents.as_slice() {
-            [only] => *only as usize,
-            _ => structure.agents.len(),
-        };
-        if let Some(section) = sections.get_mut(section) {
-            section.rows.push(row(structure, triple));
-        }
+        sections[section_of(structure, triple)].rows.push(row(structure, triple));
     }
-    let counters: Vec<&str> = structure.counters.iter().map(|counter| counter.name.as_str()).collect();
-    text.push_str(&write(&counters, &sections));
-    text.push_str("\nlocations\n");
-    for (id, counter) in structure.counters.enumerate() {
-        pace()?;
-        let offers: Vec<String> =
-            counter.locations.indices().map(|location| offered(structure, id, location)).collect();
-        let width = width(offers.iter().map(String::as_str), MAX_COLUMN_WIDTH);
-        let own = format!("pc{}", id.index());
-        for (offers, location) in offers.iter().zip(&counter.locations) {
-            let _ = writeln!(text, "  {own} = {}  {}", padded(offers, width, true), location.name);
+    let names: Vec<&str> = structure.counters.iter().map(|counter| counter.name.as_str()).collect();
+    let described = structure.counters.enumerate().map(|(id, counter)| {
+        counter
+            .locations
+            .enumerate()
+            .map(|(at, own)| [offered(structure, id, at), own.name.clone()])
+            .collect()
+    });
+    Ok(counted(structure) + &write(&names, &sections) + &locations(described, budget)?)
+}
+
+/// The section or cluster of a triple: that of its only agent, or else the one after those of all agents.
+pub(crate) fn section_of(structure: &Structure, triple: &Triple) -> usize {
+    match triple.agents[..] {
+        [only] => only as usize,
+        _ => structure.agents.len(),
+    }
+}
+
+/// Lists the locations of each counter, given as the ids that they offer and a description.
+///
+/// # Errors
+/// The budget ended.
+pub fn locations(counters: impl Iterator<Item = Vec<[String; 2]>>, budget: &Budget) -> Result<String, Stop> {
+    let mut text = "\nlocations\n".to_owned();
+    for (counter, locations) in counters.enumerate() {
+        budget.check()?;
+        let width = column(locations.iter().map(|[offers, _]| offers));
+        for [offers, description] in locations {
+            let _ =
+                writeln!(text, "{}", format!("  pc{counter} = {offers:>width$}  {description}").trim_end());
         }
     }
     Ok(text)
+}
+
+/// A number with a noun: `1 triple`, `2 triples`.
+pub fn plural(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// How many triples there are, by kind.
@@ -89,8 +105,8 @@ fn counted(structure: &Structure) -> String {
     let joins = count(&|triple| triple.action == Action::Join);
     let together = count(&|triple| triple.label().is_some() && triple.entry.len() > 1);
     format!(
-        "{all} {}: {starts} start, {} of one action, {together} of several together, {joins} join\n",
-        if all == 1 { "triple" } else { "triples" },
+        "{}: {starts} start, {} of one action, {together} of several together, {joins} join\n",
+        plural(all, "triple"),
         all - starts - joins - together,
     ) + &key(starts + joins > 0, joins > 0)
 }
@@ -111,24 +127,14 @@ fn key(has_silent: bool, has_joins: bool) -> String {
     text
 }
 
-/// A triple as a line.
-pub fn row(structure: &Structure, triple: &Triple) -> Row {
-    Row {
-        entry: triple
-            .entry
-            .iter()
-            .map(|(counter, offer)| (counter.index(), wanted(structure, *counter, *offer)))
-            .collect(),
-        guard: String::new(),
-        action: action(structure, triple),
-        exit: triple
-            .exit
-            .iter()
-            .map(|(counter, location)| (counter.index(), offered(structure, *counter, *location)))
-            .merge(triple.cases.iter().map(|cases| (cases.counter.index(), by_cases(structure, cases))))
-            .collect(),
-        note: String::new(),
-    }
+/// The row of a triple.
+pub(crate) fn row(structure: &Structure, triple: &Triple) -> Row {
+    let entry = triple.entry.iter().map(|&(id, offer)| (id.index(), wanted(structure, id, offer))).collect();
+    let exit = triple.exit.iter().map(|&(id, location)| (id.index(), offered(structure, id, location)));
+    let cases = triple.cases.iter().map(|cases| (cases.counter.index(), by_cases(structure, cases)));
+    let action =
+        if triple.label().is_some() { "" } else { "λ " }.to_owned() + &structure.action_words(triple);
+    Row { entry, guard: String::new(), action, exit: exit.merge(cases).collect(), note: String::new() }
 }
 
 /// Where a counter goes from where, by the names of locations: `hand→heads|tails`.
@@ -141,102 +147,77 @@ fn by_cases(structure: &Structure, cases: &Cases) -> String {
         .join(";")
 }
 
-/// An action: a label, for an invisible one with what it was made of; λ.
-pub fn action(structure: &Structure, triple: &Triple) -> String {
-    let label = |id| structure.labels.get(id).map_or("?", String::as_str);
-    match (triple.action, triple.via) {
-        (Action::Start, _) => "λ start".to_owned(),
-        (Action::Join, _) => "λ join".to_owned(),
-        (Action::Step(own), Some(via)) => format!("{} ({})", label(own), label(via)),
-        (Action::Step(own), None) => label(own).to_owned(),
-    }
-}
-
 /// An id in an entry condition; 0 for "has terminated".
-pub fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
+fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
     if structure.is_done(counter, offer) { "0".to_owned() } else { offer.0.to_string() }
 }
 
 /// The ids offered by a location; 0 where it has terminated, `-` where nothing can be done.
-pub fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
-    let found = structure.counters.get(counter).and_then(|counter| counter.locations.get(location));
-    let Some(Location { offers, is_final, .. }) = found else { return String::new() };
+pub(crate) fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
+    let Location { offers, is_final, .. } = &structure.counters[counter].locations[location];
     match offers.as_slice() {
         [] if *is_final => "0".to_owned(),
         [] => "-".to_owned(),
-        _ => {
-            let ids: Vec<String> = offers.iter().map(|offer| wanted(structure, counter, *offer)).collect();
-            ids.join(",")
-        }
+        _ => offers.iter().map(|offer| wanted(structure, counter, *offer)).join(","),
     }
 }
 
-/// Sections of lines in columns, without those that are empty; first what the counters are called.
-pub fn write(counters: &[&str], sections: &[Section]) -> String {
-    let rows = || sections.iter().flat_map(|section| &section.rows);
-    let is_vector = counters.len() <= MAX_VECTOR_LENGTH;
-    // Elements of vectors stand below each other.
-    let mut widths = vec![[0; 2]; if is_vector { counters.len() } else { 0 }];
-    if is_vector {
-        for row in rows() {
-            for (side, condition) in [&row.entry, &row.exit].into_iter().enumerate() {
-                for (counter, text) in condition {
-                    let known = &mut widths[*counter][side];
-                    *known = (*known).max(width([text.as_str()], MAX_COLUMN_WIDTH));
-                }
-            }
-        }
+/// A condition on `counters`, as a conjunction if they are many. Otherwise `vector` joins its elements.
+pub(crate) fn condition(
+    entries: &Entries,
+    counters: &[usize],
+    vector: impl Fn(Vec<&str>) -> String,
+) -> String {
+    if counters.len() > MAX_VECTOR_LENGTH {
+        return entries.iter().map(|(counter, text)| format!("pc{counter}={text}")).join(" ");
     }
-    let condition = |condition: &Entries, side: usize| {
-        if !is_vector {
-            let parts: Vec<String> =
-                condition.iter().map(|(counter, text)| format!("pc{counter}={text}")).collect();
-            return parts.join(" ");
-        }
-        let elements: Vec<String> = (0..counters.len())
-            .map(|counter| {
-                let own = condition.iter().find(|(known, _)| *known == counter);
-                padded(own.map_or("·", |(_, text)| text), widths[counter][side].max(1), true)
-            })
-            .collect();
-        format!("⟨{}⟩", elements.join(" "))
-    };
-    let mut text = String::new();
-    if !counters.is_empty() {
-        let _ = writeln!(text, "\nprogram counter");
-    }
-    for (number, name) in counters.iter().enumerate() {
+    vector(counters.iter().map(|counter| element(entries, *counter)).collect())
+}
+
+/// The element of a condition for one counter.
+fn element(entries: &Entries, counter: usize) -> &str {
+    entries.iter().find(|(own, _)| *own == counter).map_or("·", |(_, text)| text)
+}
+
+/// Prints the names of the counters, and then the sections that have rows, in columns.
+pub fn write(names: &[&str], sections: &[Section]) -> String {
+    let mut text = if names.is_empty() { "" } else { "\nprogram counter\n" }.to_owned();
+    for (number, name) in names.iter().enumerate() {
         let _ = writeln!(text, "  pc{number}  {name}");
     }
+    let rows = || sections.iter().flat_map(|section| &section.rows);
+    let entries = aligned(&rows().map(|row| &row.entry).collect_vec(), names.len());
+    let exits = aligned(&rows().map(|row| &row.exit).collect_vec(), names.len());
+    let mut conditions = entries.iter().zip(&exits);
     for section in sections.iter().filter(|section| !section.rows.is_empty()) {
         let _ = writeln!(text, "\n{}", section.title);
-        let entries: Vec<String> = section.rows.iter().map(|row| condition(&row.entry, 0)).collect();
-        let exits: Vec<String> = section.rows.iter().map(|row| condition(&row.exit, 1)).collect();
-        let entry_width = width(entries.iter().map(String::as_str), MAX_COLUMN_WIDTH);
-        let guard_width = width(section.rows.iter().map(|row| row.guard.as_str()), MAX_COLUMN_WIDTH);
-        let action_width = width(section.rows.iter().map(|row| row.action.as_str()), MAX_COLUMN_WIDTH);
-        let exit_width = width(exits.iter().map(String::as_str), MAX_COLUMN_WIDTH);
-        for ((row, entry), exit) in section.rows.iter().zip(&entries).zip(&exits) {
-            let guard = match guard_width {
-                0 => String::new(),
-                width => format!("  {}", padded(&row.guard, width, false)),
-            };
-            let line = format!(
-                "  {}{guard}  {}  {}  {}",
-                padded(entry, entry_width, false),
-                padded(&row.action, action_width, false),
-                padded(exit, exit_width, false),
-                row.note
-            );
+        let lines = section.rows.iter().zip(&mut conditions);
+        let lines =
+            lines.map(|(row, (entry, exit))| [entry, &row.guard, &row.action, exit, &row.note]).collect_vec();
+        let [entries, guards, actions, exits] =
+            [0, 1, 2, 3].map(|at| column(lines.iter().map(|line| line[at])));
+        for [entry, guard, action, exit, note] in lines {
+            let guard = if guards == 0 { String::new() } else { format!("  {guard:<guards$}") };
+            let line = format!("  {entry:<entries$}{guard}  {action:<actions$}  {exit:<exits$}  {note}");
             let _ = writeln!(text, "{}", line.trim_end());
         }
     }
     text
 }
 
-/// The widest that a column gets.
-const MAX_COLUMN_WIDTH: usize = 40;
+/// Conditions on `count` counters, with the elements of vectors aligned.
+fn aligned(conditions: &[&Entries], count: usize) -> Vec<String> {
+    let counters = (0..count).collect_vec();
+    let of_counter = |counter| column(conditions.iter().map(|entries| element(entries, counter)));
+    let widths = (0..count.min(MAX_VECTOR_LENGTH)).map(of_counter).collect_vec();
+    let vector = |elements: Vec<&str>| {
+        format!("⟨{}⟩", elements.iter().zip(&widths).map(|(text, width)| format!("{text:>width$}")).join(" "))
+    };
+    conditions.iter().map(|entries| condition(entries, &counters, vector)).collect()
+}
 
-pub fn padded(text: &str, width: usize, is_right: bool) -> String {
-    if is_right { format!("{text:>width$}") } else { format!("{text:<width$}") }
+/// The width of a column. Longer texts stick out.
+fn column<'a, T: AsRef<str> + ?Sized + 'a>(texts: impl Iterator<Item = &'a T>) -> usize {
+    const MAX_WIDTH: usize = 40;
+    width(texts.map(AsRef::as_ref), MAX_WIDTH)
 }

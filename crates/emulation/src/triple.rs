@@ -12,7 +12,9 @@ use paramcheck_reference::LabelId;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
 
-use super::expression::{Array, Assignment, Definition, DefinitionId, Expression, Variable, VariableId};
+use super::expression::{
+    Array, Assignment, Definition, DefinitionId, Expression, Reference, Variable, VariableId,
+};
 
 paramcheck_text::define_index! {
     /// An element of the program counter.
@@ -177,6 +179,37 @@ pub enum Action {
 }
 
 impl Triple {
+    /// A triple of one agent, without a guard or assignments.
+    pub fn new(
+        agent: u32,
+        entry: Vec<(CounterId, OfferId)>,
+        action: Action,
+        exit: Vec<(CounterId, LocationId)>,
+    ) -> Triple {
+        let (guard, assignments, agents) = (Expression::TRUE, Vec::new(), vec![agent]);
+        Triple {
+            entry,
+            guard,
+            action,
+            assignments,
+            exit,
+            cases: Vec::new(),
+            agents,
+            via: None,
+            parts: Vec::new(),
+        }
+    }
+
+    /// Sets the guard and the assignments. Those that assign a variable to itself are dropped.
+    #[must_use]
+    pub fn with_data(self, guard: Expression, assignments: Vec<(VariableId, Expression)>) -> Triple {
+        let changes = assignments
+            .into_iter()
+            .filter(|(id, value)| *value != Expression::Atom(Reference::Variable(*id)));
+        let assignments = changes.map(|(variable, value)| Assignment { variable, value }).collect();
+        Triple { guard, assignments, ..self }
+    }
+
     /// Whether it may lead from one state to several.
     pub(crate) fn branches(&self) -> bool {
         self.cases.iter().flat_map(|cases| &cases.targets).any(|(_, to)| to.len() > 1)
@@ -198,9 +231,7 @@ impl Triple {
             Action::Start | Action::Join => None,
         }
     }
-}
 
-impl Triple {
     /// Whether this triple makes part of the entry condition of another hold and none of it fail: whether the
     /// two are symbolically linked, in the paper's words.
     pub fn may_enable(&self, structure: &Structure, other: &Triple) -> bool {
@@ -224,6 +255,23 @@ impl Triple {
 }
 
 impl Structure {
+    /// What a triple does in words: its label, and for a synchronisation what came together.
+    pub fn action_words(&self, triple: &Triple) -> String {
+        match triple.action {
+            Action::Start => "start".to_owned(),
+            Action::Join => "join".to_owned(),
+            Action::Step(label) => match triple.via {
+                Some(via) => format!("{} ({})", self.labels[label], self.labels[via]),
+                None => self.labels[label].clone(),
+            },
+        }
+    }
+
+    /// The names of those who take part.
+    pub fn agent_words(&self, triple: &Triple) -> String {
+        itertools::join(triple.agents.iter().map(|&agent| &self.agents[agent as usize].name), ", ")
+    }
+
     /// Whether an id stands for "this operand has terminated", which the paper writes 0: it is offered where
     /// an operand has, to the join triple, and belongs to no action.
     pub fn is_done(&self, counter: CounterId, offer: OfferId) -> bool {

@@ -5,26 +5,28 @@
 //! means what [`evolution`](super::evolution) defines: the states between steps are those of the structure,
 //! start and join triples taken.
 //!
-//! What is shared: which locations an entry condition means ([`Ranges`]), what a condition requires of the
-//! rest of a program ([`Needs`]) and what it is made of (`atom`), within which numbers expressions stay
-//! ([`bounds`]), where offers are made (`offers`), and descriptions for comments; by Spin and NuSMV, what is
-//! evaluated when (`plan`), and their names with the conditions over them (`terms`).
+//! All writers share the printer of expressions ([`notation`]), guards and connectives (`condition`), the
+//! locations of offers (`offers`, [`Ranges`]), the state that a property reads ([`Needs`]), and descriptions for
+//! comments. Spin and NuSMV also share the order of evaluation (`plan`) and their names (`terms`).
 
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 use paramcheck_text::names::Names;
 
+use super::expression::bounds::{BOOLEAN, Bounds, hull};
 use super::expression::{Variable, VariableId};
 use super::program::Program;
 use super::question::{Condition, Demand};
+use super::table::plural;
 use super::triple::{Action, CounterId, LocationId, Structure, Triple, TripleId};
 
-mod atom;
-pub mod bounds;
+use notation::Syntax;
+
 pub mod c;
 pub mod chc;
-mod infix;
+mod condition;
+pub mod notation;
 mod offers;
 pub(crate) mod plan;
 pub mod promela;
@@ -63,6 +65,26 @@ impl From<Stop> for NotWritable {
     fn from(stop: Stop) -> Self {
         NotWritable::Stopped(stop)
     }
+}
+
+/// Bounds on all numbers that the variables, definitions and triples of a structure hold or compute.
+///
+/// # Errors
+/// An expression may overflow 64 bits.
+fn extent(structure: &Structure) -> Result<Bounds, NotWritable> {
+    let mut all = structure.variables.iter().map(Variable::bounds).fold(BOOLEAN, hull);
+    let mut add = |id, expression| {
+        all = hull(all, structure.estimate(expression).ok_or(NotWritable::Overflow(id))?.extent);
+        Ok::<(), NotWritable>(())
+    };
+    for definition in &structure.definitions {
+        add(TripleId::new(0), &definition.value)?;
+    }
+    for (id, triple) in structure.triples.enumerate() {
+        add(id, &triple.guard)?;
+        triple.assignments.iter().try_for_each(|assignment| add(id, &assignment.value))?;
+    }
+    Ok(all)
 }
 
 /// What a condition depends on beside where counters are.
@@ -147,9 +169,15 @@ impl Ranges {
         Ranges::new(locations.into_iter().map(Idx::index), (0, last))
     }
 
-    /// As C and its relatives write that `name` is one of these numbers; `is_single` is whether it holds
-    /// together in any place.
-    pub(crate) fn infix(&self, name: &str, [no, yes]: [&str; 2], [and, or]: [&str; 2]) -> Infix {
+    /// The agents that take part in a triple.
+    fn agents(structure: &Structure, triple: &Triple) -> Ranges {
+        let last = structure.agents.len().saturating_sub(1);
+        Ranges::new(triple.agents.iter().map(|agent| *agent as usize), (0, last))
+    }
+
+    /// The condition that `name` is one of these numbers, in C or Promela.
+    fn infix(&self, name: &str, syntax: &Syntax) -> Infix {
+        let ([no, yes], [and, or]) = (syntax.constants, syntax.connectives);
         let mut parts = Vec::with_capacity(self.ranges.len());
         for &(first, last) in &self.ranges {
             parts.push(match (first == self.whole.0, last == self.whole.1) {
@@ -201,26 +229,6 @@ struct DataNames {
 }
 
 impl Structure {
-    /// What a triple does in words: its label, and for a synchronisation what came together.
-    pub fn action_words(&self, triple: &Triple) -> String {
-        match triple.action {
-            Action::Start => "start".to_owned(),
-            Action::Join => "join".to_owned(),
-            Action::Step(label) => match triple.via {
-                Some(via) => format!("{} ({})", self.labels[label], self.labels[via]),
-                None => self.labels[label].clone(),
-            },
-        }
-    }
-
-    /// The names of those who take part.
-    pub fn agent_words(&self, triple: &Triple) -> String {
-        itertools::join(
-            triple.agents.iter().filter_map(|&agent| self.agents.get(agent as usize)).map(|a| &a.name),
-            ", ",
-        )
-    }
-
     /// The names of counters, which begin with `prefix`, and of data in a text; of elements as of arrays
     /// where the language has them.
     fn names(&self, prefix: &str, has_arrays: bool, names: &mut Names) -> DataNames {
@@ -271,8 +279,6 @@ impl Program<'_> {
     /// What a text begins with, without marks of comments: the model, the question, the scheduler.
     pub(crate) fn heading(&self) -> String {
         let structure = self.structure;
-        let count =
-            |number: usize, what: &str| format!("{number} {what}{}", if number == 1 { "" } else { "s" });
         let name = &self.question.name;
         let question = match &self.question.demand {
             Demand::Never(Condition::Constant(false)) => "none".to_owned(),
@@ -288,10 +294,10 @@ impl Program<'_> {
         format!(
             "model:     {}\nprogram:   {}, {}, {}, {}\nquestion:  {question}\nschedule:  {}\n",
             self.model,
-            count(structure.agents.len(), "agent"),
-            count(structure.counters.len(), "program counter"),
-            count(structure.variables.len(), "variable"),
-            count(structure.triples.len(), "triple"),
+            plural(structure.agents.len(), "agent"),
+            plural(structure.counters.len(), "program counter"),
+            plural(structure.variables.len(), "variable"),
+            plural(structure.triples.len(), "triple"),
             structure.order.as_deref().unwrap_or(self.schedule.words()),
         )
     }

@@ -19,12 +19,10 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-mod dot;
 mod print;
 mod smallest;
 
-pub use dot::dot;
-pub use print::{Texts, counters, table};
+pub use print::{Texts, counters, dot, table};
 
 define_index! {
     /// An element of an agent's program counter.

@@ -13,7 +13,7 @@ use paramcheck_temporal::letter::{self, Letter, set};
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::index::Idx;
 
-use super::code::Code;
+use super::code::{Code, compile};
 use super::engine::{Engine, Space};
 use super::observed::{Evaluation, Known, Observer, Producer, Seen};
 use super::successors::{self, is_enabled};
@@ -202,7 +202,7 @@ impl<'a> Property<'a> {
 /// A condition on a state, over its fields.
 fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
     let base = |instance: usize| engine.machine.units[instance].base;
-    Code::new(term, &|atom| match atom {
+    compile(term, &|atom| match atom {
         StateAtom::Location(instance) => Code::Atom(base(instance.index())),
         StateAtom::Local(instance, local) => Code::Atom(base(instance.index()) + 1 + local),
         StateAtom::Label(..) | StateAtom::Progress => Code::Nothing,
@@ -297,7 +297,7 @@ impl Labelled for Checked<'_> {
         for (atom, meaning) in (0..).map(Atom).zip(&self.property.meanings) {
             let holds = match meaning {
                 Meaning::State(code) => {
-                    let value = code.value(&mut |field| Some(machine.layout.value(words, field)));
+                    let value = code.value(&mut |&field| Some(machine.layout.value(words, field)));
                     value.ok_or(Halt::Fault(None, NO_VALUE))? != 0
                 }
                 Meaning::Enabled(command) => is_enabled(machine, words, *command, &mut scratch.successors),

@@ -11,7 +11,7 @@ use paramcheck_explore::pack::{Layout, ValueSet};
 use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, System, Type};
 use paramcheck_text::index::Idx;
 
-use super::code::{ANY, Bounds, Code};
+use super::code::{ANY, Bounds, Code, compile};
 
 /// Where a value is.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -207,7 +207,7 @@ pub(super) fn property<A: Copy + PartialEq>(
     bounds: &impl Fn(A) -> Bounds,
 ) -> Option<Code<A>> {
     let relabel = agent.relabels.get(id).and_then(Option::as_ref)?;
-    let code = Code::new(relabel, &|atom| match atom {
+    let code = compile(relabel, &|atom| match atom {
         Atom::Local(at) => Code::Atom(local(*at)),
         Atom::Myself => myself.clone(),
         Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
@@ -248,7 +248,7 @@ impl Compiler<'_> {
 
     fn code(&self, own: AgentId, expr: &Expr, scope: Scope<'_>) -> Code<Place> {
         let bounds = self.bounds(own, scope.other);
-        Code::new(expr, &|atom| match atom {
+        compile(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Place::Own(*at)),
             Atom::Myself => Code::Atom(Place::Myself),
             Atom::Message(id) if scope.sent.is_some_and(|sent| sent.contains(*id)) => {

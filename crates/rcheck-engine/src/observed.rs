@@ -13,7 +13,7 @@ use paramcheck_rcheck::semantics::observe::MAX_ASSIGNMENTS;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
-use super::code::{ANY, Bounds, Code};
+use super::code::{ANY, Bounds, Code, compile};
 use super::machine::{Machine, number, property};
 
 /// What an observation depends on.
@@ -80,7 +80,7 @@ impl Producer<'_> {
     /// An expression over its locals and what it sends; within a send guard, over the property variables of who
     /// may be addressed.
     fn own(self, expr: &Expr) -> Code<Seen> {
-        Code::new(expr, &|atom| match atom {
+        compile(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Seen::Field(self.base() + at)),
             Atom::Myself => Code::Constant(number(self.instance.index())),
             Atom::Message(id) => self.data(*id).unwrap_or(Code::Nothing),
@@ -170,7 +170,7 @@ impl Observer {
         let mut mentioned = vec![false; producer.system.properties.len()];
         let mut fields = Vec::new();
         for code in [&to, &body] {
-            code.atoms(&mut |seen| match seen {
+            code.atoms(&mut |&seen| match seen {
                 Seen::Property(id) => mentioned[id] = true,
                 Seen::Field(field) => fields.push(field),
                 Seen::Addressed(inner) => fields.extend(&self.addressed[inner].fields),
@@ -210,7 +210,7 @@ pub(super) struct Evaluation<'a> {
 impl Evaluation<'_> {
     /// Whether an observation holds, where property variables have these values; `None` if it has no value.
     pub(super) fn holds(&mut self, code: &Code<Seen>, properties: &[i64]) -> Option<bool> {
-        let value = code.value(&mut |seen| match seen {
+        let value = code.value(&mut |&seen| match seen {
             Seen::Field(field) => Some(self.layout.value(self.state, field)),
             Seen::Getter => self.getter.map(number),
             Seen::Property(id) => properties.get(id).copied(),
@@ -260,5 +260,5 @@ fn atom(producer: Producer<'_>, term: &Term<MessageAtom>, is_addressed: bool) ->
     if is_lacking {
         return Code::Constant(0);
     }
-    Code::new(term, &|atom| producer.atom(*atom, is_addressed).unwrap_or(Code::Nothing))
+    compile(term, &|atom| producer.atom(*atom, is_addressed).unwrap_or(Code::Nothing))
 }

@@ -20,8 +20,8 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::{Engine, Space};
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{FALSE, and, at_most, equal, not, number};
-use paramcheck_emulation::expression::{Assignment, Expression, Variable, VariableId};
+use paramcheck_emulation::expression::terms::{FALSE, and, is, not, variable, within};
+use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
@@ -146,7 +146,7 @@ impl Sequential {
     /// A run of this program as one of the engine; `None` if the engine has no such run.
     pub fn run(&self, space: Space<'_>, replayed: &Replayed) -> Option<Run> {
         let pack = |state: &State| {
-            let values = self.fields.iter().map(|field| field.value(&self.structure, state));
+            let values = self.fields.iter().map(|field| self.structure.value(field, state));
             space.engine.machine.layout.pack_values(&values.collect::<Option<Vec<i64>>>()?)
         };
         let (mut at, mut scratch) = (pack(replayed.states.first()?)?, Default::default());
@@ -154,9 +154,8 @@ impl Sequential {
         for (triple, around) in replayed.steps.iter().zip(replayed.states.windows(2)) {
             match self.meanings.get(*triple)? {
                 Meaning::Step(commands) => {
-                    let executed = commands
-                        .iter()
-                        .filter(|(_, when)| when.value(&self.structure, &around[0]) == Some(1));
+                    let executed =
+                        commands.iter().filter(|(_, when)| self.structure.value(when, &around[0]) == Some(1));
                     let executed: Vec<usize> = executed.map(|(command, _)| *command).collect();
                     let (steps, next) = (space.steps(&at, &mut scratch).ok()?, pack(&around[1])?);
                     let is_meant = |action: &_| {
@@ -244,8 +243,8 @@ impl<'e, 'a> Builder<'e, 'a> {
         }
     }
 
-    fn variable(&mut self, name: String, (least, greatest): (i64, i64), initial: Vec<i64>) -> VariableId {
-        self.definitions.structure.variables.push(Variable { name, agent: None, least, greatest, initial })
+    fn variable(&mut self, name: String, bounds: (i64, i64), initial: Vec<i64>) -> VariableId {
+        self.definitions.structure.variables.push(Variable::shared(name, bounds, initial))
     }
 
     /// A Boolean that is false at first.
@@ -276,7 +275,7 @@ impl<'e, 'a> Builder<'e, 'a> {
     }
 
     fn add(&mut self, draft: Draft, from: Phase, to: Phase) -> Made<()> {
-        let Draft { label, guard, mut assignments, meaning } = draft;
+        let Draft { label, guard, assignments, meaning } = draft;
         let structure = &mut self.definitions.structure;
         if structure.triples.len() >= MAX_TRIPLES {
             return Err(NotProgrammed::TooLarge);
@@ -284,22 +283,9 @@ impl<'e, 'a> Builder<'e, 'a> {
         if guard == FALSE {
             return Ok(());
         }
-        assignments.retain(|(variable, value)| *value != Expression::Variable(*variable));
         let action = Action::Step(structure.labels.push(label));
-        structure.triples.push(Triple {
-            cases: Vec::new(),
-            entry: vec![(Idx::new(0), from.offer())],
-            guard,
-            action,
-            assignments: assignments
-                .into_iter()
-                .map(|(variable, value)| Assignment { variable, value })
-                .collect(),
-            exit: vec![(Idx::new(0), Idx::new(to as usize))],
-            agents: vec![0],
-            via: None,
-            parts: Vec::new(),
-        });
+        let (entry, exit) = (vec![(Idx::new(0), from.offer())], vec![(Idx::new(0), Idx::new(to as usize))]);
+        structure.triples.push(Triple::new(0, entry, action, exit).with_data(guard, assignments));
         self.meanings.push(meaning);
         Ok(())
     }
@@ -312,22 +298,13 @@ impl<'e, 'a> Builder<'e, 'a> {
                 used.extend(commands.iter_mut().map(|(_, when)| when));
             }
         }
-        let mut structure = self.definitions.finish(&mut used);
-        let invariant = |(id, variable): (VariableId, &Variable)| match self.values.get(&id) {
+        let mut structure = self.definitions.finish(used);
+        let invariant = |(id, own): (VariableId, &Variable)| match self.values.get(&id) {
             Some(values) => fields::any(values.iter().map(|value| is(id, *value))),
-            None => within(&Expression::Variable(id), variable.least, variable.greatest),
+            None => within(&variable(id), own.bounds()),
         };
         structure.invariants = structure.variables.enumerate().map(invariant).collect();
         let question = Question { name: goal.name(), demand: Demand::Never(Condition::Holds(bad)) };
         Sequential { structure, question, may_fail, meanings: self.meanings, fields: self.fields }
     }
-}
-
-/// That a variable has a value.
-fn is(variable: VariableId, value: i64) -> Expression {
-    equal(Expression::Variable(variable), number(value))
-}
-
-fn within(value: &Expression, least: i64, greatest: i64) -> Expression {
-    and(at_most(number(least), value.clone()), at_most(value.clone(), number(greatest)))
 }

@@ -142,7 +142,7 @@ struct Environment<'v> {
 impl Environment<'_> {
     #[inline]
     fn value(&self, code: &Code<Place>) -> Result<i64, Halt> {
-        let value = code.value(&mut |place| match place {
+        let value = code.value(&mut |&place| match place {
             Place::Own(at) => self.own.get(at).copied(),
             Place::Other(at) => self.other.get(at).copied(),
             Place::Sent(at) => self.sent.get(at).copied(),

@@ -10,7 +10,6 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 
-use paramcheck_emulation::expression::Expression;
 use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple};
 
 /// How steps are made of the triples.
@@ -57,17 +56,8 @@ fn structure(system: &System, text: &str) -> Structure {
         structure.agents.push(Agent { name, counter });
         for (position, command) in agent.commands.iter().enumerate() {
             let label = structure.labels.push(excerpt(Rcheck::default(), text, command.span));
-            structure.triples.push(Triple {
-                cases: Vec::new(),
-                entry: vec![(counter, offer(position))],
-                guard: Expression::TRUE,
-                action: Action::Step(label),
-                assignments: Vec::new(),
-                exit: vec![(counter, Idx::new(command.target))],
-                agents: vec![id.number()],
-                via: None,
-                parts: Vec::new(),
-            });
+            let (entry, exit) = (vec![(counter, offer(position))], vec![(counter, Idx::new(command.target))]);
+            structure.triples.push(Triple::new(id.number(), entry, Action::Step(label), exit));
         }
     }
     structure

@@ -2,7 +2,7 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Answer, Backend, Next, Unknown, nusmv, spin, z3};
-use paramcheck_emulation::expression::{Assignment, Expression, Operator, Variable, VariableId};
+use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
@@ -18,11 +18,19 @@ fn number(value: i64) -> Expression {
 }
 
 fn variable(id: usize) -> Expression {
-    Expression::Variable(VariableId::new(id))
+    Expression::Atom(Reference::Variable(VariableId::new(id)))
 }
 
 fn binary(left: Expression, operator: Operator, right: Expression) -> Expression {
-    Expression::Binary(operator, Box::new(left), Box::new(right))
+    Expression::Binary(operator, Box::new([left, right]))
+}
+
+fn and(left: Expression, right: Expression) -> Expression {
+    Expression::All(Box::new([left, right]))
+}
+
+fn or(left: Expression, right: Expression) -> Expression {
+    Expression::Any(Box::new([left, right]))
 }
 
 /// A structure of one agent with the program counter 0, 1, …, the last of which is final; each has one offer.
@@ -116,9 +124,8 @@ fn a_swap_is_made_at_once() {
         .step(
             (0, 1),
             1,
-            binary(
+            and(
                 binary(variable(0), Operator::Equal, number(2)),
-                Operator::And,
                 binary(variable(1), Operator::Equal, number(1)),
             ),
             &[],
@@ -157,7 +164,7 @@ fn guards_ask_for_values_before_the_step() {
             .variable((0, 9), &[0])
             .variable((0, 9), &[0])
             .step((0, 0), 0, less.clone(), &[(0, next.clone()), (1, sum.clone())])
-            .step((0, 1), 1, binary(at_end, Operator::And, is_sum), &[(0, number(0))])
+            .step((0, 1), 1, and(at_end, is_sum), &[(0, number(0))])
             .step((1, 2), 1, Expression::Not(Box::new(less.clone())), &[])
             .0
     };
@@ -186,9 +193,8 @@ fn a_quotient_by_zero_is_no_value() {
         .step(
             (0, 4),
             0,
-            binary(
+            or(
                 binary(variable(0), Operator::Equal, number(0)),
-                Operator::Or,
                 binary(quotient(), Operator::Less, number(-5)),
             ),
             &[],

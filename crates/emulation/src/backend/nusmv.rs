@@ -2,11 +2,12 @@
 
 use crate::program::Program;
 use crate::question::Demand;
+use crate::replay::Counterexample;
 use crate::triple::{Structure, TripleId};
 use crate::writers::smv::{PROPERTY, STEP, smv};
 use paramcheck_text::index::Idx;
 
-use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, Tool};
+use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool};
 use paramcheck_text::limits::Budget;
 
 /// NuSMV.
@@ -37,19 +38,14 @@ impl Backend for NuSmv {
             Demand::Recoverable { .. } => "check_ctlspec",
         };
         let Some(output) = done.first() else {
-            return match smv(program, budget) {
-                Ok(text) => {
-                    // Traces with all values in every state: nothing has to be carried over.
-                    let commands = format!(
-                        "set on_failure_script_quits 1\nset default_trace_plugin 1\nread_model -i {FILE}\ngo\n{check} -P \
-                         {PROPERTY}\nquit\n"
-                    );
-                    let files = vec![(FILE.to_owned(), text), (COMMANDS.to_owned(), commands)];
-                    let arguments = ["-source", COMMANDS].map(str::to_owned).to_vec();
-                    Next::Run(Job { files, command: Command::Tool(0), arguments, makes: None })
-                }
-                Err(reason) => reason.into(),
-            };
+            // Traces have all values in every state, so nothing has to be carried over.
+            let commands = format!(
+                "set on_failure_script_quits 1\nset default_trace_plugin 1\nread_model -i {FILE}\ngo\n\
+                 {check} -P {PROPERTY}\nquit\n"
+            );
+            let files = vec![(COMMANDS.to_owned(), commands)];
+            let job = Job { files, ..Job::new(Command::Tool(0), &format!("-source {COMMANDS}")) };
+            return job.with_program(FILE, smv(program, budget));
         };
         Next::Answer(answer(program.structure, output))
     }
@@ -75,7 +71,6 @@ fn answer(structure: &Structure, output: &Output) -> Answer {
 fn run(structure: &Structure, output: &str) -> Option<Counterexample> {
     let mut run = Counterexample::default();
     let mut states = 0;
-    let mut step = None;
     for line in output.lines().map(str::trim) {
         if line == "-- Loop starts here" {
             run.loop_start.get_or_insert(run.steps.len());
@@ -83,25 +78,12 @@ fn run(structure: &Structure, output: &str) -> Option<Counterexample> {
             states += 1;
         } else if let Some(taken) =
             line.strip_prefix(STEP[0]).and_then(|rest| rest.trim_start().strip_prefix('='))
+            && taken.trim() != "none"
         {
-            let taken = taken.trim();
-            if taken == "none" {
-                continue;
-            }
-            let number: u32 = taken.strip_prefix(STEP[1])?.parse().ok()?;
-            step = Some(TripleId::new(number as usize));
-        }
-        // Start and join triples are no steps.
-        if let Some(id) = step.take()
-            && structure.triples.get(id)?.label().is_some()
-        {
-            run.steps.push(id);
+            let id = TripleId::new(taken.trim().strip_prefix(STEP[1])?.parse::<u32>().ok()? as usize);
+            // Start and join triples are not steps.
+            run.steps.extend(structure.triples.get(id)?.label().map(|_| id));
         }
     }
-    if states == 0 {
-        return None;
-    }
-    // A loop without a step is a state in which nothing is possible.
-    run.loop_start = run.loop_start.filter(|start| *start < run.steps.len());
-    Some(run)
+    (states > 0).then(|| run.without_empty_loop())
 }

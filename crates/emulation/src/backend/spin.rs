@@ -7,11 +7,12 @@
 
 use crate::program::Program;
 use crate::question::Demand;
+use crate::replay::Counterexample;
 use crate::triple::TripleId;
 use crate::writers::promela::{STEP, promela, vector_bytes};
 use paramcheck_text::index::Idx;
 
-use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
 use paramcheck_text::limits::Budget;
 
 /// Spin.
@@ -43,21 +44,10 @@ impl Backend for Spin {
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let is_live = matches!(program.question.demand, Demand::Eventually(_));
-        let job = |command, arguments: &[String], makes| {
-            Next::Run(Job { files: Vec::new(), command, arguments: arguments.to_vec(), makes })
-        };
-        let words = |line: &str| line.split(' ').map(str::to_owned).collect::<Vec<_>>();
         let [written, compiled, searches @ ..] = done else {
             let Some(written) = done.first() else {
-                return match promela(program, budget) {
-                    Ok(text) => Next::Run(Job {
-                        files: vec![(FILE.to_owned(), text)],
-                        command: Command::Tool(0),
-                        arguments: words(&format!("-a {FILE}")),
-                        makes: Some("pan.c"),
-                    }),
-                    Err(reason) => reason.into(),
-                };
+                let job = Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("-a {FILE}")) };
+                return job.with_program(FILE, promela(program, budget));
             };
             if written.code != Some(0) {
                 return Next::Answer(written.failure("Spin does not read the program"));
@@ -65,22 +55,18 @@ impl Backend for Spin {
             let vector = vector_bytes(program.structure).div_ceil(64) * 64;
             let kind = if is_live { "" } else { "-DSAFETY -DBFS " };
             let line = format!("-w -O1 -DNOREDUCE {kind}-DVECTORSZ={} -o {VERIFIER} pan.c", vector.max(1024));
-            return job(Command::Tool(1), &words(&line), Some(VERIFIER));
+            return Next::Run(Job { makes: Some(VERIFIER), ..Job::new(Command::Tool(1), &line) });
         };
         if written.code != Some(0) || compiled.code != Some(0) {
             return Next::Answer(compiled.failure("the verifier does not compile"));
         }
-        let search = |depth: u32| {
-            let kind = if is_live { format!(" -a -m{depth}") } else { String::new() };
-            job(Command::Made(VERIFIER), &words(&format!("-n -w18{kind}")), None)
-        };
         // Searches, then the trail.
         for (position, output) in searches.iter().enumerate() {
             match read(output) {
                 Search::Clean if is_live || position == 0 => return Next::Answer(Answer::Proved),
                 Search::Violated => {
                     return match searches.get(position + 1) {
-                        None => job(Command::Tool(0), &words(&format!("-t {FILE}")), None),
+                        None => Next::Run(Job::new(Command::Tool(0), &format!("-t {FILE}"))),
                         Some(trail) => Next::Answer(run(trail)),
                     };
                 }
@@ -92,7 +78,8 @@ impl Backend for Spin {
                 Search::Clean | Search::Failed => return Next::Answer(output.failure("the search")),
             }
         }
-        search(DEPTHS[searches.len().min(DEPTHS.len() - 1)])
+        let kind = if is_live { format!("-a -m{}", DEPTHS[searches.len()]) } else { String::new() };
+        Next::Run(Job::new(Command::Made(VERIFIER), &format!("-n -w18 {kind}")))
     }
 }
 
@@ -140,7 +127,5 @@ fn run(trail: &Output) -> Answer {
     if !has_ended {
         return trail.failure("the steps of the run can't be read");
     }
-    // A cycle without a step is a state in which nothing is possible.
-    run.loop_start = run.loop_start.filter(|start| *start < run.steps.len());
-    Answer::Violated(Some(run))
+    Answer::Violated(Some(run.without_empty_loop()))
 }

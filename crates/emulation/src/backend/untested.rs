@@ -5,17 +5,17 @@
 //! CBMC is queried as ESBMC is, by induction over programs without loops; CPAchecker and 2LS get the program
 //! that goes on for ever, and prove it by their own means. A run is read from CBMC's trace only.
 
-use crate::program::Program;
-use crate::triple::TripleId;
-use crate::writers::c::{CHOICE, Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_text::index::Idx;
-
-use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, Tool, Unknown};
-use crate::writers::NotWritable;
 use paramcheck_text::limits::Budget;
 
-/// The numbers of steps that CBMC is queried about.
-const STEPS: [u32; 6] = [2, 4, 8, 16, 32, 64];
+use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
+use super::induction::{self, text};
+use crate::program::Program;
+use crate::replay::Counterexample;
+use crate::triple::TripleId;
+use crate::writers::c::{CHOICE, Shape, Verifier};
+
+const FILE: &str = "program.c";
 
 /// CBMC.
 #[derive(Clone, Copy, Debug)]
@@ -29,44 +29,14 @@ pub(crate) struct CpaChecker;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TwoLs;
 
-fn text(
-    program: &Program<'_>,
-    verifier: Verifier,
-    shape: Shape,
-    budget: &Budget,
-) -> Result<String, NotWritable> {
-    let options = Options { target: Target::Verifier(verifier), shape, liveness: Liveness::Safety };
-    c(program, options, budget)
+/// A call of the tool on [`FILE`].
+fn job(options: &str) -> Job {
+    Job::new(Command::Tool(0), &format!("{options} {FILE}"))
 }
 
-fn job(name: &str, text: Result<String, NotWritable>, more: &[(&str, &str)], arguments: &[&str]) -> Next {
-    match text {
-        Err(reason) => reason.into(),
-        Ok(text) => {
-            let mut files = vec![(name.to_owned(), text)];
-            files.extend(more.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())));
-            let arguments = arguments.iter().chain([&name]).map(|&word| word.to_owned()).collect();
-            Next::Run(Job { files, command: Command::Tool(0), arguments, makes: None })
-        }
-    }
-}
-
-/// Whether a line of the output is exactly this.
-fn contains_words(output: &Output, words: &str) -> bool {
-    output.whole_lines().any(|line| line.trim() == words)
-}
-
-/// What CBMC and its relatives report: whether no error is reached; `None` where they report neither.
+/// Whether CBMC or one of its relatives reports that no error is reached; `None` if it reports no verdict.
 fn verdict(output: &Output) -> Option<bool> {
-    match (
-        contains_words(output, "VERIFICATION SUCCESSFUL"),
-        contains_words(output, "VERIFICATION FAILED"),
-        output.code,
-    ) {
-        (true, false, Some(0)) => Some(true),
-        (false, true, Some(10)) => Some(false),
-        _ => None,
-    }
+    induction::verdict(output.whole_lines(), output.code, 10)
 }
 
 impl Backend for Cbmc {
@@ -81,28 +51,10 @@ impl Backend for Cbmc {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let is_step = done.len() % 2 == 1;
-        if let Some(last) = done.last() {
-            // The last one was the other half.
-            match (verdict(last), is_step) {
-                (Some(true), true) | (Some(false), false) => {}
-                (Some(true), false) => return Next::Answer(Answer::Proved),
-                (Some(false), true) => return Next::Answer(Answer::Violated(trace(last))),
-                (None, _) => return Next::Answer(last.failure("CBMC gives no verdict")),
-            }
-        }
-        let Some(&steps) = STEPS.get(done.len() / 2) else {
-            let most = STEPS.last().copied().unwrap_or(0);
-            let reason = format!("no error within {most} steps, and no proof by induction over as many");
-            return Next::Answer(Answer::Unknown(Unknown::Inconclusive(reason)));
-        };
-        let shape = if is_step { Shape::Step(steps) } else { Shape::Base(steps) };
-        job(
-            "program.c",
-            text(program, Verifier::Cbmc, shape, budget),
-            &[],
-            &["--trace", "--unwinding-assertions"],
-        )
+        induction::next("CBMC", done, verdict, trace, |shape, _| {
+            job("--trace --unwinding-assertions")
+                .with_program(FILE, text(program, Verifier::Cbmc, shape, budget))
+        })
     }
 }
 
@@ -118,8 +70,7 @@ fn trace(output: &Output) -> Option<Counterexample> {
             run.loop_start = Some(run.steps.len());
         }
     }
-    run.loop_start = run.loop_start.filter(|start| *start < run.steps.len());
-    (!run.steps.is_empty()).then_some(run)
+    (!run.steps.is_empty()).then(|| run.without_empty_loop())
 }
 
 impl Backend for CpaChecker {
@@ -136,14 +87,9 @@ impl Backend for CpaChecker {
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let Some(last) = done.last() else {
             let property = "CHECK( init(main()), LTL(G ! call(reach_error())) )\n";
-            let more = [("unreach-call.prp", property)];
-            let arguments = ["--svcomp26", "--spec", "unreach-call.prp"];
-            return job(
-                "program.c",
-                text(program, Verifier::CpaChecker, Shape::Loop, budget),
-                &more,
-                &arguments,
-            );
+            let files = vec![("unreach-call.prp".to_owned(), property.to_owned())];
+            let job = Job { files, ..job("--svcomp26 --spec unreach-call.prp") };
+            return job.with_program(FILE, text(program, Verifier::CpaChecker, Shape::Loop, budget));
         };
         let result = last.whole_lines().find_map(|line| line.trim().strip_prefix("Verification result: "));
         let word = result.and_then(|result| result.split([' ', '.']).next());
@@ -169,17 +115,13 @@ impl Backend for TwoLs {
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let Some(last) = done.last() else {
-            return job(
-                "program.c",
-                text(program, Verifier::Cbmc, Shape::Loop, budget),
-                &[],
-                &["--k-induction"],
-            );
+            return job("--k-induction")
+                .with_program(FILE, text(program, Verifier::Cbmc, Shape::Loop, budget));
         };
         Next::Answer(match verdict(last) {
             Some(true) => Answer::Proved,
             Some(false) => Answer::Violated(None),
-            None if contains_words(last, "VERIFICATION INCONCLUSIVE") => {
+            None if last.whole_lines().any(|line| line.trim() == "VERIFICATION INCONCLUSIVE") => {
                 Answer::Unknown(Unknown::Inconclusive(last.last_words()))
             }
             None => last.failure("2LS gives no verdict"),

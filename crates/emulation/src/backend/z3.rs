@@ -7,25 +7,21 @@ use std::collections::BTreeSet;
 
 use crate::evolution::{Evolution, State};
 use crate::program::Program;
-use crate::replay::{Mismatch, replay};
+use crate::replay::{Counterexample, Mismatch, replay};
 use crate::triple::{LocationId, TripleId};
 use crate::writers::NotWritable;
 use crate::writers::chc::{Encoding, Options, chc, facts};
 use paramcheck_reference::LabelId;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{About, Answer, Backend, Command, Counterexample, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
 
 /// What helps Spacer with these clauses, and keeps it from rewriting them before it begins: the states in its
 /// refutation are those of the clauses then.
-const SETTINGS: [&str; 6] = [
-    "fp.engine=spacer",
-    "fp.spacer.push_pob=true",
-    "fp.xform.slice=false",
-    "fp.xform.inline_linear=false",
-    "fp.xform.inline_eager=false",
-    "fp.xform.subsumption_checker=false",
-];
+const SETTINGS: &str = "fp.engine=spacer fp.spacer.push_pob=true fp.xform.slice=false \
+                        fp.xform.inline_linear=false fp.xform.inline_eager=false fp.xform.subsumption_checker=false";
+
+const FILE: &str = "program.smt2";
 
 /// How often Spacer is run. It depends on luck whether it needs a second for a question or many: of forty
 /// hard ones, each seed answers all but two to six in two seconds, and not the same ones.
@@ -53,10 +49,8 @@ impl Backend for Z3 {
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let Some(output) = done.last() else {
             let encoding = Encoding::quickest(&program.question.demand);
-            return match chc(program, Options { encoding, with_proof: true }, budget) {
-                Err(reason) => reason.into(),
-                Ok(text) => Next::Run(attempt(0, vec![("program.smt2".to_owned(), text)])),
-            };
+            return attempt(0)
+                .with_program(FILE, chc(program, Options { encoding, with_proof: true }, budget));
         };
         Next::Answer(match output.whole_lines().next().map(str::trim) {
             Some("sat") if is_orderly(output) => Answer::Proved,
@@ -65,7 +59,7 @@ impl Backend for Z3 {
                 Err(stop) => Answer::Unknown(Unknown::Stopped(stop)),
             },
             Some("unknown" | "timeout") if done.len() < ATTEMPTS => {
-                return Next::Run(attempt(done.len(), Vec::new()));
+                return Next::Run(attempt(done.len()));
             }
             Some("unknown") => Answer::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
             _ => output.failure("Z3 gives no verdict"),
@@ -75,15 +69,10 @@ impl Backend for Z3 {
 
 /// The call of Z3 after this many that were not answered: by another seed, and all but the last within limits
 /// that double.
-fn attempt(number: usize, files: Vec<(String, String)>) -> Job {
-    let mut arguments: Vec<String> = SETTINGS.iter().map(|&word| word.to_owned()).collect();
-    arguments.push(format!("fp.spacer.random_seed={number}"));
-    if number + 1 < ATTEMPTS {
-        arguments.push(format!("rlimit={}", FIRST_WORK << number));
-        arguments.push(format!("-T:{}", FIRST_SECONDS << number));
-    }
-    arguments.push("program.smt2".to_owned());
-    Job { files, command: Command::Tool(0), arguments, makes: None }
+fn attempt(number: usize) -> Job {
+    let limits = format!("rlimit={} -T:{}", FIRST_WORK << number, FIRST_SECONDS << number);
+    let limits = if number + 1 < ATTEMPTS { &limits } else { "" };
+    Job::new(Command::Tool(0), &format!("{SETTINGS} fp.spacer.random_seed={number} {limits} {FILE}"))
 }
 
 /// Whether this is all that Z3 outputs for clauses that hold, and it ends as it does then: there is no
@@ -189,13 +178,7 @@ fn successors(
         Some(least) if program.is_round_robin() && wait(id).is_some() => (turn + least + 1) % agents,
         _ => *turn,
     };
-    found
-        .into_iter()
-        .map(|(id, state)| {
-            let moment = (state, after(&id), structure.triples[id].label());
-            (id, moment)
-        })
-        .collect()
+    found.into_iter().map(|(id, state)| (id, (state, after(&id), structure.triples[id].label()))).collect()
 }
 
 #[cfg(test)]

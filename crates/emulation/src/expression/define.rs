@@ -3,11 +3,9 @@
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
-use crate::Structure;
-use crate::expression::{Definition, DefinitionId, Expression};
-use crate::writers::bounds::of_expression;
-
-use super::terms::size;
+use super::bounds::BOOLEAN;
+use super::{Definition, DefinitionId, Expression, Reference};
+use crate::triple::Structure;
 
 /// There are too many definitions, or one is too large.
 #[derive(Clone, Copy, Debug)]
@@ -25,29 +23,40 @@ pub struct Definitions {
     /// The structure: its variables and arrays are all there.
     pub structure: Structure,
     /// Whether nothing gets a name.
-    pub is_inlined: bool,
-    known: FxHashMap<String, DefinitionId>,
+    is_inlined: bool,
+    known: FxHashMap<Expression, DefinitionId>,
     parts: usize,
 }
 
 impl Definitions {
+    /// Starts from a structure without definitions.
     pub fn new(structure: Structure) -> Definitions {
         Definitions { structure, is_inlined: false, known: FxHashMap::default(), parts: 0 }
     }
 
-    /// The expression, by a name if it is large.
+    /// Definitions that name nothing, for expressions that must be self-contained.
+    pub fn inlined() -> Definitions {
+        Definitions { is_inlined: true, ..Definitions::new(Structure::default()) }
+    }
+
+    /// Names an expression if it is large.
+    ///
+    /// # Errors
+    /// The definitions exceed their limits.
     pub fn shared(&mut self, expression: Expression) -> Result<Expression, TooLarge> {
-        let parts = size(&expression);
-        if parts < LARGE {
+        if expression.size() < LARGE {
             return Ok(expression);
         }
         let number = self.structure.definitions.len();
         self.named(&format!("value_{number}"), expression)
     }
 
-    /// The expression by a name, unless it is one that needs none.
+    /// Names an expression, unless it is tiny. Equal expressions share one definition.
+    ///
+    /// # Errors
+    /// The definitions exceed their limits.
     pub fn named(&mut self, name: &str, expression: Expression) -> Result<Expression, TooLarge> {
-        let parts = size(&expression);
+        let parts = expression.size();
         if self.is_inlined && parts > MAX_PARTS {
             return Err(TooLarge);
         }
@@ -55,105 +64,59 @@ impl Definitions {
             return Ok(expression);
         }
         let is_condition = expression.is_condition();
-        let by = |id| if is_condition { Expression::Truth(id) } else { Expression::Defined(id) };
-        let key = format!("{expression:?}");
-        if let Some(id) = self.known.get(&key) {
+        let by =
+            |id| Expression::Atom(if is_condition { Reference::Truth(id) } else { Reference::Defined(id) });
+        if let Some(id) = self.known.get(&expression) {
             return Ok(by(*id));
         }
         self.parts += parts;
         if self.parts > MAX_PARTS || self.structure.definitions.len() >= MAX_DEFINITIONS {
             return Err(TooLarge);
         }
-        let bounds = own_bounds(&self.structure, &expression)?;
-        let definition =
-            Definition { name: name.to_owned(), value: expression, least: bounds.0, greatest: bounds.1 };
+        let bounds =
+            if is_condition { BOOLEAN } else { self.structure.estimate(&expression).ok_or(TooLarge)?.extent };
+        let definition = Definition { name: name.to_owned(), value: expression.clone(), bounds };
         let id = self.structure.definitions.push(definition);
-        self.known.insert(key, id);
+        self.known.insert(expression, id);
         Ok(by(id))
     }
 
-    /// The structure, with the definitions that its triples, or one of `others`, use.
-    pub fn finish(mut self, others: &mut [&mut Expression]) -> Structure {
-        let count = self.structure.definitions.len();
-        let mut used = vec![false; count];
-        let mut mark =
-            |expression: &Expression| each_definition(expression, &mut |id| used[id.index()] = true);
-        for triple in &self.structure.triples {
-            mark(&triple.guard);
-            triple.assignments.iter().for_each(|assignment| mark(&assignment.value));
-        }
-        others.iter().for_each(|other| mark(other));
-        for number in (0..count).rev() {
-            if used[number] {
-                let value = &self.structure.definitions[DefinitionId::new(number)].value;
-                each_definition(value, &mut |id| used[id.index()] = true);
-            }
-        }
-        let mut next = 0;
-        let numbers: Vec<usize> = used
-            .iter()
-            .map(|is_used| {
-                next += usize::from(*is_used);
-                next.saturating_sub(1)
-            })
-            .collect();
-        let rename = |expression: &mut Expression| renumber(expression, &numbers);
+    /// Returns the structure, without the definitions that neither its triples nor `others` use.
+    pub fn finish(mut self, others: Vec<&mut Expression>) -> Structure {
+        let mut definitions = std::mem::take(&mut self.structure.definitions);
+        let mut roots = others;
         for triple in self.structure.triples.iter_mut() {
-            rename(&mut triple.guard);
-            triple.assignments.iter_mut().for_each(|assignment| rename(&mut assignment.value));
+            roots.push(&mut triple.guard);
+            roots.extend(triple.assignments.iter_mut().map(|assignment| &mut assignment.value));
         }
-        others.iter_mut().for_each(|other| rename(other));
-        let mut definitions: IndexVec<DefinitionId, Definition> = IndexVec::new();
-        for (id, definition) in self.structure.definitions.enumerate() {
-            if used[id.index()] {
-                let mut definition = definition.clone();
-                rename(&mut definition.value);
-                definitions.push(definition);
+        let mut is_used = vec![false; definitions.len()];
+        for root in &mut roots {
+            each_definition(root, &mut |id| is_used[id.index()] = true);
+        }
+        for id in definitions.indices().rev() {
+            if is_used[id.index()] {
+                each_definition(&mut definitions[id].value, &mut |id| is_used[id.index()] = true);
             }
         }
-        self.structure.definitions = definitions;
+        let mut renumbered: IndexVec<DefinitionId, DefinitionId> = IndexVec::new();
+        for (definition, is_used) in definitions.iter_mut().zip(is_used) {
+            renumbered.push(DefinitionId::new(self.structure.definitions.len()));
+            if is_used {
+                each_definition(&mut definition.value, &mut |id| *id = renumbered[*id]);
+                self.structure.definitions.push(definition.clone());
+            }
+        }
+        for root in roots {
+            each_definition(root, &mut |id| *id = renumbered[*id]);
+        }
         self.structure
     }
 }
 
-/// The least and the greatest number that an expression may be.
-fn own_bounds(structure: &Structure, expression: &Expression) -> Result<(i64, i64), TooLarge> {
-    if expression.is_condition() {
-        return Ok((0, 1));
-    }
-    let bounds = of_expression(structure, expression).map_err(|_| TooLarge)?;
-    let fit = |number: i128| i64::try_from(number).map_err(|_| TooLarge);
-    Ok((fit(bounds.least)?, fit(bounds.greatest)?))
-}
-
-fn each_definition(expression: &Expression, each: &mut impl FnMut(DefinitionId)) {
-    match expression {
-        Expression::Defined(id) | Expression::Truth(id) => each(*id),
-        Expression::Constant(_) | Expression::Variable(_) | Expression::At(..) => {}
-        Expression::Not(inner)
-        | Expression::Negate(inner)
-        | Expression::Element(_, inner)
-        | Expression::Known(inner, ..) => each_definition(inner, each),
-        Expression::Binary(_, left, right) => {
-            each_definition(left, each);
-            each_definition(right, each);
-        }
-        Expression::If(parts) => parts.iter().for_each(|part| each_definition(part, each)),
-    }
-}
-
-fn renumber(expression: &mut Expression, numbers: &[usize]) {
-    match expression {
-        Expression::Defined(id) | Expression::Truth(id) => *id = DefinitionId::new(numbers[id.index()]),
-        Expression::Constant(_) | Expression::Variable(_) | Expression::At(..) => {}
-        Expression::Not(inner)
-        | Expression::Negate(inner)
-        | Expression::Element(_, inner)
-        | Expression::Known(inner, ..) => renumber(inner, numbers),
-        Expression::Binary(_, left, right) => {
-            renumber(left, numbers);
-            renumber(right, numbers);
-        }
-        Expression::If(parts) => parts.iter_mut().for_each(|part| renumber(part, numbers)),
-    }
+fn each_definition(expression: &mut Expression, each: &mut dyn FnMut(&mut DefinitionId)) {
+    expression.atoms_mut(&mut |reference| match reference {
+        Reference::Defined(id) | Reference::Truth(id) => each(id),
+        Reference::Element(_, index) => each_definition(index, each),
+        Reference::Variable(_) | Reference::At(..) => {}
+    });
 }

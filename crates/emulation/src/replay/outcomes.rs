@@ -47,13 +47,8 @@ pub(super) fn search(
                 continue;
             };
             if seen.insert((taken, *turn, next.clone())) {
-                break Moment::new(
-                    program,
-                    evolution,
-                    next,
-                    structure.triples[steps[taken - 1]].label(),
-                    *turn,
-                );
+                let label = structure.triples[steps[taken - 1]].label();
+                break Moment::new(program, evolution, next, label, *turn);
             }
         };
     }

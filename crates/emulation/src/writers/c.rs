@@ -22,21 +22,19 @@
 
 use std::fmt::Write as _;
 
-use rustc_hash::FxHashMap;
-
-use crate::expression::{DefinitionId, VariableId};
+use crate::expression::Reference;
 use crate::program::Program;
 use crate::question::Demand;
-use crate::triple::{CounterId, LocationId, OfferId, TripleId};
+use crate::triple::{CounterId, LocationId, TripleId};
 use paramcheck_text::comment;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::names::Names;
 
-use super::infix::Named;
+use super::notation::{Notation, Syntax};
 use super::offers::Offers;
-use super::{DataNames, Needs, NotWritable, Ranges};
-use expression::{Expressions, Width};
+use super::{DataNames, Needs, NotWritable, Ranges, extent};
+use expression::{SYNTAX, Width};
 
 mod condition;
 mod expression;
@@ -160,8 +158,6 @@ struct Writer<'a> {
     /// The functions of triples: what takes it, and whether it may be taken.
     triples: IndexVec<TripleId, [String; 2]>,
     offers: Offers<'a>,
-    /// The functions for offers that have one.
-    named: FxHashMap<(CounterId, OfferId), String>,
     budget: &'a Budget,
 }
 
@@ -202,13 +198,9 @@ impl<'a> Writer<'a> {
         let mut needs = Needs::of([program.question.demand.condition()]);
         needs.stuck |= matches!(mode, Mode::Termination | Mode::Lasso);
         needs.terminated |= mode == Mode::Standalone;
-        let width = Width::of(super::bounds::bounds(structure)?);
-        let offers = Offers::new(structure);
-        let name = |place: (CounterId, OfferId)| {
-            let name = names.take(&format!("offers_{}_{}", place.1.0, counters[place.0]));
-            (place, name)
-        };
-        let named = offers.nameworthy().into_iter().map(name).collect();
+        let width = Width::of(extent(structure)?);
+        let mut offers = Offers::new(structure);
+        offers.name(|counter, offer| names.take(&format!("offers_{}_{}", offer.0, counters[counter])));
         Ok(Writer {
             program,
             options,
@@ -221,54 +213,37 @@ impl<'a> Writer<'a> {
             definitions,
             triples,
             offers,
-            named,
             budget,
         })
     }
 
     /// That a counter is at one of these locations.
     fn is_at(&self, counter: CounterId, locations: impl IntoIterator<Item = LocationId>) -> super::Infix {
-        let ranges = Ranges::at(self.program.structure, counter, locations);
-        ranges.infix(&self.counters[counter], ["0", "1"], [" && ", " || "])
-    }
-
-    fn expressions(&self) -> Expressions<'_> {
-        Expressions { names: self, width: self.width }
-    }
-
-    /// Whether `did` is part of the program.
-    fn has_did(&self) -> bool {
-        self.needs.did
+        Ranges::at(self.program.structure, counter, locations).infix(&self.counters[counter], &SYNTAX)
     }
 
     fn heading(&self) -> String {
-        let mut text = self.program.heading();
-        text.push('\n');
-        text.push_str(&self.usage());
-        format!("{}\n", comment::block(&text))
+        comment::block(&format!("{}\n{}", self.program.heading(), self.usage())) + "\n"
     }
 }
 
-impl Named for Writer<'_> {
-    fn variable(&self, variable: VariableId) -> String {
-        self.variables[variable.index()].clone()
+impl Notation for Writer<'_> {
+    fn syntax(&self) -> &Syntax {
+        &SYNTAX
     }
 
-    fn array(&self, array: usize) -> Option<String> {
-        self.arrays.get(array).cloned()
+    fn reference(&self, reference: &Reference) -> String {
+        match reference {
+            Reference::Variable(id) => self.variables[id.index()].clone(),
+            Reference::Element(array, index) => format!("{}[{}]", self.arrays[*array], self.number(index)),
+            // In parentheses, since a negation may precede it.
+            Reference::At(counter, at) => format!("({})", self.is_at(*counter, at.iter().copied()).text),
+            Reference::Defined(id) | Reference::Truth(id) => format!("{}()", self.definitions[id.index()]),
+        }
     }
 
-    fn elements(&self, array: usize) -> Vec<VariableId> {
-        self.program.structure.arrays[array].variables().collect()
-    }
-
-    fn at(&self, counter: CounterId, locations: &[LocationId]) -> String {
-        // In parentheses, for a negation may stand before it.
-        format!("({})", self.is_at(counter, locations.iter().copied()).text)
-    }
-
-    fn definition(&self, definition: DefinitionId) -> String {
-        format!("{}()", self.definitions[definition.index()])
+    fn literal(&self, number: i64) -> String {
+        self.width.literal(number)
     }
 }
 

@@ -25,9 +25,11 @@ use paramcheck_text::comment;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::notation::Connective;
 use super::offers::Offers;
-use super::{Needs, NotWritable, Ranges, bounds};
+use super::{Needs, NotWritable, Ranges, extent};
 use cell::Cell;
+use expression::SYNTAX;
 
 mod cell;
 mod clauses;
@@ -130,7 +132,7 @@ impl<'a> Writer<'a> {
         if matches!(program.question.demand, Demand::Recoverable { .. }) {
             return Err(NotWritable::Branching);
         }
-        bounds::bounds(structure)?;
+        extent(structure)?;
         let finite = |name: &str, count: usize| Cell::finite(name, count, encoding);
         let mut places: Vec<Cell> = structure
             .counters
@@ -265,18 +267,10 @@ impl<'a> Writer<'a> {
 
 /// A conjunction.
 fn all_of(parts: &[String]) -> String {
-    connect("and", "true", parts)
+    SYNTAX.junction(Connective::And, parts)
 }
 
 /// A disjunction.
 fn any_of(parts: &[String]) -> String {
-    connect("or", "false", parts)
-}
-
-fn connect(word: &str, none: &str, parts: &[String]) -> String {
-    match parts {
-        [] => none.to_owned(),
-        [only] => only.clone(),
-        several => format!("({word} {})", several.join(" ")),
-    }
+    SYNTAX.junction(Connective::Or, parts)
 }

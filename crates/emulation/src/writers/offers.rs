@@ -1,5 +1,7 @@
 //! Where counters make offers.
 
+use std::collections::BTreeMap;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Ranges;
@@ -11,6 +13,8 @@ use paramcheck_text::index::Idx;
 pub(super) struct Offers<'a> {
     structure: &'a Structure,
     ranges: FxHashMap<(CounterId, OfferId), Ranges>,
+    /// The offers that the text refers to by name.
+    pub(super) names: BTreeMap<(CounterId, OfferId), String>,
 }
 
 impl<'a> Offers<'a> {
@@ -24,7 +28,7 @@ impl<'a> Offers<'a> {
                 }
             }
         }
-        Offers { structure, ranges }
+        Offers { structure, ranges, names: BTreeMap::new() }
     }
 
     /// Where a counter makes an offer.
@@ -33,14 +37,13 @@ impl<'a> Offers<'a> {
         found.unwrap_or_else(|| Ranges::at(self.structure, counter, []))
     }
 
-    /// What takes more than one comparison and is part of more than one entry condition, in a fixed order:
-    /// what should have a name.
-    pub(super) fn nameworthy(&self) -> Vec<(CounterId, OfferId)> {
-        let long = |place: &&(CounterId, OfferId)| {
-            self.ranges.get(*place).is_some_and(|ranges| ranges.ranges.len() > 1)
-        };
-        let (mut seen, mut named) = (FxHashSet::default(), FxHashSet::default());
-        let places = self.structure.triples.iter().flat_map(|triple| &triple.entry).filter(long);
-        places.copied().filter(|place| !seen.insert(*place) && named.insert(*place)).collect()
+    /// Names the offers that take several comparisons and occur in several entry conditions.
+    pub(super) fn name(&mut self, mut name: impl FnMut(CounterId, OfferId) -> String) {
+        let mut seen = FxHashSet::default();
+        for &place in self.structure.triples.iter().flat_map(|triple| &triple.entry) {
+            if self.ranges.get(&place).is_some_and(|ranges| ranges.ranges.len() > 1) && !seen.insert(place) {
+                self.names.entry(place).or_insert_with(|| name(place.0, place.1));
+            }
+        }
     }
 }

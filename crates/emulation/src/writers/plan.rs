@@ -3,6 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::evolution::Evolution;
+use crate::expression::bounds::is_within;
 use crate::program::Program;
 use crate::question::{Demand, Question, Term};
 use crate::triple::{CounterId, LocationId, OfferId, Structure, Triple, TripleId};
@@ -10,8 +11,7 @@ use paramcheck_reference::LabelId;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::IndexVec;
 
-use super::bounds::{Bounds, bounds, values};
-use super::{Legend, Needs, NotWritable};
+use super::{Legend, Needs, NotWritable, extent};
 
 /// Integers of Spin and NuSMV, but for the least one, which has no literal.
 const MAX_NUMBER: i64 = i32::MAX as i64;
@@ -71,21 +71,15 @@ impl<'a> Plan<'a> {
         heading: String,
         legend: Option<&'a Legend>,
     ) -> Result<Self, NotWritable> {
-        if !bounds(structure)?.is_within(-MAX_NUMBER, MAX_NUMBER) {
+        if !is_within(extent(structure)?, (-MAX_NUMBER, MAX_NUMBER)) {
             return Err(NotWritable::Narrow);
         }
         // Arrays get their initial values as those that are chosen do.
         let has_choice = !structure.arrays.is_empty() || structure.has_choice();
-        let initial = if has_choice {
-            structure.counters.iter().map(|counter| counter.initial).collect()
-        } else {
-            Evolution::new(structure)
-                .initial()
-                .into_iter()
-                .next()
-                .map(|state| state.counters)
-                .unwrap_or_default()
-        };
+        // Without an initial state, the text's assumption excludes every run, wherever the counters are.
+        let started = if has_choice { None } else { Evolution::new(structure).each_initial().next() };
+        let declared = || structure.counters.iter().map(|counter| counter.initial).collect();
+        let initial = started.map_or_else(declared, |state| state.counters);
         let mut labels: Vec<LabelId> = Vec::new();
         for question in questions {
             question.demand.condition().each_did(&mut |own| labels.extend(own));
@@ -142,16 +136,7 @@ impl<'a> Plan<'a> {
     /// The start and join triples that may have to be taken.
     pub(super) fn silent(&self) -> impl Iterator<Item = (TripleId, &'a Triple)> {
         let triples = &self.structure.triples;
-        self.silent.iter().filter_map(|id| Some((*id, triples.get(*id)?)))
-    }
-
-    /// Of an assignment, whether its value may be beyond the variable's bounds.
-    pub(super) fn may_leave(&self, id: TripleId, position: usize) -> bool {
-        let structure = self.structure;
-        let assignment = &structure.triples[id].assignments[position];
-        let variable = &structure.variables[assignment.variable];
-        let own: Result<Bounds, _> = values(structure, id, &assignment.value);
-        !own.is_ok_and(|own| own.is_within(variable.least, variable.greatest))
+        self.silent.iter().map(|id| (*id, &triples[*id]))
     }
 }
 

@@ -30,10 +30,9 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::names::Names;
 
-use super::atom::Words;
-use super::infix::Syntax;
+use super::notation::{Connective, Syntax};
 use super::plan::Plan;
-use super::terms::{Membership, Terms};
+use super::terms::{Dialect, Terms};
 use super::{Legend, NotWritable};
 
 mod claim;
@@ -55,15 +54,9 @@ pub const KEYWORDS: &[&str] = &[
     "main", "register", "signed", "sizeof", "static", "struct", "switch", "union", "unix", "void", "volatile", "while",
 ];
 
-const WORDS: Words = Words { constants: ["false", "true"], connectives: [" && ", " || "] };
-
 const SYNTAX: Syntax = Syntax {
-    connectives: WORDS.connectives,
-    constants: WORDS.constants,
-    equal: "==",
-    remainder: "%",
-    then: " -> ",
-    is_total: false,
+    choice: |condition, then, otherwise| format!("({condition} -> {then} : {otherwise})"),
+    ..Syntax::INFIX
 };
 
 /// What begins the line that Spin prints for a step; the number of its triple and a colon follow.
@@ -116,17 +109,11 @@ struct Writer<'a> {
     terms: Terms<'a>,
     /// Per triple the macro for whether it may be taken; only where more than its own option needs it.
     may: IndexVec<TripleId, Option<String>>,
-    /// Per agent whether it can act; only where turns are taken.
-    able: Vec<String>,
     /// Whether there are phases between steps.
     has_phase: bool,
-    did: String,
-    turn: String,
     phase: String,
     /// Per question its claim.
     claims: Vec<String>,
-    stuck: String,
-    terminated: String,
     process: String,
 }
 
@@ -151,24 +138,16 @@ impl<'a> Writer<'a> {
         let macros = |names: &mut Names, kind: &str, counter: &Counter| {
             counter.locations.iter().map(|state| names.take(&format!("{kind}_{}", state.name))).collect()
         };
-        let mut terms = Terms::new(plan, &mut names, (SYNTAX, true), MEMBERSHIP, macros);
+        let terms = Terms::new(plan, &mut names, &DIALECT, macros);
         let plan = &terms.plan;
         let asks_all = plan.needs.can || plan.needs.stuck || plan.takes_turns;
         let may = structure.triples.enumerate().map(|(id, triple)| {
             (asks_all && triple.label().is_some()).then(|| names.take(&format!("may_{}", id.index())))
         });
         let may = may.collect();
-        let able = if plan.takes_turns {
-            structure.agents.iter().map(|agent| names.take(&format!("able_{}", agent.name))).collect()
-        } else {
-            Vec::new()
-        };
-        terms.name_offers(&mut names);
-        let plan = &terms.plan;
         let has_phase = !plan.silent.is_empty() || plan.has_choice || plan.takes_turns;
-        let [did, turn, phase, stuck, terminated, process] =
-            ["did", "turn", "phase", "stuck", "terminated", "system"].map(|name| names.take(name));
-        Ok(Writer { terms, may, able, has_phase, did, turn, phase, claims, stuck, terminated, process })
+        let [phase, process] = ["phase", "system"].map(|name| names.take(name));
+        Ok(Writer { terms, may, has_phase, phase, claims, process })
     }
 
     fn heading(&self) -> String {
@@ -203,26 +182,30 @@ impl<'a> Writer<'a> {
     }
 
     /// That a triple may be taken, whoever has the turn.
-    fn guard(&self, id: TripleId, triple: &Triple) -> String {
-        SYNTAX.all(&self.terms.guard(id, triple))
+    fn guard(&self, triple: &Triple) -> String {
+        SYNTAX.all(&self.terms.guard(triple))
     }
 
     /// That a step may be taken now.
     fn takes(&self, id: TripleId, triple: &Triple) -> String {
-        let may = self.may[id].clone().unwrap_or_else(|| self.guard(id, triple));
+        let may = self.may[id].clone().unwrap_or_else(|| self.guard(triple));
         if !self.terms.plan.takes_turns {
             return may;
         }
-        format!("{} && {may}", self.terms.is_turn(&self.turn, triple))
+        format!("{} && {may}", self.terms.is_turn(&self.terms.turn, triple))
     }
 }
 
-/// That `name` is one of these values.
-const MEMBERSHIP: Membership = Membership {
-    of_numbers: |name, numbers| numbers.infix(name, WORDS.constants, WORDS.connectives).apart(),
+const DIALECT: Dialect = Dialect {
+    syntax: SYNTAX,
+    has_arrays: true,
+    equal: "==",
+    sum: |parts| {
+        itertools::join(parts.iter().map(|(holds, weight)| format!("({holds} -> {weight} : 0)")), " + ")
+    },
+    of_numbers: |name, numbers| numbers.infix(name, &SYNTAX).apart(),
     of_names: |name, values| {
-        let parts = values.iter().map(|value| format!("{name} == {value}"));
-        let text = itertools::join(parts, WORDS.connectives[1]);
-        if values.len() == 1 { text } else { format!("({text})") }
+        let parts: Vec<String> = values.iter().map(|value| format!("{name} == {value}")).collect();
+        SYNTAX.junction(Connective::Or, &parts)
     },
 };

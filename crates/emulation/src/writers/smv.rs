@@ -25,6 +25,7 @@
 
 use itertools::Itertools;
 
+use crate::expression::Operator;
 use crate::program::Program;
 use crate::question::Question;
 use crate::triple::{Counter, CounterId, Structure, Triple, TripleId};
@@ -35,10 +36,9 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::names::Names;
 use rustc_hash::FxHashMap;
 
-use super::atom::Words;
-use super::infix::Syntax;
+use super::notation::{Connective, Syntax};
 use super::plan::Plan;
-use super::terms::{Membership, Terms};
+use super::terms::{Dialect, Terms};
 use super::{Legend, NotWritable, Ranges};
 
 mod change;
@@ -66,15 +66,17 @@ pub const KEYWORDS: &[&str] = &[
     "acos", "asin", "atan", "cos", "exp", "ln", "pow", "sin", "tan",
 ];
 
-const WORDS: Words = Words { constants: ["FALSE", "TRUE"], connectives: [" & ", " | "] };
-
 const SYNTAX: Syntax = Syntax {
-    connectives: WORDS.connectives,
-    constants: WORDS.constants,
-    equal: "=",
-    remainder: "mod",
-    then: " ? ",
-    is_total: true,
+    constants: ["FALSE", "TRUE"],
+    connectives: [" & ", " | "],
+    binary: |operator, left, right| match operator {
+        Operator::Equal => format!("({left} = {right})"),
+        // NuSMV evaluates a quotient even where a guard excludes the divisor 0.
+        Operator::Divide => format!("({left} / ({right} != 0 ? {right} : 1))"),
+        Operator::Remainder => format!("({left} mod ({right} != 0 ? {right} : 1))"),
+        _ => (Syntax::INFIX.binary)(operator, left, right),
+    },
+    ..Syntax::INFIX
 };
 
 /// The input variable that selects the triple that is taken, and what its values begin with; the number of
@@ -129,21 +131,15 @@ struct Writer<'a> {
     properties: Vec<String>,
     /// Per triple the definition of whether it may be taken, whoever has the turn.
     may: IndexVec<TripleId, String>,
-    /// Per agent whether it can act; only where turns are taken or fairness is demanded.
-    able: Vec<String>,
     /// Per agent that it will never be able to act again; only for strong fairness.
     out: Vec<String>,
     /// Who may take part in a step, all different; only where fairness is demanded.
     sets: Vec<Vec<u32>>,
     /// Whether fairness is demanded and makes a difference.
     is_fair: bool,
-    did: String,
-    turn: String,
     actor: String,
     actors: String,
     settled: String,
-    stuck: String,
-    terminated: String,
 }
 
 impl<'a> Writer<'a> {
@@ -159,9 +155,9 @@ impl<'a> Writer<'a> {
         let mut names = Names::new(KEYWORDS);
         names.take(STEP[0]);
         names.take(NO_STEP);
-        structure.triples.indices().for_each(|id| {
-            names.take(&format!("{}{}", STEP[1], id.index()));
-        });
+        for id in structure.triples.indices() {
+            names.take(&value(id));
+        }
         // States of one name are one value.
         let mut values: FxHashMap<String, String> = FxHashMap::default();
         let states = |names: &mut Names, _: &str, counter: &Counter| {
@@ -170,13 +166,8 @@ impl<'a> Writer<'a> {
                 .map(|name| values.entry(name.clone()).or_insert_with(|| names.take(name)).clone())
                 .collect()
         };
-        let mut terms = Terms::new(plan, &mut names, (SYNTAX, false), MEMBERSHIP, states);
+        let terms = Terms::new(plan, &mut names, &DIALECT, states);
         let may = structure.triples.indices().map(|id| names.take(&format!("may_{}", id.index()))).collect();
-        let able = if terms.plan.takes_turns || is_fair {
-            structure.agents.iter().map(|agent| names.take(&format!("able_{}", agent.name))).collect()
-        } else {
-            Vec::new()
-        };
         let out = if is_fair && schedule == Schedule::StronglyFair {
             structure.agents.iter().map(|agent| names.take(&format!("out_{}", agent.name))).collect()
         } else {
@@ -187,25 +178,8 @@ impl<'a> Writer<'a> {
         } else {
             Vec::new()
         };
-        terms.name_offers(&mut names);
-        let [did, turn, actor, actors, settled, stuck, terminated] =
-            ["did", "turn", "actor", "actors", "settled", "stuck", "terminated"].map(|name| names.take(name));
-        Writer {
-            terms,
-            properties,
-            may,
-            able,
-            out,
-            sets,
-            is_fair,
-            did,
-            turn,
-            actor,
-            actors,
-            settled,
-            stuck,
-            terminated,
-        }
+        let [actor, actors, settled] = ["actor", "actors", "settled"].map(|name| names.take(name));
+        Writer { terms, properties, may, out, sets, is_fair, actor, actors, settled }
     }
 
     fn heading(&self) -> String {
@@ -254,14 +228,27 @@ fn value(id: TripleId) -> String {
     format!("{}{}", STEP[1], id.index())
 }
 
-/// That `name` is one of these values.
-const MEMBERSHIP: Membership = Membership {
+const DIALECT: Dialect = Dialect {
+    syntax: SYNTAX,
+    has_arrays: false,
+    equal: "=",
+    sum,
     of_numbers: is_one_of,
     of_names: |name, values| match values {
         [value] => format!("{name} = {value}"),
         values => format!("({name} in {{{}}})", values.join(", ")),
     },
 };
+
+/// A weighted sum of conditions, with one `count` per weight.
+fn sum(parts: Vec<(String, u64)>) -> String {
+    let groups = parts.into_iter().map(|(holds, weight)| (weight, holds)).into_group_map();
+    let count = |(weight, group): (u64, Vec<String>)| match weight {
+        1 => format!("count({})", group.join(", ")),
+        _ => format!("{weight} * count({})", group.join(", ")),
+    };
+    groups.into_iter().sorted().map(count).join(" + ")
+}
 
 /// That `name` is one of these numbers; holds together in any place.
 fn is_one_of(name: &str, numbers: &Ranges) -> String {
@@ -275,9 +262,5 @@ fn is_one_of(name: &str, numbers: &Ranges) -> String {
             format!("({name} >= {first} & {name} <= {last})")
         }
     };
-    match numbers.ranges.as_slice() {
-        [] => "FALSE".to_owned(),
-        [one] => part(one),
-        several => format!("({})", itertools::join(several.iter().map(part), " | ")),
-    }
+    SYNTAX.junction(Connective::Or, &numbers.ranges.iter().map(part).collect_vec())
 }

@@ -4,18 +4,18 @@
 //! In programs for back ends locations are numbers, and many of them are intervals; in texts of instances
 //! they have the names of states, which are listed.
 
-use rustc_hash::FxHashMap;
-
-use crate::expression::{DefinitionId, VariableId};
+use crate::expression::Reference;
+use crate::question::Condition;
 use crate::triple::{Counter, CounterId, LocationId, OfferId, Structure, Triple, TripleId};
-use paramcheck_reference::LabelId;
+use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::names::Names;
 
-use super::infix::{Expressions, Named, Syntax};
+use super::condition::{data_guard, infix};
+use super::notation::{Notation, Syntax};
 use super::offers::Offers;
-use super::plan::Plan;
-use super::{DataNames, Ranges};
+use super::plan::{Plan, counted};
+use super::{DataNames, NotWritable, Ranges};
 
 /// A program's names, in a language.
 pub(super) struct Terms<'a> {
@@ -28,19 +28,28 @@ pub(super) struct Terms<'a> {
     pub(super) definitions: Vec<String>,
     /// Per type of a legend what its locations are called; none without a legend.
     pub(super) states: Vec<Vec<String>>,
+    /// Per agent, whether it can act. Empty unless agents take turns or fairness matters.
+    pub(super) able: Vec<String>,
+    pub(super) did: String,
+    pub(super) turn: String,
+    pub(super) stuck: String,
+    pub(super) terminated: String,
     offers: Offers<'a>,
-    /// The offers that have names.
-    named: FxHashMap<(CounterId, OfferId), String>,
-    syntax: Syntax,
-    membership: Membership,
+    dialect: &'static Dialect,
 }
 
-/// How a language expresses that something is one of some values; the texts hold together in any place.
-#[derive(Clone, Copy)]
-pub(super) struct Membership {
-    /// Of numbers.
+/// The differences between Promela and SMV. Membership tests need no further parentheses.
+pub(super) struct Dialect {
+    pub(super) syntax: Syntax,
+    /// Whether arrays can be indexed.
+    pub(super) has_arrays: bool,
+    /// The symbol of equality.
+    pub(super) equal: &'static str,
+    /// Adds the weights of the conditions that hold, of which there is at least one.
+    pub(super) sum: fn(Vec<(String, u64)>) -> String,
+    /// Tests whether a variable is one of some numbers.
     pub(super) of_numbers: fn(&str, &Ranges) -> String,
-    /// Of names, at least one.
+    /// Tests whether a variable is one of some names, of which there is at least one.
     pub(super) of_names: fn(&str, &[&str]) -> String,
 }
 
@@ -50,14 +59,13 @@ impl<'a> Terms<'a> {
     pub(super) fn new(
         plan: Plan<'a>,
         names: &mut Names,
-        (syntax, has_arrays): (Syntax, bool),
-        membership: Membership,
+        dialect: &'static Dialect,
         mut name_states: impl FnMut(&mut Names, &str, &Counter) -> Vec<String>,
     ) -> Self {
         let structure = plan.structure;
         let prefix = if plan.legend.is_some() { "" } else { "pc_" };
         let DataNames { counters, variables, arrays, definitions } =
-            structure.names(prefix, has_arrays, names);
+            structure.names(prefix, dialect.has_arrays, names);
         let mut states = Vec::new();
         if let Some(legend) = plan.legend {
             states = vec![Vec::new(); legend.types.len()];
@@ -67,16 +75,26 @@ impl<'a> Terms<'a> {
                 }
             }
         }
-        let offers = Offers::new(structure);
-        let named = FxHashMap::default();
-        Terms { plan, counters, variables, arrays, definitions, states, offers, named, syntax, membership }
-    }
-
-    /// Takes the names of offers from `names` too.
-    pub(super) fn name_offers(&mut self, names: &mut Names) {
-        for (counter, offer) in self.offers.nameworthy() {
-            let name = names.take(&format!("at_{}_{}", offer.0, self.counters[counter]));
-            self.named.insert((counter, offer), name);
+        let agents = structure.agents.iter().filter(|_| plan.takes_turns || plan.is_fair());
+        let able = agents.map(|agent| names.take(&format!("able_{}", agent.name))).collect();
+        let mut offers = Offers::new(structure);
+        offers.name(|counter, offer| names.take(&format!("at_{}_{}", offer.0, counters[counter])));
+        let [did, turn, stuck, terminated] =
+            ["did", "turn", "stuck", "terminated"].map(|name| names.take(name));
+        Terms {
+            plan,
+            counters,
+            variables,
+            arrays,
+            definitions,
+            states,
+            able,
+            did,
+            turn,
+            stuck,
+            terminated,
+            offers,
+            dialect,
         }
     }
 
@@ -84,26 +102,11 @@ impl<'a> Terms<'a> {
         self.plan.structure
     }
 
-    pub(super) fn expressions(&self) -> Expressions<'_> {
-        Expressions { names: self, syntax: self.syntax }
-    }
-
-    /// The definitions: name, and what it stands for.
-    pub(super) fn meanings(&self) -> impl Iterator<Item = (&str, String)> {
-        let write = self.expressions();
-        let all = self.definitions.iter().zip(&self.structure().definitions);
-        all.map(move |(name, definition)| {
-            let value = &definition.value;
-            let text = if value.is_condition() { write.condition(value) } else { write.number(value) };
-            (name.as_str(), text)
-        })
-    }
-
-    /// The offers that have names, in a fixed order: name, and what it stands for.
-    pub(super) fn offers(&self) -> impl Iterator<Item = (&str, String)> {
-        let mut offers: Vec<_> = self.named.iter().collect();
-        offers.sort();
-        offers.into_iter().map(|((counter, offer), name)| (name.as_str(), self.offered(*counter, *offer)))
+    /// The definitions and the named offers, each with its meaning.
+    pub(super) fn meanings(&self) -> impl Iterator<Item = (&String, String)> {
+        let values = self.structure().definitions.iter().map(|definition| self.meaning(&definition.value));
+        let offers = self.offers.names.iter().map(|(place, name)| (name, self.offered(place.0, place.1)));
+        self.definitions.iter().zip(values).chain(offers)
     }
 
     /// Each location of a counter in words.
@@ -132,8 +135,7 @@ impl<'a> Terms<'a> {
 
     /// Where a counter is at first.
     pub(super) fn initial(&self, counter: CounterId) -> String {
-        let initial = self.plan.initial.get(counter.index()).copied();
-        self.location(counter, initial.unwrap_or(LocationId::new(0)))
+        self.location(counter, self.plan.initial[counter.index()])
     }
 
     /// That a counter is at one of these locations (ascending).
@@ -148,65 +150,73 @@ impl<'a> Terms<'a> {
             Some(states) if !ranges.ranges.is_empty() && ranges.ranges != [ranges.whole] => {
                 let numbers = ranges.ranges.iter().flat_map(|(first, last)| *first..=*last);
                 let states: Vec<&str> = numbers.map(|number| states[number].as_str()).collect();
-                (self.membership.of_names)(name, &states)
+                (self.dialect.of_names)(name, &states)
             }
-            _ => (self.membership.of_numbers)(name, ranges),
+            _ => (self.dialect.of_numbers)(name, ranges),
         }
     }
 
-    /// That agents have terminated, for each of them.
-    pub(super) fn terminated(&self) -> Vec<String> {
+    /// The condition that all agents have terminated.
+    pub(super) fn all_terminated(&self) -> String {
         let structure = self.structure();
-        structure.agents.iter().map(|agent| self.at(agent.counter, structure.finals(agent.counter))).collect()
+        let each =
+            structure.agents.iter().map(|agent| self.at(agent.counter, structure.finals(agent.counter)));
+        self.syntax().all(&each.collect::<Vec<_>>())
     }
 
     /// That it is the turn of an agent that takes part in a triple, where `turn` has the number.
     pub(super) fn is_turn(&self, turn: &str, triple: &Triple) -> String {
-        let last = self.structure().agents.len().saturating_sub(1);
-        let turns = Ranges::new(triple.agents.iter().map(|agent| *agent as usize), (0, last));
-        (self.membership.of_numbers)(turn, &turns)
+        (self.dialect.of_numbers)(turn, &Ranges::agents(self.structure(), triple))
     }
 
-    /// That the last step had one of these numbers for `did` (ascending).
-    pub(super) fn is_did(&self, did: &str, labels: &[LabelId]) -> String {
-        let mut numbers: Vec<usize> =
-            labels.iter().filter_map(|label| self.plan.did.get(label).copied()).collect();
-        numbers.sort_unstable();
-        (self.membership.of_numbers)(did, &Ranges::new(numbers, (0, usize::MAX)))
-    }
-
-    /// That a step with one of `labels` (ascending) may be taken; `takes` expresses that one may.
-    pub(super) fn can(&self, labels: &[LabelId], takes: impl Fn(TripleId, &Triple) -> String) -> String {
-        let such = self.structure().steps_of(labels);
-        let such: Vec<String> = such.map(|(id, triple)| format!("({})", takes(id, triple))).collect();
-        format!("({})", self.syntax.any(&such))
-    }
-
-    /// That a triple may be taken, whoever has the turn, in parts: its entry condition, its guard, that all
-    /// its values are.
-    pub(super) fn guard(&self, id: TripleId, triple: &Triple) -> Vec<String> {
-        let mut parts: Vec<String> = Vec::new();
-        for place @ (counter, offer) in &triple.entry {
-            parts.push(match self.named.get(place) {
-                Some(name) => name.clone(),
-                None => self.offered(*counter, *offer),
-            });
-        }
-        let write = self.expressions();
-        if !triple.guard.is_true() {
-            parts.extend(write.defined(&triple.guard));
-            parts.push(write.condition(&triple.guard));
-        }
-        for (position, assignment) in triple.assignments.iter().enumerate() {
-            parts.extend(write.defined(&assignment.value));
-            if self.plan.may_leave(id, position) {
-                let variable = &self.structure().variables[assignment.variable];
-                let value = write.number(&assignment.value);
-                parts.push(format!("{value} >= {}", variable.least));
-                parts.push(format!("{value} <= {}", variable.greatest));
+    /// The condition of a property. `takes` prints the condition that a step is enabled.
+    ///
+    /// # Errors
+    /// A sum may be too large.
+    pub(super) fn holds(
+        &self,
+        condition: &Condition,
+        takes: &dyn Fn(TripleId, &Triple) -> String,
+    ) -> Result<String, NotWritable> {
+        Ok(match condition {
+            Condition::Did(labels) => {
+                let numbers = labels.iter().map(|label| self.plan.did[label]);
+                (self.dialect.of_numbers)(&self.did, &Ranges::new(numbers, (0, usize::MAX)))
             }
-        }
-        parts
+            Condition::Can(labels) => {
+                let steps = self.structure().steps_of(labels);
+                let steps: Vec<String> =
+                    steps.map(|(id, triple)| format!("({})", takes(id, triple))).collect();
+                format!("({})", self.syntax().any(&steps))
+            }
+            Condition::Stuck => self.stuck.clone(),
+            Condition::Terminated => self.terminated.clone(),
+            Condition::At(counter, locations) => self.at(*counter, locations.iter().copied()),
+            Condition::Holds(expression) => self.condition(expression),
+            Condition::Count(terms, comparison, bound) => {
+                let (weights, bound) = counted(terms, *bound)?;
+                let parts = terms.iter().map(|term| self.at(term.counter, term.locations.iter().copied()));
+                let parts: Vec<_> = parts.zip(weights).collect();
+                let sum = if parts.is_empty() { "0".to_owned() } else { (self.dialect.sum)(parts) };
+                let sign =
+                    if *comparison == Comparison::Equal { self.dialect.equal } else { comparison.symbol() };
+                format!("({sum} {sign} {bound})")
+            }
+            Condition::Constant(_) | Condition::Not(_) | Condition::And(_) | Condition::Or(_) => {
+                infix(condition, self.syntax(), None, &|atom| self.holds(atom, takes))?
+            }
+        })
+    }
+
+    /// The conjuncts that enable a triple, regardless of the turn.
+    pub(super) fn guard(&self, triple: &Triple) -> Vec<String> {
+        let entry = triple.entry.iter().map(|place @ (counter, offer)| {
+            self.offers.names.get(place).cloned().unwrap_or_else(|| self.offered(*counter, *offer))
+        });
+        let data = data_guard(self, self.structure(), triple, |value, _, variable| {
+            vec![format!("{value} >= {}", variable.least), format!("{value} <= {}", variable.greatest)]
+        });
+        entry.chain(data).collect()
     }
 
     fn offered(&self, counter: CounterId, offer: OfferId) -> String {
@@ -214,24 +224,25 @@ impl<'a> Terms<'a> {
     }
 }
 
-impl Named for Terms<'_> {
-    fn variable(&self, variable: VariableId) -> String {
-        self.variables[variable.index()].clone()
+impl Notation for Terms<'_> {
+    fn syntax(&self) -> &Syntax {
+        &self.dialect.syntax
     }
 
-    fn array(&self, array: usize) -> Option<String> {
-        self.arrays.get(array).cloned()
-    }
-
-    fn elements(&self, array: usize) -> Vec<VariableId> {
-        self.structure().arrays[array].variables().collect()
-    }
-
-    fn at(&self, counter: CounterId, locations: &[LocationId]) -> String {
-        Terms::at(self, counter, locations.iter().copied())
-    }
-
-    fn definition(&self, definition: DefinitionId) -> String {
-        self.definitions[definition.index()].clone()
+    fn reference(&self, reference: &Reference) -> String {
+        match reference {
+            Reference::Variable(id) => self.variables[id.index()].clone(),
+            Reference::Element(array, index) if self.dialect.has_arrays => {
+                format!("{}[{}]", self.arrays[*array], self.number(index))
+            }
+            Reference::Element(array, index) => {
+                let (index, equal) = (self.number(index), self.dialect.equal);
+                let elements = self.structure().arrays[*array].variables();
+                let names = elements.map(|id| self.variables[id.index()].clone());
+                self.syntax().select(names, |position| format!("{index} {equal} {position}"))
+            }
+            Reference::At(counter, locations) => self.at(*counter, locations.iter().copied()),
+            Reference::Defined(id) | Reference::Truth(id) => self.definitions[id.index()].clone(),
+        }
     }
 }

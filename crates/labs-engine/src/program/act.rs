@@ -1,20 +1,17 @@
 //! What agents do: a triple for each way to choose in it, with what it assigns.
 
 use crate::code::{Choices, Code};
-use crate::compile::{ActionCode, PlaceCode, StatementCode};
+use crate::compile::{PlaceCode, StatementCode};
 use crate::machine::Prepared;
 use paramcheck_emulation::expression::{Expression, VariableId};
 
-use super::NotProgrammed;
 use super::cells::Cells;
+use super::error::{MAX_TRIPLES, NotProgrammed};
 use super::value::{Evaluator, Value};
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, all, and, not, or};
 use paramcheck_labs::number::Width;
 use paramcheck_text::limits::Budget;
-
-/// The most triples.
-pub(super) const MAX_TRIPLES: usize = 20_000;
 
 /// One way to carry out a triple.
 pub(super) struct Way {
@@ -26,20 +23,6 @@ pub(super) struct Way {
     pub(super) assigned: Vec<(VariableId, Expression)>,
 }
 
-/// How far a step has come: where it goes on, and where it has failed.
-struct Progress {
-    alive: Expression,
-    fault: Expression,
-}
-
-impl Progress {
-    /// It goes on where `holds`, and a value was found without fault.
-    fn then(&mut self, value: &Value, holds: Expression) {
-        self.fault = or(self.fault.clone(), and(self.alive.clone(), value.fault.clone()));
-        self.alive = all([self.alive.clone(), not(value.fault.clone()), not(value.blocked.clone()), holds]);
-    }
-}
-
 /// All ways to carry out a triple.
 pub(super) fn ways(
     triple: &Prepared,
@@ -48,134 +31,128 @@ pub(super) fn ways(
     definitions: &mut Definitions,
     budget: &Budget,
 ) -> Result<Vec<Way>, NotProgrammed> {
-    let mut choices = Choices::default();
-    choices.reset();
+    let mut enumeration = Choices::default();
+    enumeration.reset();
     let mut all = Vec::new();
     loop {
         budget.check().map_err(NotProgrammed::Stopped)?;
-        all.push(way(triple, cells.clone(), width, &mut choices, definitions)?);
+        let (cells, locals, choices) = (cells.clone(), Vec::new(), &mut enumeration);
+        let execution = Execution { cells, locals, choices, definitions, width, alive: TRUE, fault: FALSE };
+        all.push(execution.run(triple)?);
         if all.len() > MAX_TRIPLES {
             return Err(NotProgrammed::Choices);
         }
-        if !choices.next() {
+        if !enumeration.next() {
             return Ok(all);
         }
     }
 }
 
-fn way(
-    triple: &Prepared,
-    mut cells: Cells,
+/// The symbolic execution of a triple, for one sequence of choices.
+struct Execution<'a> {
+    cells: Cells,
+    locals: Vec<Value>,
+    choices: &'a mut Choices,
+    definitions: &'a mut Definitions,
     width: Width,
-    choices: &mut Choices,
-    definitions: &mut Definitions,
-) -> Result<Way, NotProgrammed> {
-    let mut progress = Progress { alive: TRUE, fault: FALSE };
-    for (guard, is_positive) in &triple.guards {
-        let mut evaluator =
-            Evaluator { cells: &cells, locals: &[], choices: Some(choices), definitions, width };
-        let value = evaluator.value(guard)?;
-        let holds = value.is_true();
-        progress.then(&value, if *is_positive { holds } else { not(holds) });
-    }
-    if let Some(action) = &triple.action {
-        execute(action, &mut cells, width, choices, definitions, &mut progress)?;
-    }
-    let (mut assigned, fits) = cells.assigned();
-    let fits = definitions.shared(fits)?;
-    let fault = or(progress.fault, and(progress.alive.clone(), not(fits.clone())));
-    let alive = and(progress.alive, fits);
-    for (_, value) in &mut assigned {
-        *value = definitions.shared(std::mem::replace(value, FALSE))?;
-    }
-    Ok(Way { alive: definitions.shared(alive)?, fault: definitions.shared(fault)?, assigned })
+    /// The condition that execution gets this far.
+    alive: Expression,
+    /// The condition that it has caused a runtime error.
+    fault: Expression,
 }
 
-fn execute(
-    action: &ActionCode,
-    cells: &mut Cells,
-    width: Width,
-    choices: &mut Choices,
-    definitions: &mut Definitions,
-    progress: &mut Progress,
-) -> Result<(), NotProgrammed> {
-    let mut locals = vec![Value::undefined(); action.locals];
-    for statement in &action.statements {
-        match statement {
-            StatementCode::Assign(all) => {
-                let mut assigned: Vec<(&PlaceCode, Option<Value>, Value)> = Vec::new();
-                for (place, code) in all {
-                    let mut evaluator = Evaluator {
-                        cells,
-                        locals: &locals,
-                        choices: Some(&mut *choices),
-                        definitions: &mut *definitions,
-                        width,
-                    };
-                    let flat = match place {
-                        PlaceCode::Element(array, indices) => {
-                            let flat = evaluator.flat(array, indices)?;
-                            progress.then(&flat, flat.defined.clone());
-                            Some(flat)
-                        }
-                        PlaceCode::Nowhere => return Err(NotProgrammed::NoVariable),
-                        PlaceCode::Cell(_) | PlaceCode::Local(_) => None,
-                    };
-                    let value = evaluator.value(code)?;
-                    progress.then(&value, value.defined.clone());
-                    assigned.push((place, flat, value));
-                }
-                for (place, flat, value) in assigned {
-                    // Where the step goes on there is a number.
-                    let value = Value { defined: TRUE, fault: FALSE, blocked: FALSE, ..value };
-                    match (place, flat) {
-                        (PlaceCode::Cell(cell), _) => cells.write(*cell, &value),
-                        (PlaceCode::Local(local), _) => locals[*local] = value,
-                        (PlaceCode::Element(array, _), Some(flat)) => {
-                            let size = array.extents.iter().product();
-                            cells.write_element(array.first, size, &flat, &value);
-                        }
-                        _ => {}
+impl Execution<'_> {
+    fn evaluator(&mut self) -> Evaluator<'_> {
+        let Execution { cells, locals, choices, definitions, width, .. } = self;
+        Evaluator { cells, locals, choices: Some(choices), definitions, width: *width }
+    }
+
+    /// Continues where `value` was computed without an error and `holds` is true.
+    fn then(&mut self, value: &Value, holds: Expression) {
+        self.fault = or(self.fault.clone(), and(self.alive.clone(), value.fault.clone()));
+        self.alive = all([self.alive.clone(), not(value.fault.clone()), not(value.blocked.clone()), holds]);
+    }
+
+    fn run(mut self, triple: &Prepared) -> Result<Way, NotProgrammed> {
+        for (guard, is_positive) in &triple.guards {
+            let value = self.evaluator().value(guard)?;
+            self.then(&value, if *is_positive { value.is_true() } else { not(value.is_true()) });
+        }
+        if let Some(action) = &triple.action {
+            self.locals = vec![Value::undefined(); action.locals];
+            for statement in &action.statements {
+                match statement {
+                    StatementCode::Assign(assignments) => self.assign(assignments)?,
+                    StatementCode::Pick { local, count, candidates } => {
+                        self.pick(*local, *count, candidates)?
                     }
                 }
             }
-            StatementCode::Pick { local, count, candidates } => {
-                let mut fits = Vec::new();
-                for (candidate, condition) in candidates {
-                    let holds = match condition {
-                        None => TRUE,
-                        Some(condition) => {
-                            let mut evaluator = Evaluator {
-                                cells,
-                                locals: &locals,
-                                choices: Some(&mut *choices),
-                                definitions: &mut *definitions,
-                                width,
-                            };
-                            let value = evaluator.value(condition)?;
-                            progress.then(&value, TRUE);
-                            value.is_true()
-                        }
-                    };
-                    fits.push((*candidate, holds));
-                }
-                if fits.len() < *count {
-                    progress.alive = FALSE;
-                    continue;
-                }
-                if (0..*count).map(|taken| fits.len() - taken).fold(1, usize::saturating_mul) > MAX_TRIPLES {
-                    return Err(NotProgrammed::Choices);
-                }
-                for position in 0..*count {
-                    let chosen = choices.choose(fits.len() as u64);
-                    let (candidate, holds) = fits.remove(usize::try_from(chosen).unwrap_or(0));
-                    progress.alive = and(progress.alive.clone(), holds);
-                    locals[local + position] = Value::constant(candidate);
-                }
+        }
+        let Execution { cells, definitions, alive, fault, .. } = self;
+        let (mut assigned, fits) = cells.assigned();
+        let fits = definitions.shared(fits)?;
+        let fault = or(fault, and(alive.clone(), not(fits.clone())));
+        for (_, value) in &mut assigned {
+            *value = definitions.shared(std::mem::replace(value, FALSE))?;
+        }
+        Ok(Way { alive: definitions.shared(and(alive, fits))?, fault: definitions.shared(fault)?, assigned })
+    }
+
+    /// Computes all indices and values, and then assigns them.
+    fn assign(&mut self, assignments: &[(PlaceCode, Code)]) -> Result<(), NotProgrammed> {
+        let mut computed = Vec::new();
+        for (place, code) in assignments {
+            let index = match place {
+                PlaceCode::Element(array, indices) => self.evaluator().flat(array, indices)?,
+                PlaceCode::Nowhere => return Err(NotProgrammed::NoVariable),
+                PlaceCode::Cell(_) | PlaceCode::Local(_) => Value::constant(0),
+            };
+            self.then(&index, index.defined.clone());
+            let value = self.evaluator().value(code)?;
+            self.then(&value, value.defined.clone());
+            // Wherever execution continues, the value is a number.
+            computed.push((place, index, Value::of(value.number, value.low, value.high)));
+        }
+        for (place, index, value) in computed {
+            match place {
+                PlaceCode::Cell(cell) => self.cells.write(*cell, value),
+                PlaceCode::Local(local) => self.locals[*local] = value,
+                PlaceCode::Element(array, _) => self.cells.write_element(array, &index, &value),
+                PlaceCode::Nowhere => unreachable!("it was rejected above"),
             }
         }
+        Ok(())
     }
-    Ok(())
+
+    /// Chooses `count` different candidates for the locals from `first` on.
+    fn pick(
+        &mut self,
+        first: usize,
+        count: usize,
+        candidates: &[(i64, Option<Code>)],
+    ) -> Result<(), NotProgrammed> {
+        let mut fits = Vec::new();
+        for (candidate, condition) in candidates {
+            let value =
+                condition.as_ref().map_or(Ok(Value::constant(1)), |code| self.evaluator().value(code))?;
+            self.then(&value, TRUE);
+            fits.push((*candidate, value.is_true()));
+        }
+        if fits.len() < count {
+            self.alive = FALSE;
+            return Ok(());
+        }
+        if (0..count).map(|taken| fits.len() - taken).fold(1, usize::saturating_mul) > MAX_TRIPLES {
+            return Err(NotProgrammed::Choices);
+        }
+        for local in &mut self.locals[first..first + count] {
+            let (candidate, holds) = fits.remove(self.choices.choose(fits.len() as u64) as usize);
+            self.alive = and(self.alive.clone(), holds);
+            *local = Value::constant(candidate);
+        }
+        Ok(())
+    }
 }
 
 /// The value of code about the store alone, in which nothing is chosen.

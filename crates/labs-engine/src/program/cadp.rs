@@ -9,11 +9,13 @@
 //! - `FAULT` ends a run that leaves the language.
 //! - An undefined value is the number below the least one.
 
+use paramcheck_emulation::writers::notation::Syntax;
 use paramcheck_labs::model::System;
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::Rules;
+use paramcheck_text::index::Idx;
 
-use super::NotProgrammed;
+use super::error::NotProgrammed;
 
 mod lnt;
 mod mcl;
@@ -31,6 +33,10 @@ pub enum NotWritten {
     #[error("properties of scopes are not written in MCL: use `always`, `finally`, `fairly` or `fairly_inf`")]
     Scope,
 }
+
+/// The operators that LNT and MCL share.
+const SYNTAX: Syntax =
+    Syntax { connectives: [" and ", " or "], not: |condition| format!("not ({condition})"), ..Syntax::INFIX };
 
 /// The number that stands for undefined.
 fn undefined(width: Width) -> i64 {
@@ -53,7 +59,6 @@ fn heading(model: &str, what: &str, system: &System, rules: &Rules, [mark, end]:
 
 /// The name of a cell's owner, −1 for the environment, and of the cell.
 fn cell(system: &System, cell: usize) -> (i64, String) {
-    use paramcheck_text::index::Idx;
     let (agent, name) = system.cell_name(cell);
-    (agent.and_then(|agent| i64::try_from(agent.index()).ok()).unwrap_or(-1), name)
+    (agent.map_or(-1, |agent| agent.index() as i64), name)
 }

@@ -3,16 +3,19 @@
 //! A cell that has one value always is none of the variables. Undefined is the number below the least one.
 //! The elements of an array are variables that follow one another, with the same bounds.
 
+use std::ops::Range;
+
 use paramcheck_labs::model::{AgentId, Initial, System};
 use paramcheck_text::index::Idx;
 
 use crate::values::Values;
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Array, Expression, Variable, VariableId};
+use paramcheck_emulation::expression::{Array, Expression, Reference, Variable, VariableId};
 
-use super::value::Value;
+use super::value::{Value, by_cases, by_condition};
+use crate::code;
 use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, all, any, at_most, choose, equal, known, not, number,
+    FALSE, TRUE, all, any, at_most, choose, equal, known, not, number, variable, within,
 };
 
 /// Where the value of a cell is.
@@ -31,31 +34,32 @@ pub(super) enum Place {
 }
 
 impl Place {
-    fn variable(&self) -> Option<VariableId> {
+    /// The value that `held` stands for, where it is the content of this place's variable.
+    fn decoded(&self, held: impl FnOnce(VariableId) -> Expression) -> Value {
         match self {
-            Place::Fixed(_) => None,
-            Place::Variable { id, .. } => Some(*id),
+            Place::Fixed(value) => value.map_or_else(Value::undefined, Value::constant),
+            Place::Variable { id, values, undefined } => {
+                let (held, (low, high)) = (held(*id), number_bounds(values));
+                let defined = undefined.map_or(TRUE, |undefined| not(equal(held.clone(), number(undefined))));
+                Value { defined, ..Value::of(held, low, high) }
+            }
         }
     }
 }
 
-/// What a cell holds: a number, and where it is one.
-#[derive(Clone, Debug)]
-pub(super) struct Content {
-    pub(super) number: Expression,
-    pub(super) low: i64,
-    pub(super) high: i64,
-    pub(super) defined: Expression,
+/// The bounds of the numbers in a set. The elements of an array that is always undefined have none; any will do.
+fn number_bounds(values: &Values) -> (i64, i64) {
+    values.bounds().unwrap_or((0, 0))
 }
 
 /// What all cells hold.
 #[derive(Clone, Debug)]
 pub(super) struct Cells {
     pub(super) places: Vec<Place>,
-    /// The arrays by the position of their first cell: which one of the structure.
-    arrays: Vec<(usize, usize, usize)>,
+    /// The cells of each array of the structure.
+    arrays: Vec<Range<usize>>,
     /// What was assigned in this step.
-    changed: Vec<(usize, Content)>,
+    changed: Vec<(usize, Value)>,
 }
 
 impl Cells {
@@ -66,9 +70,9 @@ impl Cells {
         for (name, agent, first, size) in sizes {
             let is_array = size > 1;
             let mut joint = Values::none();
-            values[first..first + size].iter().for_each(|own| {
+            for own in &values[first..first + size] {
                 joint.join(own);
-            });
+            }
             let begin = structure.variables.len();
             for (cell, own) in values.iter().enumerate().skip(first).take(size) {
                 let own = if is_array { &joint } else { own };
@@ -78,7 +82,7 @@ impl Cells {
             }
             if is_array {
                 let name = identifier(system, agent, &name);
-                cells.arrays.push((first, size, structure.arrays.len()));
+                cells.arrays.push(first..first + size);
                 structure.arrays.push(Array { name, first: VariableId::new(begin), count: size });
             }
         }
@@ -89,107 +93,59 @@ impl Cells {
     pub(super) fn invariants(&self, structure: &Structure) -> Vec<Expression> {
         let of = |place: &Place| {
             let Place::Variable { id, values, undefined } = place else { return None };
-            let own = Expression::Variable(*id);
-            let variable = &structure.variables[*id];
-            let is_whole = values.bounds().is_some_and(|bounds| values.intervals() == [bounds]);
-            let undefined = undefined.map_or(FALSE, |undefined| equal(own.clone(), number(undefined)));
-            let within = if is_whole && !matches!(undefined, Expression::Constant(_)) {
-                between(&own, variable.least, variable.greatest)
-            } else {
-                let parts = values.intervals().iter().map(|(low, high)| between(&own, *low, *high));
-                any(parts.chain([undefined]))
-            };
-            Some(within)
+            let own = variable(*id);
+            if undefined.is_some() && values.intervals().len() == 1 {
+                return Some(between(&own, structure.variables[*id].bounds()));
+            }
+            let intervals = values.intervals().iter().map(|interval| between(&own, *interval));
+            Some(any(intervals.chain(undefined.map(|undefined| equal(own.clone(), number(undefined))))))
         };
         self.places.iter().filter_map(of).collect()
     }
 
     /// The value of a cell.
     pub(super) fn read(&self, cell: usize) -> Value {
-        let Content { number, low, high, defined } = self.content(cell);
-        Value { defined, ..Value::of(number, low, high) }
-    }
-
-    fn content(&self, cell: usize) -> Content {
-        if let Some((_, content)) = self.changed.iter().rev().find(|(changed, _)| *changed == cell) {
-            return content.clone();
-        }
-        match &self.places[cell] {
-            Place::Fixed(Some(value)) => {
-                Content { number: number(*value), low: *value, high: *value, defined: TRUE }
-            }
-            Place::Fixed(None) => Content { number: FALSE, low: 0, high: 0, defined: FALSE },
-            Place::Variable { id, values, undefined } => {
-                let own = Expression::Variable(*id);
-                let (low, high) = values.bounds().unwrap_or((0, 0));
-                let is_undefined = undefined.map(|undefined| equal(own.clone(), number(undefined)));
-                Content { number: own, low, high, defined: is_undefined.map_or(TRUE, not) }
-            }
+        match self.changed.iter().find(|(changed, _)| *changed == cell) {
+            Some((_, value)) => value.clone(),
+            None => self.places[cell].decoded(variable),
         }
     }
 
-    /// An element of an array, by a position in it that is one.
-    pub(super) fn element(&self, first: usize, size: usize, flat: &Value) -> Value {
-        if let Expression::Constant(position) = flat.number {
-            return usize::try_from(position)
-                .ok()
-                .filter(|position| *position < size)
-                .map_or_else(Value::undefined, |position| self.read(first + position));
+    /// An element of an array. The result is meaningful only where `index` is in range.
+    pub(super) fn element(&self, array: &code::Array, index: &Value) -> Value {
+        let cells = array.first..array.first + array.extents.iter().product::<usize>();
+        if let Expression::Constant(position) = index.number {
+            let cell = usize::try_from(position).ok().and_then(|position| cells.clone().nth(position));
+            return cell.map_or_else(Value::undefined, |cell| self.read(cell));
         }
-        let is_changed = self.changed.iter().any(|(cell, _)| (first..first + size).contains(cell));
-        let array = self.arrays.iter().find(|(begin, count, _)| *begin == first && *count == size);
-        if let (false, Some((_, _, array)), Place::Variable { values, undefined, .. }) =
-            (is_changed, array, &self.places[first])
+        if let Some(position) = self.arrays.iter().position(|own| *own == cells)
+            && !self.changed.iter().any(|(cell, _)| cells.contains(cell))
         {
-            let own = Expression::Element(*array, Box::new(flat.number.clone()));
-            let (low, high) = values.bounds().unwrap_or((0, 0));
-            let is_undefined = undefined.map(|undefined| equal(own.clone(), number(undefined)));
-            return Value { defined: is_undefined.map_or(TRUE, not), ..Value::of(own, low, high) };
+            let element = Expression::Atom(Reference::Element(position, Box::new(index.number.clone())));
+            return self.places[array.first].decoded(|_| element);
         }
-        let mut sum: Option<Content> = None;
-        for position in (0..size).rev() {
-            let at = i64::try_from(position).unwrap_or(i64::MAX);
-            if at < flat.low || at > flat.high {
-                continue;
-            }
-            let own = self.content(first + position);
-            sum = Some(match sum {
-                None => own,
-                Some(rest) => by_case(&equal(flat.number.clone(), number(at)), own, rest),
-            });
-        }
-        let Some(Content { number, low, high, defined }) = sum else { return Value::undefined() };
-        Value { defined, ..Value::of(number, low, high) }
+        by_cases(
+            index.positions(cells.len()).map(|(position, is_it)| (is_it, self.read(array.first + position))),
+        )
     }
 
     /// Assigns a number to a cell.
-    pub(super) fn write(&mut self, cell: usize, value: &Value) {
-        let Value { number, low, high, .. } = value.clone();
-        self.put(cell, Content { number, low, high, defined: TRUE });
-    }
-
-    /// Assigns a number to an element of an array, by a position in it that is one.
-    pub(super) fn write_element(&mut self, first: usize, size: usize, flat: &Value, value: &Value) {
-        if let Expression::Constant(position) = flat.number {
-            let position = usize::try_from(position).unwrap_or(0).min(size.saturating_sub(1));
-            return self.write(first + position, value);
-        }
-        for position in 0..size {
-            let at = i64::try_from(position).unwrap_or(i64::MAX);
-            if at < flat.low || at > flat.high {
-                continue;
-            }
-            let Value { number: own, low, high, .. } = value.clone();
-            let own = Content { number: own, low, high, defined: TRUE };
-            let is_it = equal(flat.number.clone(), number(at));
-            let content = by_case(&is_it, own, self.content(first + position));
-            self.put(first + position, content);
-        }
-    }
-
-    fn put(&mut self, cell: usize, content: Content) {
+    pub(super) fn write(&mut self, cell: usize, value: Value) {
         self.changed.retain(|(changed, _)| *changed != cell);
-        self.changed.push((cell, content));
+        self.changed.push((cell, value));
+    }
+
+    /// Assigns a number to an element of an array. An index out of range is a runtime error of the caller's step.
+    pub(super) fn write_element(&mut self, array: &code::Array, index: &Value, value: &Value) {
+        let size: usize = array.extents.iter().product();
+        if let Expression::Constant(position) = index.number {
+            let position = (position.max(0) as usize).min(size.saturating_sub(1));
+            return self.write(array.first + position, value.clone());
+        }
+        for (position, is_it) in index.positions(size).rev() {
+            let cell = array.first + position;
+            self.write(cell, by_condition(&is_it, value, &self.read(cell)));
+        }
     }
 
     /// What was assigned: variables and their values; and that all of these are within what the variables may
@@ -198,7 +154,7 @@ impl Cells {
         let mut assigned = Vec::new();
         let mut fits = Vec::new();
         for (cell, content) in &self.changed {
-            let Content { number: own, low, high, defined } = content;
+            let Value { number: own, low, high, defined, .. } = content;
             let place = &self.places[*cell];
             let is_one_of = |values: &Values| {
                 let is_inside = values.intervals().iter().any(|(from, to)| from <= low && high <= to);
@@ -219,7 +175,7 @@ impl Cells {
                 Place::Fixed(None) => fits.push(not(defined.clone())),
                 Place::Variable { id, values, undefined } => {
                     fits.push(choose(defined.clone(), is_one_of(values), TRUE));
-                    let (least, greatest) = values.bounds().unwrap_or((0, 0));
+                    let (least, greatest) = number_bounds(values);
                     let value = known(own.clone(), least, greatest);
                     let value = undefined
                         .map_or(value.clone(), |undefined| choose(defined.clone(), value, number(undefined)));
@@ -239,16 +195,12 @@ impl Cells {
     ) -> Vec<(VariableId, Expression)> {
         let mut all = Vec::new();
         for (from, to) in from.iter().zip(to) {
-            let Some(id) = self.places[*to].variable() else { continue };
-            let value = match &self.places[*from] {
-                Place::Fixed(Some(value)) => number(*value),
-                Place::Fixed(None) => match &self.places[*to] {
-                    Place::Variable { undefined: Some(undefined), .. } => number(*undefined),
-                    _ => continue,
-                },
-                Place::Variable { id, .. } => Expression::Variable(*id),
+            let Place::Variable { id, undefined, .. } = self.places[*to] else { continue };
+            let value = match self.places[*from] {
+                Place::Fixed(value) => value.or(undefined).map(number),
+                Place::Variable { id, .. } => Some(variable(id)),
             };
-            all.push((id, choose(condition.clone(), value, Expression::Variable(id))));
+            all.extend(value.map(|value| (id, choose(condition.clone(), value, variable(id)))));
         }
         all
     }
@@ -273,20 +225,8 @@ pub(super) fn identifier(system: &System, agent: Option<AgentId>, name: &str) ->
     itertools::join(words, "_")
 }
 
-fn by_case(condition: &Expression, then: Content, otherwise: Content) -> Content {
-    Content {
-        number: choose(condition.clone(), then.number, otherwise.number),
-        low: then.low.min(otherwise.low),
-        high: then.high.max(otherwise.high),
-        defined: choose(condition.clone(), then.defined, otherwise.defined),
-    }
-}
-
-fn between(own: &Expression, low: i64, high: i64) -> Expression {
-    if low == high {
-        return equal(own.clone(), number(low));
-    }
-    all([at_most(number(low), own.clone()), at_most(own.clone(), number(high))])
+fn between(own: &Expression, (low, high): (i64, i64)) -> Expression {
+    if low == high { equal(own.clone(), number(low)) } else { within(own, (low, high)) }
 }
 
 /// The variables of a system in the order of their cells: name, agent, first cell, how many.
@@ -322,7 +262,7 @@ fn place(
             Some(_) => {}
         }
     }
-    let (low, high) = bounds.unwrap_or((0, 0));
+    let (low, high) = number_bounds(values);
     let undefined = values.is_undefined.then_some(low - 1);
     let is_allowed = |value: i64| values.intervals().iter().any(|(from, to)| (*from..=*to).contains(&value));
     let mut first: Vec<i64> = match initial {
@@ -335,16 +275,14 @@ fn place(
     };
     first.sort_unstable();
     first.dedup();
-    let variable = Variable {
+    let (least, agent) = (undefined.unwrap_or(low), agent.map(|agent| agent.index() as u32));
+    // Some languages take a variable with one value for a constant.
+    let id = structure.variables.push(Variable {
         name,
-        agent: agent.and_then(|agent| u32::try_from(agent.index()).ok()),
-        least: undefined.unwrap_or(low),
-        greatest: high,
+        agent,
+        least,
+        greatest: high.max(least + 1),
         initial: first,
-    };
-    // Bounds of one value would be a constant to some languages.
-    let greatest =
-        if variable.least == variable.greatest { variable.greatest + 1 } else { variable.greatest };
-    let id = structure.variables.push(Variable { greatest, ..variable });
+    });
     Place::Variable { id, values: values.clone(), undefined }
 }

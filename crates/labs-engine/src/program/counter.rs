@@ -1,18 +1,14 @@
 //! Program counters of agents as counters of a structure, and what joins operands that have ended.
 
-use std::ops::Range;
-
 use paramcheck_labs::model::{KindId, System};
 use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::triples;
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::Expression;
+use paramcheck_emulation::expression::{Expression, Reference};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
 };
-
-use paramcheck_emulation::expression::terms::TRUE;
 
 /// The counters of an agent.
 pub(super) struct Counters {
@@ -29,6 +25,11 @@ impl Counters {
     pub(super) fn of(&self, component: usize) -> CounterId {
         CounterId::new(self.first + component)
     }
+
+    /// The condition that a triple is offered.
+    pub(super) fn is_offered(&self, triple: usize) -> Expression {
+        Expression::Atom(Reference::At(self.entries[triple].0, self.places[triple].clone()))
+    }
 }
 
 /// Adds counters and agents for all agents to a structure; `title` says what a triple of a kind does. Join
@@ -39,22 +40,17 @@ pub(super) fn counters(
     title: impl Fn(KindId, triples::TripleId) -> String,
     structure: &mut Structure,
 ) -> (Vec<Counters>, Vec<Triple>) {
-    let mut next = 1u32;
-    let mut take = |count: usize| -> Range<u32> {
-        let begin = next;
-        next += u32::try_from(count).unwrap_or(0);
-        begin..next
-    };
+    let mut unused = (1..).map(OfferId);
     let mut all = Vec::new();
     let mut joins = Vec::new();
     for (agent, kind) in system.agents.enumerate() {
         let own = &kinds[*kind];
         let first = structure.counters.len();
-        let number = u32::try_from(agent.index()).unwrap_or(0);
+        let number = agent.index() as u32;
         let name = system.agent_name(agent);
         structure.agents.push(Agent { name: name.clone(), counter: CounterId::new(first) });
-        let offers: Vec<OfferId> = take(own.triples.len()).map(OfferId).collect();
-        let done: Vec<OfferId> = take(own.components.len()).map(OfferId).collect();
+        let offers: Vec<OfferId> = unused.by_ref().take(own.triples.len()).collect();
+        let done: Vec<OfferId> = unused.by_ref().take(own.components.len()).collect();
         let mut places: Vec<Vec<LocationId>> = vec![Vec::new(); own.triples.len()];
         let mut own_joins = Vec::new();
         for (id, component) in own.components.enumerate() {
@@ -64,35 +60,22 @@ pub(super) fn counters(
                 let is_final = at.index() == 0;
                 let mut offered: Vec<OfferId> =
                     location.offers.iter().map(|one| offers[one.index()]).collect();
-                location.offers.iter().for_each(|one| places[one.index()].push(LocationId::new(at.index())));
+                for one in &location.offers {
+                    places[one.index()].push(LocationId::new(at.index()));
+                }
                 if is_final && component.parent.is_some() {
                     offered.push(done[id.index()]);
                 }
                 if let Some(joined) = location.joined {
-                    let offer = take(1).map(OfferId).next().unwrap_or(OfferId(0));
+                    let Some(offer) = unused.next() else { unreachable!("the range has no end") };
                     offered.push(offer);
                     let mut entry = vec![(counter, offer)];
-                    entry.extend(
-                        component
-                            .children
-                            .iter()
-                            .map(|child| (CounterId::new(first + child.index()), done[child.index()])),
-                    );
+                    let children = component.children.iter().map(|child| child.index());
+                    entry.extend(children.map(|child| (CounterId::new(first + child), done[child])));
                     entry.sort_unstable();
-                    own_joins.push((
-                        depth(own, id),
-                        Triple {
-                            entry,
-                            guard: TRUE,
-                            action: Action::Join,
-                            assignments: Vec::new(),
-                            exit: vec![(counter, LocationId::new(joined.index()))],
-                            agents: vec![number],
-                            cases: Vec::new(),
-                            via: None,
-                            parts: Vec::new(),
-                        },
-                    ));
+                    let exit = vec![(counter, LocationId::new(joined.index()))];
+                    let depth = std::iter::successors(Some(id), |id| own.components[*id].parent).count();
+                    own_joins.push((depth, Triple::new(number, entry, Action::Join, exit)));
                 }
                 offered.sort_unstable();
                 offered.dedup();
@@ -126,21 +109,4 @@ pub(super) fn counters(
         all.push(Counters { first, entries, places });
     }
     (all, joins)
-}
-
-fn depth(own: &triples::Structure, component: triples::ComponentId) -> usize {
-    let mut depth = 0;
-    let mut at = component;
-    while let Some(parent) = own.components[at].parent {
-        depth += 1;
-        at = parent;
-    }
-    depth
-}
-
-impl Counters {
-    /// That a triple is offered.
-    pub(super) fn is_offered(&self, triple: usize) -> Expression {
-        Expression::At(self.entries[triple].0, self.places[triple].clone())
-    }
 }

@@ -1,16 +1,42 @@
-//! From states and triples of a program back to runs of the system.
+//! A finished program, and the mapping from its states and triples to runs of the system.
 
 use paramcheck_labs::model::{AgentId, System};
 use paramcheck_labs::semantics::run::Run;
 use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
+use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::State;
+use paramcheck_emulation::expression::VariableId;
+use paramcheck_emulation::question::Question;
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::TripleId;
 
-use super::AgentProgram;
+use super::cells::Cells;
+use super::shared::Shared;
+
+/// What a triple is in the system.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Meaning {
+    pub(super) label: Label,
+    pub(super) is_fault: bool,
+}
+
+/// A program, and what leads back from it.
+#[derive(Clone, Debug)]
+pub struct AgentProgram {
+    /// What it does.
+    pub structure: Structure,
+    /// The question about it.
+    pub question: Question,
+    /// Whether a fault can be reached, as far as is known without search.
+    pub may_fault: bool,
+    pub(super) meanings: IndexVec<TripleId, Option<Meaning>>,
+    pub(super) cells: Cells,
+    pub(super) shared: Shared,
+    pub(super) fault: Option<VariableId>,
+}
 
 /// A run of a program as one of the system.
 #[derive(Clone, Debug)]
@@ -76,9 +102,7 @@ impl AgentProgram {
     /// A state as a store.
     pub fn store(&self, system: &System, state: &State) -> Store {
         let mut store = Store::new(system, self.cells.decode(&state.values));
-        let value = |id: Option<paramcheck_emulation::expression::VariableId>| {
-            id.and_then(|id| state.values.get(id.index()).copied())
-        };
+        let value = |id: Option<VariableId>| id.map(|id| state.values[id.index()]);
         for (tuple, copies) in system.tuples.indices().zip(&self.shared.copies) {
             let holders: Vec<AgentId> = system.holders(tuple).collect();
             let mut ranked: Vec<(i64, AgentId)> = Vec::new();
@@ -96,7 +120,7 @@ impl AgentProgram {
                 }
             }
         }
-        store.turn = usize::try_from(value(self.shared.turn).unwrap_or(0)).unwrap_or(0);
+        store.turn = value(self.shared.turn).map_or(0, |turn| turn as usize);
         store
     }
 

@@ -8,14 +8,35 @@ use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 use paramcheck_emulation::question::{Condition, Demand};
 
-use super::NotProgrammed;
 use super::act::of_store;
 use super::cells::Cells;
-use super::shared::{is_set, variable};
+use super::error::NotProgrammed;
+use super::shared::is_set;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or,
+    TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
 };
+
+/// What a program is to decide.
+#[derive(Clone, Copy, Debug)]
+pub enum Goal<'a> {
+    /// Whether a property holds.
+    Property(&'a Property),
+    /// Whether a fault is reached.
+    Fault,
+}
+
+impl Goal<'_> {
+    pub(super) fn property(&self) -> Option<&Property> {
+        match self {
+            Goal::Property(property) => Some(property),
+            Goal::Fault => None,
+        }
+    }
+}
+
+/// The name of the question whether a fault is reached.
+pub const FAULT: &str = "fault";
 
 /// The greatest bound on steps.
 const MAX_STEPS: i64 = 1 << 20;
@@ -49,8 +70,7 @@ impl Needed {
         structure: &mut Structure,
     ) -> Needed {
         let mut add = |name: &str, greatest: i64| {
-            let (name, agent) = (name.to_owned(), None);
-            structure.variables.push(Variable { name, agent, least: 0, greatest, initial: vec![0] })
+            structure.variables.push(Variable::shared(name.to_owned(), (0, greatest), vec![0]))
         };
         let modality = property.map(|property| &property.modality);
         let is_scope = matches!(modality, Some(Modality::Scope { .. }));
@@ -144,7 +164,7 @@ impl Poser<'_, '_> {
                     Within::Precedes(first) => Some(self.truth(compiler, first)?),
                     Within::ThereIs | Within::Always => None,
                 };
-                let Some(scope) = self.needed.scope else { return Err(NotProgrammed::TooLarge) };
+                let Some(scope) = self.needed.scope else { unreachable!("a scope has a variable") };
                 let now = now(variable(scope), *is_open, within, [opens, closes, holds], first);
                 let now = self.definitions.named("scope_now", now)?;
                 assigned.push((scope, known(now.clone(), 0, VIOLATED)));
@@ -201,9 +221,4 @@ fn now(
 /// That there may be more steps.
 pub(super) fn goes_on(needed: &Needed) -> Expression {
     needed.steps.map_or(TRUE, |(steps, most)| less(variable(steps), number(most)))
-}
-
-/// That of some conditions one holds.
-pub(super) fn one_of(parts: Vec<Expression>) -> Expression {
-    if parts.is_empty() { FALSE } else { any(parts) }
 }

@@ -1,18 +1,19 @@
 //! The variables beside cells: pending messages, ranks, the turn, a fault; and what is said of them.
 
-use paramcheck_labs::model::System;
-use paramcheck_labs::semantics::step::{Rules, Schedule};
+use paramcheck_labs::model::{AgentId, System, TupleId};
+use paramcheck_labs::semantics::step::{Label, Rules, Schedule, Semantics};
 use paramcheck_text::index::Idx;
 
 use crate::machine::Machine;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 
-use super::NotProgrammed;
 use super::cells::identifier;
+use super::error::NotProgrammed;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, all, and, any, at_most, choose, equal, less, minus, not, number, or, plus, truth,
+    FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, minus, not, number, or, plus, truth,
+    variable,
 };
 
 /// An agent's copy of a tuple.
@@ -23,6 +24,17 @@ pub(super) struct Copy {
     pub(super) propagate: Option<VariableId>,
     /// How new it is; none, if that never changes.
     pub(super) rank: Option<VariableId>,
+}
+
+/// A message that an agent may have to send.
+pub(super) struct Message {
+    /// [`Label::Confirm`] or [`Label::Propagate`].
+    pub(super) label: Label,
+    pub(super) tuple: TupleId,
+    /// The position of the sender's copy among those of the tuple.
+    pub(super) copy: usize,
+    /// Whether it is pending.
+    pub(super) bit: VariableId,
 }
 
 /// The variables beside cells.
@@ -39,9 +51,9 @@ impl Shared {
     pub(super) fn new(machine: &Machine<'_>, structure: &mut Structure) -> Shared {
         let system = machine.system;
         let mut copies = Vec::new();
-        for (id, tuple) in system.tuples.enumerate() {
+        for id in system.tuples.indices() {
             let machine_tuple = &machine.tuples[id.index()];
-            let name = tuple.variables.first().map_or("", |name| system.names[*name].text.as_str());
+            let name = tuple_name(system, id);
             let of = |agent: usize, bit: i64| {
                 let triples = &machine.agents[agent].triples;
                 let asks = triples.iter().any(|triple| triple.confirms & bit != 0);
@@ -57,7 +69,7 @@ impl Shared {
             let mut own = Vec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let (asks, sends) = of(holder.agent, holder.bit);
-                let agent = paramcheck_labs::model::AgentId::new(holder.agent);
+                let agent = AgentId::new(holder.agent);
                 let mut add = |what: &str, greatest: i64, initial: i64| {
                     structure.variables.push(Variable {
                         name: identifier(system, Some(agent), &format!("{what} {name}")),
@@ -67,8 +79,8 @@ impl Shared {
                         initial: vec![initial],
                     })
                 };
-                let last = i64::try_from(holders.len()).unwrap_or(1) - 1;
-                let rank = i64::try_from(position).unwrap_or(0);
+                let last = holders.len() as i64 - 1;
+                let rank = position as i64;
                 own.push(Copy {
                     confirm: asks.then(|| add("confirms", 1, 0)),
                     propagate: (sends || is_active).then(|| add("propagates", 1, 0)),
@@ -77,28 +89,24 @@ impl Shared {
             }
             copies.push(own);
         }
-        let agents = i64::try_from(system.agents.len()).unwrap_or(0);
+        let agents = system.agents.len() as i64;
         let has_turns = machine.rules.schedule != Schedule::Free && agents > 1;
-        let turn = has_turns.then(|| {
-            structure.variables.push(Variable {
-                name: "turn".to_owned(),
-                agent: None,
-                least: 0,
-                greatest: agents - 1,
-                initial: vec![0],
-            })
-        });
+        let turn = Variable::shared("turn".to_owned(), (0, agents - 1), vec![0]);
+        let turn = has_turns.then(|| structure.variables.push(turn));
         Shared { copies, turn }
     }
 
-    /// The bits of an agent that say what is pending: in the order in which messages are sent at once,
-    /// questions before what is propagated.
-    pub(super) fn pending(&self, machine: &Machine<'_>, agent: usize) -> Vec<VariableId> {
-        let held = &machine.agents[agent].held;
-        let copy =
-            |(tuple, own): &(paramcheck_labs::model::TupleId, usize)| &self.copies[tuple.index()][*own];
-        let questions = held.iter().filter_map(|held| copy(held).confirm);
-        questions.chain(held.iter().filter_map(|held| copy(held).propagate)).collect()
+    /// The messages of an agent, in the order in which a synchronous step sends them: confirmations first.
+    pub(super) fn messages(&self, machine: &Machine<'_>, agent: usize) -> Vec<Message> {
+        let (mut confirmed, mut propagated) = (Vec::new(), Vec::new());
+        for &(tuple, copy) in &machine.agents[agent].held {
+            let (own, sender) = (&self.copies[tuple.index()][copy], AgentId::new(agent));
+            let message = |label, bit| Message { label, tuple, copy, bit };
+            confirmed.extend(own.confirm.map(|bit| message(Label::Confirm(sender, tuple), bit)));
+            propagated.extend(own.propagate.map(|bit| message(Label::Propagate(sender, tuple), bit)));
+        }
+        confirmed.extend(propagated);
+        confirmed
     }
 
     /// That the rank of a copy is where ranks have no gaps: some copy is the oldest, and behind each rank
@@ -108,7 +116,7 @@ impl Shared {
         for copies in &self.copies {
             let ranks: Vec<Expression> = copies.iter().filter_map(|copy| copy.rank.map(variable)).collect();
             for rank in 0..ranks.len().saturating_sub(1) {
-                let rank = number(i64::try_from(rank).unwrap_or(0));
+                let rank = number(rank as i64);
                 let is_there = any(ranks.iter().map(|own| equal(own.clone(), rank.clone())));
                 let is_beyond = any(ranks.iter().map(|own| less(rank.clone(), own.clone())));
                 parts.push(or(is_there, not(is_beyond)));
@@ -118,9 +126,9 @@ impl Shared {
     }
 }
 
-/// A variable as an expression.
-pub(super) fn variable(id: VariableId) -> Expression {
-    Expression::Variable(id)
+/// The name of a tuple: that of its first variable.
+pub(super) fn tuple_name(system: &System, tuple: TupleId) -> &str {
+    &system.names[system.tuples[tuple].variables[0]].text
 }
 
 /// That a bit is set.
@@ -142,14 +150,14 @@ pub(super) fn renewed(
     let is_alone = definitions.named(&format!("is_alone_{name}"), is_alone)?;
     // Ranks have no gaps: the greatest is the number of those above 0.
     let mut newest = FALSE;
-    for rank in 1..i64::try_from(copies.len()).unwrap_or(0) {
+    for rank in 1..copies.len() as i64 {
         let some =
             any(copies.iter().filter_map(|copy| copy.rank).map(|own| at_most(number(rank), variable(own))));
         newest = plus(newest, choose(some, TRUE, FALSE));
     }
     let newest = definitions.named("newest", newest)?;
-    let last = i64::try_from(copies.len()).unwrap_or(1) - 1;
-    let bounded = |value| paramcheck_emulation::expression::terms::known(value, 0, last);
+    let last = copies.len() as i64 - 1;
+    let bounded = |value| known(value, 0, last);
     let mut assigned = vec![(before, bounded(choose(is_alone.clone(), newest.clone(), plus(newest, TRUE))))];
     for rank in ranks() {
         let is_above = less(variable(before), variable(rank));
@@ -169,7 +177,7 @@ pub(super) fn levelled(
     definitions: &mut Definitions,
 ) -> Result<Vec<(VariableId, Expression)>, NotProgrammed> {
     let Some(rank) = copies[with].rank else { return Ok(Vec::new()) };
-    let last = i64::try_from(copies.len()).unwrap_or(1) - 1;
+    let last = copies.len() as i64 - 1;
     let mut news = Vec::new();
     for (position, copy) in copies.iter().enumerate() {
         let Some(own) = copy.rank else { continue };
@@ -189,13 +197,12 @@ pub(super) fn levelled(
             .map(|(used, rank)| choose(and(used.clone(), less(number(rank), value.clone())), TRUE, FALSE));
         parts.reduce(plus).unwrap_or(FALSE)
     };
-    let bounded = |value| paramcheck_emulation::expression::terms::known(value, 0, last);
+    let bounded = |value| known(value, 0, last);
     Ok(news.iter().map(|(id, value)| (*id, bounded(below(value)))).collect())
 }
 
 /// The words for what the rules of a run are.
 pub(super) fn words(system: &System, rules: &Rules) -> String {
-    use paramcheck_labs::semantics::step::Semantics;
     let order = match rules.schedule {
         Schedule::Free => "agents act in any order",
         Schedule::RoundRobin => "agents take turns (round-robin)",

@@ -10,8 +10,8 @@ use crate::code::{Array, Choices, Code};
 use crate::word::{NO_CHOICE, fault, is_number};
 use paramcheck_emulation::expression::{Expression, Operator};
 
-use super::NotProgrammed;
 use super::cells::Cells;
+use super::error::NotProgrammed;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, all, and, any, arithmetic, at_most, choose, equal, known, less, minus, not, number, or,
@@ -62,6 +62,12 @@ impl Value {
 
     fn condition(value: Expression) -> Value {
         Value::of(value, 0, 1)
+    }
+
+    /// The positions below `count` that this index may have, descending, each with the condition that it does.
+    pub(super) fn positions(&self, count: usize) -> impl DoubleEndedIterator<Item = (usize, Value)> {
+        let possible = (self.low.max(0)..=self.high.min(count as i64 - 1)).rev();
+        possible.map(|at| (at as usize, Value::condition(equal(self.number.clone(), number(at)))))
     }
 
     /// Where it is a number.
@@ -141,10 +147,7 @@ impl Evaluator<'_> {
                 let number = and(left.truth(), right.truth());
                 Value { defined, fault, blocked, ..Value::condition(number) }
             }
-            Code::Or(operands) => {
-                let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
-                disjunction(&left, &right)
-            }
+            Code::Or(operands) => disjunction(&self.value(&operands[0])?, &self.value(&operands[1])?),
             Code::Not(inner) => {
                 let inner = self.value(inner)?;
                 let number = not(inner.truth());
@@ -158,14 +161,8 @@ impl Evaluator<'_> {
             }
             Code::Absolute(inner) => {
                 let inner = self.value(inner)?;
-                let (low, high) = (inner.low, inner.high);
-                let own = inner.number.clone();
-                let negative = minus(FALSE, own.clone());
-                let (number, low, high) = match (low >= 0, high <= 0) {
-                    (true, _) => (own, low, high),
-                    (_, true) => (negative, -high, -low),
-                    _ => (choose(less(own.clone(), FALSE), negative, own), 0, high.max(-low)),
-                };
+                let number = absolute(inner.number.clone(), inner.low, inner.high);
+                let (low, high) = (inner.low.max(-inner.high).max(0), inner.high.max(-inner.low));
                 self.fit(Value { number, low, high, ..inner })
             }
             Code::Least(operands) | Code::Greatest(operands) => {
@@ -182,28 +179,21 @@ impl Evaluator<'_> {
                 Value { number, low, high, defined, fault, blocked }
             }
             Code::If(parts) => {
-                let condition = self.value(&parts[0])?;
-                let (then, otherwise) = (self.value(&parts[1])?, self.value(&parts[2])?);
-                by_condition(&condition, &then, &otherwise)
+                by_condition(&self.value(&parts[0])?, &self.value(&parts[1])?, &self.value(&parts[2])?)
             }
             Code::Forall(parts) => {
                 let mut sum = Value::condition(TRUE);
                 for part in parts {
                     let part = self.value(part)?;
-                    let goes_on = sum.is_number();
-                    let fault = or(sum.fault.clone(), and(goes_on.clone(), part.fault.clone()));
-                    let blocked = or(sum.blocked.clone(), and(goes_on, part.blocked.clone()));
                     let number = and(sum.number.clone(), part.truth());
-                    let defined = and(sum.defined.clone(), part.defined.clone());
-                    sum = Value { defined, fault, blocked, ..Value::condition(number) };
+                    sum = after(&sum, Value { number, low: 0, high: 1, ..part });
                 }
                 sum
             }
             Code::Exists(parts) => {
                 let mut sum = Value::condition(FALSE);
                 for part in parts {
-                    let part = self.value(part)?;
-                    sum = disjunction(&sum, &part);
+                    sum = disjunction(&sum, &self.value(part)?);
                 }
                 sum
             }
@@ -223,50 +213,23 @@ impl Evaluator<'_> {
                 let (low, high) = (self.value(&ends[0])?, self.value(&ends[1])?);
                 self.any_of(&low, &high)?
             }
-            Code::Element(array, indices) => {
-                let flat = self.flat(array, indices)?;
-                self.element(array, flat)
-            }
-            Code::Agent(inner, agents) => {
-                let inner = self.value(inner)?;
-                let last = i64::try_from(*agents).unwrap_or(i64::MAX) - 1;
-                within(inner, last)
-            }
+            Code::Element(array, indices) => self.element(array, indices)?,
+            Code::Agent(inner, agents) => self.index(inner, *agents)?,
             Code::Of(who, places, indices) => {
-                let last = i64::try_from(places.len()).unwrap_or(i64::MAX) - 1;
-                let who = self.value(who)?;
-                let who = within(who, last);
-                let mut sum: Option<Value> = None;
-                for (position, place) in places.iter().enumerate().rev() {
-                    let agent = i64::try_from(position).unwrap_or(i64::MAX);
-                    if agent < who.low || agent > who.high {
-                        continue;
-                    }
-                    let own = match place {
-                        None => Value::undefined(),
-                        Some(array) => {
-                            let flat = self.flat(array, indices)?;
-                            self.element(array, flat)
-                        }
-                    };
-                    let is_it = Value::condition(equal(who.number.clone(), number(agent)));
-                    sum = Some(match sum {
-                        None => own,
-                        Some(rest) => by_condition(&is_it, &own, &rest),
-                    });
+                let who = self.index(who, places.len())?;
+                let mut cases = Vec::new();
+                for (agent, is_it) in who.positions(places.len()) {
+                    let element = places[agent].as_ref().map(|array| self.element(array, indices));
+                    cases.push((is_it, element.unwrap_or(Ok(Value::undefined()))?));
                 }
-                let own = sum.unwrap_or_else(Value::undefined);
-                after(&who, own)
+                after(&who, by_cases(cases))
             }
             Code::Picked(first, count, index) => {
-                let last = i64::try_from(*count).unwrap_or(i64::MAX) - 1;
-                let index = self.value(index)?;
-                let index = within(index, last);
+                let index = self.index(index, *count)?;
                 let mut sum = Value::undefined();
                 for position in (0..*count).rev() {
                     let own = self.locals.get(first + position).cloned().unwrap_or_else(Value::undefined);
-                    let position = i64::try_from(position).unwrap_or(i64::MAX);
-                    let is_it = Value::condition(equal(index.number.clone(), number(position)));
+                    let is_it = Value::condition(equal(index.number.clone(), number(position as i64)));
                     sum = by_condition(&is_it, &own, &sum);
                 }
                 after(&index, sum)
@@ -279,14 +242,8 @@ impl Evaluator<'_> {
         let [fault, blocked] = left.halts(right);
         let defined = and(left.defined.clone(), right.defined.clone());
         let (a, b) = (|| left.number.clone(), || right.number.clone());
-        let with = |number, low, high| Value {
-            number,
-            low,
-            high,
-            defined: defined.clone(),
-            fault: fault.clone(),
-            blocked: blocked.clone(),
-        };
+        let both = Value { defined, fault, blocked, ..Value::constant(0) };
+        let with = |number, low, high| Value { number, low, high, ..both.clone() };
         let compared = |number: Expression, is_always: bool, is_never: bool| match (is_always, is_never) {
             (true, _) => with(TRUE, 1, 1),
             (_, true) => with(FALSE, 0, 0),
@@ -375,15 +332,14 @@ impl Evaluator<'_> {
     fn any_of(&mut self, low: &Value, high: &Value) -> Result<Value, NotProgrammed> {
         let [fault, blocked] = low.halts(high);
         let defined = and(low.defined.clone(), high.defined.clone());
-        let most = u64::try_from(high.high.saturating_sub(low.low)).unwrap_or(0);
+        let most = high.high.saturating_sub(low.low).max(0).unsigned_abs();
         if most > MAX_CHOICE && self.choices.is_some() {
             return Err(NotProgrammed::Choices);
         }
         let chosen = match &mut self.choices {
-            Some(choices) if most > 0 => choices.choose(most),
+            Some(choices) if most > 0 => choices.choose(most) as i64,
             _ => 0,
         };
-        let chosen = i64::try_from(chosen).unwrap_or(0);
         let value = plus(low.number.clone(), number(chosen));
         let is_some = match (low.high + chosen < high.low, low.low + chosen >= high.high) {
             (true, _) => TRUE,
@@ -400,9 +356,7 @@ impl Evaluator<'_> {
     pub(super) fn flat(&mut self, array: &Array, indices: &[Code]) -> Result<Value, NotProgrammed> {
         let mut flat = Value::constant(0);
         for (extent, index) in array.extents.iter().zip(indices) {
-            let extent = i64::try_from(*extent).unwrap_or(i64::MAX);
-            let index = self.value(index)?;
-            let index = within(index, extent - 1);
+            let (index, extent) = (self.index(index, *extent)?, *extent as i64);
             let [fault, blocked] = flat.halts(&index);
             let defined = and(flat.defined.clone(), index.defined.clone());
             let before = arithmetic(Operator::Multiply, flat.number.clone(), number(extent));
@@ -414,10 +368,19 @@ impl Evaluator<'_> {
     }
 
     /// An element of an array.
-    fn element(&self, array: &Array, flat: Value) -> Value {
-        let size = array.extents.iter().product();
-        let own = self.cells.element(array.first, size, &flat);
-        after(&flat, own)
+    fn element(&mut self, array: &Array, indices: &[Code]) -> Result<Value, NotProgrammed> {
+        let flat = self.flat(array, indices)?;
+        Ok(after(&flat, self.cells.element(array, &flat)))
+    }
+
+    /// A number below `count`. Any other value is a runtime error.
+    fn index(&mut self, code: &Code, count: usize) -> Result<Value, NotProgrammed> {
+        let (value, last) = (self.value(code)?, count as i64 - 1);
+        let below = if value.low < 0 { less(value.number.clone(), FALSE) } else { FALSE };
+        let above = if value.high > last { less(number(last), value.number.clone()) } else { FALSE };
+        let (low, high) = (value.low.clamp(0, last.max(0)), value.high.clamp(0, last.max(0)));
+        let value = value.with_fault(or(below, above));
+        Ok(Value { number: known(value.number, low, high), low, high, ..value })
     }
 }
 
@@ -428,16 +391,6 @@ fn absolute(value: Expression, low: i64, high: i64) -> Expression {
         (_, true) => minus(FALSE, value),
         _ => choose(less(value.clone(), FALSE), minus(FALSE, value.clone()), value),
     }
-}
-
-/// A number from 0 to a last one; others are a fault.
-fn within(value: Value, last: i64) -> Value {
-    let below = if value.low < 0 { less(value.number.clone(), FALSE) } else { FALSE };
-    let above = if value.high > last { less(number(last), value.number.clone()) } else { FALSE };
-    let (low, high) = (value.low.clamp(0, last.max(0)), value.high.clamp(0, last.max(0)));
-    let mut value = value.with_fault(or(below, above));
-    value.number = known(value.number, low, high);
-    Value { low, high, ..value }
 }
 
 /// The second, where the first is a number.
@@ -451,8 +404,15 @@ fn after(first: &Value, second: Value) -> Value {
     }
 }
 
+/// The value of the last case whose condition holds, or else of the first. It is undefined without cases.
+pub(super) fn by_cases(cases: impl IntoIterator<Item = (Value, Value)>) -> Value {
+    let mut cases = cases.into_iter();
+    let first = cases.next().map_or_else(Value::undefined, |(_, value)| value);
+    cases.fold(first, |rest, (condition, value)| by_condition(&condition, &value, &rest))
+}
+
 /// The second or the third, by the first.
-fn by_condition(condition: &Value, then: &Value, otherwise: &Value) -> Value {
+pub(super) fn by_condition(condition: &Value, then: &Value, otherwise: &Value) -> Value {
     let is_true = condition.truth();
     let by =
         |then: &Expression, otherwise: &Expression| choose(is_true.clone(), then.clone(), otherwise.clone());

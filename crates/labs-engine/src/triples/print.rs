@@ -2,8 +2,9 @@
 //! caused; then the messages themselves, which are emulation functions without a program counter.
 //!
 //! The numbers are those of tables of processes: a list has the ids offered, an entry one that is asked for.
-//! [`table`] writes lines, [`dot`](fn@super::dot) the same for Graphviz.
+//! [`table`] writes lines, [`dot`] draws them for Graphviz.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use paramcheck_labs::model::{GuardId, KindId, NameId, System, TupleId};
@@ -16,7 +17,8 @@ use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use super::{ComponentId, LocationId, Structure, Triple, TripleId};
-use paramcheck_emulation::table::{Entries, Row, Section, write};
+use paramcheck_emulation::dot::{Drawing, Style};
+use paramcheck_emulation::table::{Row, Section, locations, plural, write};
 use paramcheck_emulation::triple::counter_name;
 
 /// What the conditions of all triples have in common is said once, above them.
@@ -44,18 +46,10 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
     let mut pace = budget.pace();
     let Texts { system, rules, .. } = texts;
     let count = all.iter().map(|structure| structure.triples.len()).sum::<usize>();
-    let mut out = counted(count, "triple");
-    let agents = system.agents.len();
     let held: usize = system.tuples.indices().map(|tuple| system.holders(tuple).count()).sum();
-    let _ = writeln!(
-        out,
-        " of {}, {} of {}",
-        counted(all.len(), "kind"),
-        counted(2 * held, "message"),
-        counted(agents, "agent")
-    );
-    out.push_str(KEY);
-    let _ = writeln!(out, "{}", enabled(rules));
+    let (triples, kinds) = (plural(count, "triple"), plural(all.len(), "kind"));
+    let (sent, agents) = (plural(2 * held, "message"), plural(system.agents.len(), "agent"));
+    let mut out = format!("{triples} of {kinds}, {sent} of {agents}\n{KEY}{}\n", enabled(rules));
     for (kind, structure) in all.enumerate() {
         let mut rows = Vec::new();
         for (id, triple) in structure.triples.enumerate() {
@@ -66,29 +60,80 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let _ = writeln!(out, "\n{}", texts.heading(kind));
         out.push_str(&write(&names, &[Section { title: "triples".to_owned(), rows }]));
-        out.push_str("\nlocations\n");
-        for (component, known) in structure.components.enumerate() {
-            let offers: Vec<String> =
-                known.locations.indices().map(|location| offered(structure, component, location)).collect();
-            let width = columns::width(offers.iter().map(String::as_str), columns::NAMES);
-            for (location, offers) in known.locations.indices().zip(&offers) {
-                pace()?;
-                let what = what_is(structure, component, location);
-                let line = format!("  pc{} = {offers:>width$}  {what}", component.index());
-                let _ = writeln!(out, "{}", line.trim_end());
-            }
-        }
+        let described = structure.components.enumerate().map(|(id, own)| {
+            own.locations
+                .indices()
+                .map(|at| [offered(structure, id, at), what_is(structure, id, at)])
+                .collect()
+        });
+        out.push_str(&locations(described, budget)?);
     }
-    out.push_str(&messages(texts));
-    Ok(out)
+    Ok(out + &messages(texts))
 }
 
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+/// The triples of all kinds for Graphviz: a cluster per kind, and an edge to each triple that a triple may enable.
+///
+/// # Errors
+/// The budget ended.
+pub fn dot(
+    texts: Texts<'_>,
+    all: &IndexVec<KindId, Structure>,
+    name: &str,
+    budget: &Budget,
+) -> Result<String, Stop> {
+    let mut pace = budget.pace();
+    let heading = format!(
+        "A box is a triple: what its counters must offer, the guard, what is done, what they offer then.\n\
+         An edge leads to a triple that may be enabled by this one.\nWhen that is so: {}.\n",
+        enabled(texts.rules)
+    );
+    let mut drawing = Drawing::new(name, &heading);
+    for (kind, structure) in all.enumerate() {
+        let node = |id: TripleId| format!("k{}t{}", kind.index(), id.index() + 1);
+        let names = counters(texts.system, kind, structure);
+        let named = names.iter().enumerate().map(|(number, name)| format!("pc{number} {name}"));
+        let title = format!("{}\n{}", texts.heading(kind), itertools::join(named, ", "));
+        drawing.begin_cluster(kind.index(), &title, (0..names.len()).collect());
+        for (id, triple) in structure.triples.enumerate() {
+            pace()?;
+            let style = Style { has_guard: true, ..Style::default() };
+            drawing.triple(&node(id), &texts.row(kind, structure, id, triple), style);
+        }
+        for (id, triple) in structure.triples.enumerate() {
+            for next in linked(structure, triple) {
+                pace()?;
+                drawing.graph.edge(node(id), node(next), &[]);
+            }
+        }
+        drawing.graph.end_cluster();
+    }
+    if !texts.system.tuples.is_empty() {
+        let mut lines = vec!["messages, without a program counter, of".to_owned()];
+        lines.extend(texts.system.tuples.indices().map(|tuple| format!("  {}", texts.tuple(tuple))));
+        lines.extend(message_rules(texts.rules).map(|(message, rule)| format!("{message}: {rule}")));
+        drawing.graph.note("messages", &lines, &[("shape", "note")]);
+    }
+    Ok(drawing.graph.finish())
+}
+
+/// The triples that a triple may enable.
+fn linked(structure: &Structure, triple: &Triple) -> BTreeSet<TripleId> {
+    let components = &structure.components;
+    let mut places = triple.exit.clone();
+    // An operand that ends may be the last one, and then its composition continues.
+    let mut ended = triple.exit.iter().filter(|(_, location)| location.index() == 0);
+    if let Some(parent) = ended.find_map(|(component, _)| components[*component].parent) {
+        places.extend(components[parent].locations.iter().filter_map(|own| Some((parent, own.joined?))));
+    }
+    places
+        .into_iter()
+        .flat_map(|(component, at)| &components[component].locations[at].offers)
+        .copied()
+        .collect()
 }
 
 /// What every triple asks besides its own condition.
-pub(super) fn enabled(rules: Rules) -> String {
+fn enabled(rules: Rules) -> String {
     let turn = match rules.schedule {
         Schedule::Free => "",
         Schedule::RoundRobin => ", and it is its turn, which passes agents that can't act",
@@ -109,7 +154,7 @@ pub fn counters(system: &System, kind: KindId, structure: &Structure) -> Vec<Str
 }
 
 /// The ids offered by a location; 0 where it has ended, `w` where operands run, `-` where nothing can be done.
-pub(super) fn offered(structure: &Structure, component: ComponentId, location: LocationId) -> String {
+fn offered(structure: &Structure, component: ComponentId, location: LocationId) -> String {
     let known = &structure.components[component].locations[location];
     match known.offers.as_slice() {
         _ if known.joined.is_some() => "w".to_owned(),
@@ -144,8 +189,8 @@ impl Texts<'_> {
         }
     }
 
-    pub(super) fn row(&self, kind: KindId, structure: &Structure, id: TripleId, triple: &Triple) -> Row {
-        let entry: Entries = vec![(triple.component.index(), (id.index() + 1).to_string())];
+    fn row(&self, kind: KindId, structure: &Structure, id: TripleId, triple: &Triple) -> Row {
+        let entry = vec![(triple.component.index(), (id.index() + 1).to_string())];
         let exit = triple
             .exit
             .iter()
@@ -198,7 +243,7 @@ impl Texts<'_> {
     }
 
     /// The variables of a tuple.
-    pub(super) fn tuple(&self, tuple: TupleId) -> String {
+    fn tuple(&self, tuple: TupleId) -> String {
         let names = &self.system.tuples[tuple].variables;
         itertools::join(names.iter().map(|name| &self.system.names[*name].text), ", ")
     }
@@ -210,7 +255,7 @@ impl Texts<'_> {
 }
 
 /// What messages do, in the words that stand behind their names.
-pub(super) fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
+fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
     let answers = match rules.semantics {
         Semantics::Paper => {
             "the same; and each linked agent whose values are as new or newer is to propagate them"

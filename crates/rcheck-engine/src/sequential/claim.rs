@@ -17,14 +17,16 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::fields::{Value, all, any};
-use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase, is};
+use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase};
 use crate::atoms::Meaning as AtomMeaning;
 use crate::code::Code;
 use crate::observed::{Observer, Seen};
 use crate::smv::MAX_CASES;
 use crate::{Engine, Property, machine};
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, equal, not, number, or, truth};
-use paramcheck_emulation::expression::{Expression, VariableId};
+use paramcheck_emulation::expression::terms::{
+    FALSE, TRUE, and, equal, is, not, number, or, truth, variable,
+};
+use paramcheck_emulation::expression::{Expression, Reference, VariableId};
 
 /// A property, and the automaton of its negation.
 pub(super) struct Claim<'a> {
@@ -179,19 +181,21 @@ impl Builder<'_, '_> {
         let marks = (0..u64::BITS).map(|bit| claim.automaton.marks & 1 << bit).filter(|mark| *mark != 0);
         let marks: Vec<u64> = marks.pad_using(1, |_| 0).collect();
         let has = |own: u64, mark: u64| own & mark == mark;
-        let mut closed = vec![Expression::At(Idx::new(0), vec![Idx::new(Phase::Step as usize)])];
+        let mut closed =
+            vec![Expression::Atom(Reference::At(Idx::new(0), vec![Idx::new(Phase::Step as usize)]))];
         for (at, mark) in marks.iter().enumerate() {
             let seen = self.flag(format!("mark {at}"));
             for (read, _) in reads.iter_mut().filter(|(_, own)| has(*own, *mark)) {
-                read.assignments.push((seen, Expression::Variable(saved)));
+                read.assignments.push((seen, variable(saved)));
             }
             closed.push(is(seen, 1));
         }
         closed.push(self.fair(claim.fairness, saved, steps)?);
         let mut assignments = vec![(saved, TRUE)];
-        for (own, copy) in self.copies.take().unwrap_or_default() {
-            assignments.push((copy, Expression::Variable(own)));
-            closed.push(equal(Expression::Variable(own), Expression::Variable(copy)));
+        let Some(copies) = self.copies.take() else { unreachable!("a liveness property has copies") };
+        for (own, copy) in copies {
+            assignments.push((copy, variable(own)));
+            closed.push(equal(variable(own), variable(copy)));
         }
         // Every accepting loop passes the first mark, so it may as well begin there.
         let begins =

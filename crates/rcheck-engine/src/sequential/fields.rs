@@ -4,19 +4,18 @@
 //! pairs of a send and a receive vanish so.
 
 use itertools::Itertools;
-use paramcheck_rcheck::model::{Arithmetic, Atom, Comparison, InstanceId};
+use paramcheck_rcheck::model::{Atom, InstanceId};
 use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, initial_values};
 use paramcheck_text::index::Idx;
 
-use super::{Builder, Made, NotProgrammed, within};
-use crate::code::Code;
+use super::{Builder, Made, NotProgrammed};
+use crate::code::{Code, compile};
 use crate::machine;
 use crate::values::Values;
 use paramcheck_emulation::expression::terms::{
-    FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, size, truth,
+    FALSE, TRUE, and, arithmetic, at_most, choose, equal, less, not, number, or, truth, variable, within,
 };
-use paramcheck_emulation::expression::{Expression, Operator};
-use paramcheck_emulation::writers::bounds;
+use paramcheck_emulation::expression::{Expression, Operator, Reference};
 
 /// The most parts of the expressions of one code: a divisor stands in them more than once.
 const MAX_PARTS: usize = 100_000;
@@ -72,7 +71,9 @@ impl Builder<'_, '_> {
             let own: Vec<i64> = initial.iter().map(|values| values[local]).sorted().dedup().collect();
             combinations = combinations.saturating_mul(own.len());
             self.field(&name, bounds, own);
-            if let (Some(Expression::Variable(variable)), Some(few)) = (self.fields.last(), few) {
+            if let (Some(Expression::Atom(Reference::Variable(variable))), Some(few)) =
+                (self.fields.last(), few)
+            {
                 self.values.insert(*variable, few);
             }
         }
@@ -84,14 +85,14 @@ impl Builder<'_, '_> {
             Atom::Myself => Code::Constant(machine::number(id.index())),
             Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
         };
-        let code = Code::all([&agent.init, &instance.init].into_iter().map(|term| Code::new(term, &place)));
+        let code = Code::all([&agent.init, &instance.init].into_iter().map(|term| compile(term, &place)));
         Ok(truth(self.value(&code, &|field| Ok(self.fields[field].clone()))?.value))
     }
 
     fn field(&mut self, name: &str, bounds: (i64, i64), initial: Vec<i64>) {
         let field = match bounds.0 == bounds.1 {
             true => number(bounds.0),
-            false => Expression::Variable(self.state_variable(name, bounds, initial)),
+            false => variable(self.state_variable(name, bounds, initial)),
         };
         self.fields.push(field);
     }
@@ -100,7 +101,7 @@ impl Builder<'_, '_> {
     pub(super) fn same(&self, left: Expression, right: Expression) -> Expression {
         let few = |expression: &Expression| match expression {
             Expression::Constant(value) => Some(vec![*value]),
-            Expression::Variable(id) => self.values.get(id).cloned(),
+            Expression::Atom(Reference::Variable(id)) => self.values.get(id).cloned(),
             _ => None,
         };
         match (few(&left), few(&right)) {
@@ -120,7 +121,6 @@ impl Builder<'_, '_> {
         let made = match code {
             Code::Constant(value) => sure(number(*value)),
             Code::Atom(one) => sure(place(*one)?),
-            Code::Is(one, value) => sure(self.same(place(*one)?, number(*value))),
             Code::Nothing => Value { value: FALSE, fails: TRUE },
             Code::Not(inner) => negated(of(inner)?),
             Code::All(parts) => conjunction(parts.iter().map(of).try_collect()?),
@@ -129,49 +129,37 @@ impl Builder<'_, '_> {
                 let value = any(parts.iter().map(|part| truth(part.value.clone())));
                 Value { value, fails: conjunction(parts.into_iter().map(negated).collect()).fails }
             }
-            Code::Negative(inner) => self.computed(Arithmetic::Subtract, sure(number(0)), of(inner)?)?,
-            Code::Compute(operation, parts) => self.computed(*operation, of(&parts[0])?, of(&parts[1])?)?,
-            Code::Compare(comparison, parts) => {
-                let (left, right) = (of(&parts[0])?, of(&parts[1])?);
-                Value {
-                    value: self.compared(*comparison, left.value, right.value),
-                    fails: or(left.fails, right.fails),
-                }
-            }
+            Code::Negate(inner) => self.binary(Operator::Subtract, sure(number(0)), of(inner)?)?,
+            Code::Binary(operator, both) => self.binary(*operator, of(&both[0])?, of(&both[1])?)?,
+            Code::If(_) | Code::Known(..) => unreachable!("terms of R-CHECK do not compile to these"),
             Code::Within(low, high, inner) => {
                 let Value { value, fails } = of(inner)?;
-                Value { fails: or(fails, not(within(&value, *low, *high))), value }
+                Value { fails: or(fails, not(within(&value, (*low, *high)))), value }
             }
         };
-        if size(&made.value) + size(&made.fails) > MAX_PARTS {
+        if made.value.size() + made.fails.size() > MAX_PARTS {
             Err(NotProgrammed::TooLarge)
         } else {
             Ok(made)
         }
     }
 
-    fn compared(&self, comparison: Comparison, left: Expression, right: Expression) -> Expression {
-        match comparison {
-            Comparison::Equal => self.same(left, right),
-            Comparison::NotEqual => not(self.same(left, right)),
-            Comparison::Less => less(left, right),
-            Comparison::AtMost => at_most(left, right),
-            Comparison::Greater => less(right, left),
-            Comparison::AtLeast => at_most(right, left),
+    fn binary(&self, operator: Operator, left: Value, right: Value) -> Made<Value> {
+        let (mut fails, left, mut right) = (or(left.fails, right.fails), left.value, right.value);
+        if operator == Operator::Divide {
+            let is_zero = self.same(right.clone(), number(0));
+            right = choose(is_zero.clone(), number(1), right);
+            fails = or(fails, is_zero);
         }
-    }
-
-    fn computed(&self, operation: Arithmetic, left: Value, right: Value) -> Made<Value> {
-        let (operator, by_zero) = match operation {
-            Arithmetic::Add => (Operator::Add, FALSE),
-            Arithmetic::Subtract => (Operator::Subtract, FALSE),
-            Arithmetic::Multiply => (Operator::Multiply, FALSE),
-            Arithmetic::Divide => (Operator::Divide, self.same(right.value.clone(), number(0))),
+        let value = match operator {
+            Operator::Equal => self.same(left, right),
+            Operator::Greater => less(right, left),
+            Operator::GreaterOrEqual => at_most(right, left),
+            _ => arithmetic(operator, left, right),
         };
-        let value = arithmetic(operator, left.value, choose(by_zero.clone(), number(1), right.value));
         // An overflow is an error of the model even where the value is not used, so writers would see it too late.
-        bounds::of_expression(&self.definitions.structure, &value).map_err(|_| NotProgrammed::Overflow)?;
-        Ok(Value { value, fails: any([left.fails, right.fails, by_zero]) })
+        self.definitions.structure.estimate(&value).ok_or(NotProgrammed::Overflow)?;
+        Ok(Value { value, fails })
     }
 }
 

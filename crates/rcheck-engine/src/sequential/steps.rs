@@ -8,11 +8,13 @@ use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
-use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase, is, within};
+use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase};
 use crate::code::Code;
 use crate::machine::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
-use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, not, number, or, truth};
-use paramcheck_emulation::expression::{Expression, VariableId};
+use paramcheck_emulation::expression::terms::{
+    FALSE, TRUE, and, choose, equal, is, not, number, or, truth, variable, within,
+};
+use paramcheck_emulation::expression::{Expression, Reference, VariableId};
 
 /// A triple without its entry and exit conditions.
 pub(super) struct Draft {
@@ -124,8 +126,8 @@ impl<'e> Builder<'e, '_> {
 
     /// The condition that no value is outside its limit.
     fn fits(&self, limits: &[Limit], sight: Sight<'_>) -> Made<Expression> {
-        let fits = |(code, (low, high)): &Limit| {
-            self.seen(code, sight).map(|made| or(made.fails, within(&made.value, *low, *high)))
+        let fits = |(code, bounds): &Limit| {
+            self.seen(code, sight).map(|made| or(made.fails, within(&made.value, *bounds)))
         };
         Ok(all(limits.iter().map(fits).collect::<Made<Vec<_>>>()?))
     }
@@ -296,9 +298,9 @@ impl<'e> Builder<'e, '_> {
                 values.push((unit.base + 1 + assign.to, self.evaluate(&assign.value, sight, &when)?));
             }
             for (field, value) in values {
-                let Expression::Variable(variable) = self.fields[field] else { continue };
-                let otherwise = assigned.remove(&variable).unwrap_or(Expression::Variable(variable));
-                assigned.insert(variable, choose(is_taken.clone(), value, otherwise));
+                let Expression::Atom(Reference::Variable(id)) = self.fields[field] else { continue };
+                let otherwise = assigned.remove(&id).unwrap_or(variable(id));
+                assigned.insert(id, choose(is_taken.clone(), value, otherwise));
             }
             commands.push((unit.first_command + edge.position, is_taken));
         }

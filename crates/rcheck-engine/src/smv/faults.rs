@@ -57,12 +57,7 @@ impl Writer<'_> {
     /// Per message variable, the condition that `when` holds and the command sends a value outside its range.
     pub(super) fn data(&self, when: &str, id: InstanceId, command: &Command) -> Vec<String> {
         let one = |(variable, term): &(usize, Expr)| {
-            self.leaves(
-                when,
-                View::of(id),
-                term,
-                self.system.messages.get(*variable).map(|declared| declared.ty),
-            )
+            self.leaves(when, View::of(id), term, self.system.messages[*variable].ty)
         };
         command.data.iter().filter_map(one).collect()
     }
@@ -76,25 +71,18 @@ impl Writer<'_> {
         view: View<'_>,
     ) -> Vec<String> {
         let locals = &self.system.agent_of(id).locals;
-        let one = |(local, term): &(usize, Expr)| {
-            self.leaves(when, view, term, locals.get(*local).map(|declared| declared.ty))
-        };
+        let one = |(local, term): &(usize, Expr)| self.leaves(when, view, term, locals[*local].ty);
         command.update.iter().filter_map(one).collect()
     }
 
     fn relabels(&self, when: &str, of: InstanceId, property: usize) -> Option<String> {
         let term = self.system.agent_of(of).relabels.get(property)?.as_ref()?;
-        self.leaves(
-            when,
-            View::of(of),
-            term,
-            self.system.properties.get(property).map(|declared| declared.ty),
-        )
+        self.leaves(when, View::of(of), term, self.system.properties[property].ty)
     }
 
     /// When a value leaves the range of its type; nothing where it can't.
-    fn leaves(&self, when: &str, view: View<'_>, term: &Expr, ty: Option<Type>) -> Option<String> {
-        let Some(ty @ Type::Range(..)) = ty else { return None };
+    fn leaves(&self, when: &str, view: View<'_>, term: &Expr, ty: Type) -> Option<String> {
+        let Type::Range(..) = ty else { return None };
         let bounds = self.bounds(ty);
         if let Term::Constant(value) = term
             && bounds.0 <= *value

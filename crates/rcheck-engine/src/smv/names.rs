@@ -26,12 +26,12 @@ impl Names {
     }
 
     fn instance(&self, id: InstanceId) -> &str {
-        self.instances.get(id.index()).map_or("", |(name, _)| name)
+        &self.instances[id.index()].0
     }
 
     pub(super) fn local(&self, id: InstanceId, local: usize) -> String {
-        let name = self.instances.get(id.index()).and_then(|(_, locals)| locals.get(local));
-        format!("{}${}", self.instance(id), name.map_or("", String::as_str))
+        let (instance, locals) = &self.instances[id.index()];
+        format!("{instance}${}", locals[local])
     }
 
     pub(super) fn location(&self, id: InstanceId) -> String {

@@ -1,5 +1,6 @@
 //! Observations of steps: whether what a command sends satisfies them, in the state in which it is sent.
 
+use itertools::Itertools;
 use paramcheck_rcheck::model::{Atom, Command, Expr, InstanceId, MessageAtom, Observation, Spec, Term};
 
 use super::terms::{FALSE, TRUE, Terms, all, any, not};
@@ -102,7 +103,7 @@ impl<'a> Observed<'a> {
         if is_lacking {
             return FALSE.to_owned();
         }
-        let number = |atom| self.value(message, atom).unwrap_or_default();
+        let number = |atom| self.value(message, atom).unwrap_or_else(|| unreachable!("no atom is missing"));
         Terms { number: &number }.condition(term)
     }
 
@@ -151,21 +152,16 @@ impl<'a> Observed<'a> {
                 mentioned[id] = true;
             }
         });
-        let mut cases: Vec<Vec<Option<i64>>> = vec![Vec::new()];
-        for (declared, is_mentioned) in properties.iter().zip(mentioned) {
+        let values = properties.iter().zip(mentioned).map(|(declared, is_mentioned)| {
             let (low, high) = self.writer.bounds(declared.ty);
-            let values: Vec<Option<i64>> =
-                if is_mentioned { (low..=high).map(Some).collect() } else { vec![None] };
-            let with = |case: &Vec<Option<i64>>, value| case.iter().copied().chain([value]).collect();
-            cases =
-                cases.iter().flat_map(|case| values.iter().map(move |value| with(case, *value))).collect();
-        }
-        let case = |values: &Vec<Option<i64>>| {
-            let to = self.send_guard(message, to, values);
-            let body = self.holds(Message { properties: Some(values), ..message }, body);
+            if is_mentioned { (low..=high).map(Some).collect() } else { vec![None] }
+        });
+        let case = |values: Vec<Option<i64>>| {
+            let to = self.send_guard(message, to, &values);
+            let body = self.holds(Message { properties: Some(&values), ..message }, body);
             if is_universal { any(&[not(&to), body]) } else { all(&[to, body]) }
         };
-        let cases: Vec<String> = cases.iter().map(case).collect();
+        let cases: Vec<String> = values.multi_cartesian_product().map(case).collect();
         if is_universal { all(&cases) } else { any(&cases) }
     }
 
@@ -178,7 +174,7 @@ impl<'a> Observed<'a> {
         };
         let number = |atom| match atom {
             Atom::Property(id) => {
-                let value = values.get(id).copied().flatten().unwrap_or_default();
+                let Some(value) = values[id] else { unreachable!("mentioned variables have values") };
                 format!("({value})")
             }
             atom => self.writer.atom(view, atom),

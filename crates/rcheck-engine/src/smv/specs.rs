@@ -40,12 +40,8 @@ impl Specs<'_> {
                 format!("(({left} U {right}) | (G {left}))")
             }
             Formula::Observed { is_diamond, observation, body } => {
-                let sign = if *is_diamond { '&' } else { '>' };
-                let bit = self.names.observation(spec, *observation);
-                match sign {
-                    '&' => format!("(X ({bit} & {}))", part(body)),
-                    _ => format!("(X ({bit} -> {}))", part(body)),
-                }
+                let sign = if *is_diamond { "&" } else { "->" };
+                format!("(X ({} {sign} {}))", self.names.observation(spec, *observation), part(body))
             }
         }
     }

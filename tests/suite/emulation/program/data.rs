@@ -1,7 +1,7 @@
 //! Structures with data, made by hand: guards, assignments, start and join triples, steps without an agent.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Assignment, Expression, Operator, Variable, VariableId};
+use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
@@ -12,11 +12,19 @@ use paramcheck_text::index::Idx;
 use super::Subject;
 
 fn binary(operator: Operator, left: Expression, right: Expression) -> Expression {
-    Expression::Binary(operator, Box::new(left), Box::new(right))
+    Expression::Binary(operator, Box::new([left, right]))
+}
+
+fn and(left: Expression, right: Expression) -> Expression {
+    Expression::All(Box::new([left, right]))
+}
+
+fn or(left: Expression, right: Expression) -> Expression {
+    Expression::Any(Box::new([left, right]))
 }
 
 fn variable(number: usize) -> Expression {
-    Expression::Variable(VariableId::new(number))
+    Expression::Atom(Reference::Variable(VariableId::new(number)))
 }
 
 fn number(value: i64) -> Expression {
@@ -113,11 +121,9 @@ fn structure() -> Structure {
         structure.variables.push(Variable { name: name.to_owned(), agent: None, least, greatest, initial });
     }
     let defined = binary(Operator::Less, number(0), binary(Operator::Divide, variable(0), variable(1)));
-    let guarded = binary(
-        Operator::Or,
+    let guarded = or(
         binary(Operator::Equal, variable(1), number(0)),
-        binary(
-            Operator::And,
+        and(
             binary(Operator::LessOrEqual, number(-3), binary(Operator::Remainder, variable(0), variable(1))),
             Expression::Not(Box::new(binary(Operator::Multiply, variable(2), variable(0)))),
         ),

@@ -1,5 +1,6 @@
-use super::{Esbmc, STEPS};
+use super::Esbmc;
 use crate::Structure;
+use crate::backend::induction::STEPS;
 use crate::backend::{Answer, Backend, Counterexample, Next, Output, Unknown};
 use crate::expression::Expression;
 use crate::program::Program;

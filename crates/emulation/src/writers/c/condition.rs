@@ -2,20 +2,17 @@
 
 use std::fmt::Write as _;
 
+use super::expression::SYNTAX;
 use super::state::{any_of, saved};
 use super::{Mode, SAVES, Writer, function};
-use crate::expression::Expression;
-use crate::question::Term;
-use crate::triple::{CounterId, LocationId};
-use crate::writers::NotWritable;
-use crate::writers::atom::{Atoms, Words};
-use paramcheck_reference::LabelId;
+use crate::question::{Condition, Term};
+use crate::writers::condition::infix;
+use crate::writers::notation::Notation;
+use crate::writers::{NotWritable, Ranges};
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment::remark;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
-
-const WORDS: Words = Words { constants: ["0", "1"], connectives: [" && ", " || "] };
 
 impl Writer<'_> {
     /// `holds`, `check` and all they call.
@@ -28,12 +25,15 @@ impl Writer<'_> {
             function(text, "int", "stuck", &body);
         }
         if self.needs.terminated {
-            let parts = structure.agents.iter().map(|agent| self.is_final(agent.counter).apart());
+            let parts = structure
+                .agents
+                .iter()
+                .map(|agent| self.is_at(agent.counter, structure.finals(agent.counter)).apart());
             let parts: Vec<String> = parts.collect();
             let parts = if parts.is_empty() { "1".to_owned() } else { parts.join("\n        && ") };
             function(text, "int", "terminated", &format!("    return {parts};\n"));
         }
-        let holds = self.infix_condition(self.program.question.demand.condition(), WORDS)?;
+        let holds = self.holds(self.program.question.demand.condition())?;
         let what = format!("the condition of {}", self.program.question.name);
         let _ = write!(text, "\n{}", remark(&what));
         function(text, "int", "holds", &format!("    return {holds};\n"));
@@ -97,34 +97,27 @@ impl Writer<'_> {
         text.push_str("\n/* before each step; a state may be saved at any moment */");
         function(text, "void", "save", &body);
     }
-}
 
-impl Atoms for Writer<'_> {
-    fn did(&self, labels: &[LabelId]) -> String {
-        let numbers = labels.iter().map(|label| label.index() + 1);
-        Self::is_one_of("did", numbers, self.program.structure.labels.len()).apart()
-    }
-
-    fn can(&self, labels: &[LabelId]) -> String {
-        let such = self.program.structure.steps_of(labels);
-        let such: Vec<String> = such.map(|(id, _)| self.may(id)).collect();
-        format!("({})", any_of(&such))
-    }
-
-    fn stuck(&self) -> String {
-        "stuck()".to_owned()
-    }
-
-    fn terminated(&self) -> String {
-        "terminated()".to_owned()
-    }
-
-    fn at(&self, counter: CounterId, locations: &[LocationId]) -> String {
-        self.is_at(counter, locations.iter().copied()).apart()
-    }
-
-    fn truth_of(&self, expression: &Expression) -> String {
-        self.expressions().condition(expression)
+    fn holds(&self, condition: &Condition) -> Result<String, NotWritable> {
+        let structure = self.program.structure;
+        Ok(match condition {
+            Condition::Did(labels) => {
+                let numbers = labels.iter().map(|label| label.index() + 1);
+                Ranges::new(numbers, (0, structure.labels.len())).infix("did", &SYNTAX).apart()
+            }
+            Condition::Can(labels) => {
+                let steps: Vec<String> = structure.steps_of(labels).map(|(id, _)| self.may(id)).collect();
+                format!("({})", any_of(&steps))
+            }
+            Condition::Stuck => "stuck()".to_owned(),
+            Condition::Terminated => "terminated()".to_owned(),
+            Condition::At(counter, locations) => self.is_at(*counter, locations.iter().copied()).apart(),
+            Condition::Holds(expression) => self.condition(expression),
+            Condition::Count(terms, comparison, bound) => self.count(terms, *comparison, *bound)?,
+            Condition::Constant(_) | Condition::Not(_) | Condition::And(_) | Condition::Or(_) => {
+                infix(condition, &SYNTAX, None, &|atom| self.holds(atom))?
+            }
+        })
     }
 
     fn count(&self, terms: &[Term], comparison: Comparison, bound: u64) -> Result<String, NotWritable> {
@@ -141,10 +134,6 @@ impl Atoms for Writer<'_> {
         });
         let parts: Vec<String> = parts.collect();
         let sum = if parts.is_empty() { format!("0{suffix}") } else { parts.join("\n        + ") };
-        let sign = match comparison {
-            Comparison::Equal => "==",
-            other => other.symbol(),
-        };
-        Ok(format!("({sum} {sign} {bound}{suffix})"))
+        Ok(format!("({sum} {} {bound}{suffix})", comparison.symbol()))
     }
 }

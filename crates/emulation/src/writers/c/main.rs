@@ -5,7 +5,7 @@ use super::{Mode, Shape, Target, Writer};
 impl Writer<'_> {
     /// Whether this is the step of a proof by induction.
     pub(super) fn is_step(&self) -> bool {
-        self.is_bounded() && matches!(self.options.shape, Shape::Step(_))
+        self.mode != Mode::Standalone && matches!(self.options.shape, Shape::Step(_))
     }
 
     pub(super) fn main(&self, text: &mut String) {

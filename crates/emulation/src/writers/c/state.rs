@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::{CHOICE, Mode, SAVES, Shape, Writer, function};
 use crate::expression::VariableId;
-use crate::writers::Ranges;
+use crate::writers::notation::Notation;
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment::{in_block, remark};
 use paramcheck_text::index::Idx;
@@ -77,7 +77,7 @@ impl Writer<'_> {
     /// What else the future depends on: what was last done, what is saved.
     pub(super) fn memory(&self) -> Vec<Cell> {
         let mut cells = Vec::new();
-        if self.has_did() {
+        if self.needs.did {
             cells.push(Self::cell("did", self.program.structure.labels.len()));
         }
         if self.mode == Mode::Lasso {
@@ -126,7 +126,7 @@ impl Writer<'_> {
             }
         }
         let _ = writeln!(text, "\n/* the triple that is taken */\nstatic unsigned {CHOICE};");
-        if self.has_did() {
+        if self.needs.did {
             let kind = unsigned(structure.labels.len());
             text.push_str("/* what the last step did: the number of a label, and 1; 0 before the first */\n");
             let _ = writeln!(text, "static {kind} did;");
@@ -168,14 +168,12 @@ impl Writer<'_> {
     /// The first state, start triples taken.
     pub(super) fn init(&self, text: &mut String) {
         let structure = self.program.structure;
-        if let Shape::Step(_) = self.options.shape
-            && self.mode != Mode::Standalone
-        {
+        if self.is_step() {
             return self.any_state(text);
         }
         let mut body = String::new();
         for (name, counter) in self.counters.iter().zip(&structure.counters) {
-            let what = counter.locations.get(counter.initial).map_or("", |location| &location.name);
+            let what = &counter.locations[counter.initial].name;
             let _ = writeln!(body, "    {name} = {}; {}", counter.initial.index(), remark(what));
         }
         for (name, variable) in self.variables.iter().zip(&structure.variables) {
@@ -190,14 +188,14 @@ impl Writer<'_> {
                 }
             }
         }
-        if self.has_did() {
+        if self.needs.did {
             body.push_str("    did = 0;\n");
         }
         if self.program.is_round_robin() {
             body.push_str("    agent = 0;\n");
         }
         if let Some(assumption) = &structure.assumption {
-            let allowed = format!("    return {};\n", self.expressions().condition(assumption));
+            let allowed = format!("    return {};\n", self.condition(assumption));
             text.push_str("\n/* what is assumed of initial values */");
             function(text, "int", "allowed", &allowed);
             match self.mode {
@@ -240,7 +238,7 @@ impl Writer<'_> {
             body.push_str(&self.assume(&format!("{} <= {}", cell.name, cell.greatest)));
         }
         for invariant in &self.program.structure.invariants {
-            body.push_str(&self.assume(&self.expressions().condition(invariant)));
+            body.push_str(&self.assume(&self.condition(invariant)));
         }
         for (id, _) in self.program.structure.silent() {
             body.push_str(&self.assume(&format!("!{}()", self.triples[id][1])));
@@ -270,15 +268,6 @@ impl Writer<'_> {
             text,
             "\nstatic int differs(unsigned when)\n{{\n    (void)when;\n    return {differences};\n}}\n"
         );
-    }
-
-    /// That a number is one of these (ascending).
-    pub(super) fn is_one_of(
-        name: &str,
-        numbers: impl IntoIterator<Item = usize>,
-        most: usize,
-    ) -> super::super::Infix {
-        Ranges::new(numbers, (0, most)).infix(name, ["0", "1"], [" && ", " || "])
     }
 }
 

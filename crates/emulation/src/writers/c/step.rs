@@ -2,42 +2,36 @@
 
 use std::fmt::Write as _;
 
+use super::expression::SYNTAX;
 use super::state::{any_of, unsigned};
-use super::{CHOICE, Mode, Shape, Target, Writer, function};
+use super::{CHOICE, Mode, Writer, function};
 use crate::expression::Assignment;
 use crate::triple::{Cases, CounterId, LocationId, OfferId, Triple, TripleId};
-use crate::writers::NotWritable;
-use crate::writers::bounds::values;
+use crate::writers::condition::data_guard;
+use crate::writers::notation::Notation;
+use crate::writers::{Infix, NotWritable, Ranges};
 use paramcheck_text::comment::{in_block, remark};
 use paramcheck_text::index::Idx;
 
 impl Writer<'_> {
     /// The functions for definitions.
     pub(super) fn meanings(&self, text: &mut String) {
-        let write = self.expressions();
         for (name, definition) in self.definitions.iter().zip(&self.program.structure.definitions) {
-            let value = &definition.value;
-            let (kind, value) = match value.is_condition() {
-                true => ("int", write.condition(value)),
-                false => (self.width.name(), write.number(value)),
-            };
-            function(text, kind, name, &format!("    return {value};\n"));
+            let kind = if definition.value.is_condition() { "int" } else { self.width.name() };
+            function(text, kind, name, &format!("    return {};\n", self.meaning(&definition.value)));
         }
     }
 
     /// The functions for entry conditions that take more than one comparison.
     pub(super) fn offers(&self, text: &mut String) {
-        let mut offers: Vec<_> = self.named.iter().collect();
-        offers.sort();
-        for (&(counter, offer), name) in offers {
+        for (&(counter, offer), name) in &self.offers.names {
             let body = format!("    return {};\n", self.offering(counter, offer).text);
             function(text, "int", name, &body);
         }
     }
 
-    fn offering(&self, counter: CounterId, offer: OfferId) -> super::super::Infix {
-        let ranges = self.offers.of(counter, offer);
-        ranges.infix(&self.counters[counter], ["0", "1"], [" && ", " || "])
+    fn offering(&self, counter: CounterId, offer: OfferId) -> Infix {
+        self.offers.of(counter, offer).infix(&self.counters[counter], &SYNTAX)
     }
 
     pub(super) fn triples(&self, text: &mut String) -> Result<(), NotWritable> {
@@ -48,18 +42,19 @@ impl Writer<'_> {
             let mut conditions: Vec<String> = triple
                 .entry
                 .iter()
-                .map(|&(counter, offer)| match self.named.get(&(counter, offer)) {
+                .map(|&(counter, offer)| match self.offers.names.get(&(counter, offer)) {
                     Some(function) => format!("{function}()"),
                     None => self.offering(counter, offer).apart(),
                 })
                 .collect();
-            if !triple.guard.is_true() {
-                conditions.extend(self.expressions().defined(&triple.guard));
-                conditions.push(self.expressions().condition(&triple.guard));
-            }
-            for assignment in &triple.assignments {
-                self.is_assignable(id, assignment, &mut conditions)?;
-            }
+            conditions.extend(data_guard(self, self.program.structure, triple, |value, bounds, variable| {
+                let low = (bounds.0 < variable.least)
+                    .then(|| format!("{value} >= {}", self.literal(variable.least)));
+                let high = bounds.1 > variable.greatest;
+                low.into_iter()
+                    .chain(high.then(|| format!("{value} <= {}", self.literal(variable.greatest))))
+                    .collect()
+            }));
             let conditions = if conditions.is_empty() { "1".to_owned() } else { conditions.join(" && ") };
             let _ = writeln!(text, "static int {may}(void)\n{{\n    return {conditions};\n}}");
             function(text, "void", name, &self.body(id, triple));
@@ -84,7 +79,7 @@ impl Writer<'_> {
         });
         let exit = triple.exit.iter().map(|(counter, location)| {
             let counter = &structure.counters[*counter];
-            let to = counter.locations.get(*location).map_or("", |location| &location.name);
+            let to = &counter.locations[*location].name;
             in_block(&format!("{} at {to}", counter.name))
         });
         let by_cases = triple.cases.iter().map(|cases| &structure.counters[cases.counter].name);
@@ -101,49 +96,21 @@ impl Writer<'_> {
         format!("/* {} */\n", text)
     }
 
-    /// That an assignment has a value within the variable's bounds.
-    fn is_assignable(
-        &self,
-        id: TripleId,
-        assignment: &Assignment,
-        conditions: &mut Vec<String>,
-    ) -> Result<(), NotWritable> {
-        let structure = self.program.structure;
-        let variable = &structure.variables[assignment.variable];
-        let bounds = values(structure, id, &assignment.value)?;
-        conditions.extend(self.expressions().defined(&assignment.value));
-        let value = self.expressions().number(&assignment.value);
-        if !bounds.is_within(variable.least, i64::MAX) {
-            conditions.push(format!("{value} >= {}", self.width.literal(variable.least)));
-        }
-        if !bounds.is_within(i64::MIN, variable.greatest) {
-            conditions.push(format!("{value} <= {}", self.width.literal(variable.greatest)));
-        }
-        Ok(())
-    }
-
     /// What taking a triple does.
     fn body(&self, id: TripleId, triple: &Triple) -> String {
         let structure = self.program.structure;
         let mut body = String::new();
         if let Some(label) = triple.label() {
             body.push_str(&self.assume(&format!("{}()", self.triples[id][1])));
-            if self.has_turn(triple) {
-                let turn = Self::is_one_of(
-                    "agent",
-                    triple.agents.iter().map(|agent| *agent as usize),
-                    structure.agents.len().saturating_sub(1),
-                );
-                if turn.text != "1" {
-                    body.push_str(&self.assume(&turn.text));
-                }
+            if let Some(turn) = self.turn(triple) {
+                body.push_str(&self.assume(&turn.text));
             }
-            if self.has_did() {
+            if self.needs.did {
                 let what = remark(&structure.labels[label]);
                 let _ = writeln!(body, "    did = {}; {what}", label.index() + 1);
             }
         }
-        let new = |assignment: &Assignment| self.expressions().number(&assignment.value);
+        let new = |assignment: &Assignment| self.number(&assignment.value);
         match &triple.assignments[..] {
             [] => {}
             [only] => {
@@ -168,7 +135,9 @@ impl Writer<'_> {
         for (counter, location) in &triple.exit {
             let _ = writeln!(body, "    {} = {};", self.counters[*counter], location.index());
         }
-        triple.cases.iter().for_each(|cases| self.cases(cases, &mut body));
+        for cases in &triple.cases {
+            self.cases(cases, &mut body);
+        }
         if self.mode == Mode::Lasso && self.program.is_fair() && triple.label().is_some() {
             for agent in &triple.agents {
                 let _ = writeln!(body, "    acted_{agent} = 1;");
@@ -176,15 +145,10 @@ impl Writer<'_> {
         }
         if self.has_turn(triple) {
             let agents = structure.agents.len();
-            let _ = if agents == 1 {
-                writeln!(body, "    agent = 0;")
-            } else {
-                writeln!(
-                    body,
-                    "    agent = ({})(agent == {} ? 0 : agent + 1);",
-                    unsigned(agents - 1),
-                    agents - 1
-                )
+            let (kind, last) = (unsigned(agents - 1), agents - 1);
+            let _ = match last {
+                0 => writeln!(body, "    agent = 0;"),
+                _ => writeln!(body, "    agent = ({kind})(agent == {last} ? 0 : agent + 1);"),
             };
         }
         body
@@ -244,20 +208,11 @@ impl Writer<'_> {
         if !(is_round_robin || asks_fairness) {
             return;
         }
-        let mut own: Vec<Vec<String>> = vec![Vec::new(); structure.agents.len()];
-        for (id, triple) in structure.steps() {
-            for &agent in &triple.agents {
-                if let Some(own) = own.get_mut(agent as usize) {
-                    own.push(format!("{}()", self.triples[id][1]));
-                }
-            }
-        }
-        for (agent, own) in own.iter().enumerate() {
-            text.push_str(&format!(
-                "\n{}",
-                remark(&format!("whether {} can act", structure.agents[agent].name))
-            ));
-            function(text, "int", &format!("able_{agent}"), &format!("    return {};\n", any_of(own)));
+        for (agent, steps) in structure.steps_by_agent().into_iter().enumerate() {
+            let own: Vec<String> = steps.into_iter().map(|id| format!("{}()", self.triples[id][1])).collect();
+            let _ =
+                write!(text, "\n{}", remark(&format!("whether {} can act", structure.agents[agent].name)));
+            function(text, "int", &format!("able_{agent}"), &format!("    return {};\n", any_of(&own)));
         }
         if !is_round_robin {
             return;
@@ -277,17 +232,19 @@ impl Writer<'_> {
         function(text, "void", "pass", &body);
     }
 
-    /// The condition that a step may be taken now, by whom the scheduler lets act.
+    /// The condition that an agent of a triple has the turn, unless that always holds.
+    fn turn(&self, triple: &Triple) -> Option<Infix> {
+        let turn = Ranges::agents(self.program.structure, triple).infix("agent", &SYNTAX);
+        (self.has_turn(triple) && turn.text != "1").then_some(turn)
+    }
+
+    /// The condition that a step is enabled and the scheduler allows it.
     pub(super) fn may(&self, id: TripleId) -> String {
-        let structure = self.program.structure;
         let may = format!("{}()", self.triples[id][1]);
-        let triple = &structure.triples[id];
-        if !self.has_turn(triple) {
-            return may;
+        match self.turn(&self.program.structure.triples[id]) {
+            Some(turn) => format!("({may} && {})", turn.apart()),
+            None => may,
         }
-        let agents = triple.agents.iter().map(|agent| *agent as usize);
-        let turn = Self::is_one_of("agent", agents, structure.agents.len().saturating_sub(1));
-        if turn.text == "1" { may } else { format!("({may} && {})", turn.apart()) }
     }
 
     /// `next`: which triple is taken.
@@ -337,15 +294,5 @@ impl Writer<'_> {
         body.push_str("        break;\n    }\n");
         body.push_str(&self.afterwards());
         function(text, "void", "step", &body);
-    }
-
-    /// That a counter is at the final locations.
-    pub(super) fn is_final(&self, counter: CounterId) -> super::super::Infix {
-        self.is_at(counter, self.program.structure.finals(counter))
-    }
-
-    /// Whether the program is one of straight lines: a part of a proof.
-    pub(super) fn is_bounded(&self) -> bool {
-        matches!(self.options.target, Target::Verifier(_)) && self.options.shape != Shape::Loop
     }
 }

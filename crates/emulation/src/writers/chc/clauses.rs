@@ -8,7 +8,8 @@ use super::expression::DIVISION;
 use super::{NotWritable, Options, Writer, all_of, any_of};
 use crate::question::Demand;
 use crate::triple::{Triple, TripleId};
-use crate::writers::bounds;
+use crate::writers::condition::data_guard;
+use crate::writers::notation::Notation;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 
@@ -75,20 +76,13 @@ impl Writer<'_> {
             parts.push(self.counter(id).is_only(counter.initial.index()));
         }
         for (id, variable) in structure.variables.enumerate() {
-            let name = self.variable(id).variables().0.concat();
-            let mut ranges: Vec<(i64, i64)> = Vec::new();
-            for &value in &variable.initial {
-                match ranges.last_mut() {
-                    Some((_, last)) if *last + 1 == value => *last = value,
-                    _ => ranges.push((value, value)),
-                }
-            }
-            let ranges = ranges
-                .iter()
-                .map(|&(first, last)| format!("(<= {} {name} {})", integer(first), integer(last)));
+            let name = self.variable(id).name();
+            let runs = variable.initial.chunk_by(|before, value| before + 1 == *value);
+            let ranges =
+                runs.map(|run| format!("(<= {} {name} {})", integer(run[0]), integer(run[run.len() - 1])));
             parts.push(any_of(&ranges.collect::<Vec<_>>()));
         }
-        parts.extend(structure.assumption.iter().map(|assumption| self.truth(assumption)));
+        parts.extend(structure.assumption.iter().map(|assumption| self.condition(assumption)));
         parts.extend(self.agent.iter().chain(&self.did).map(|cell| cell.is_only(0)));
         if let Some((flag, copies)) = &self.saved {
             parts.push(flag.is_only(0));
@@ -104,14 +98,12 @@ impl Writer<'_> {
     fn definitions(&self, inner: &mut String) -> Result<usize, NotWritable> {
         let structure = self.program.structure;
         for (id, definition) in structure.definitions.enumerate() {
-            let value = &definition.value;
-            let value = if value.is_condition() { self.truth(value) } else { self.number(value) };
-            let _ = write!(inner, "(let (({} {value}))\n  ", Self::definition(id));
+            let _ = write!(inner, "(let ((def{} {}))\n  ", id.index(), self.meaning(&definition.value));
         }
         let mut may = Vec::new();
         for (id, triple) in structure.triples.enumerate() {
             self.budget.check()?;
-            may.push(format!("({} {})", Self::may(id), all_of(&self.entry(id, triple)?)));
+            may.push(format!("({} {})", Self::may(id), all_of(&self.entry(triple))));
         }
         let all =
             |triples: &mut dyn Iterator<Item = TripleId>| any_of(&triples.map(Self::may).collect::<Vec<_>>());
@@ -144,38 +136,20 @@ impl Writer<'_> {
         Ok(depth)
     }
 
-    fn entry(&self, id: TripleId, triple: &Triple) -> Result<Vec<String>, NotWritable> {
-        let structure = self.program.structure;
-        let mut parts: Vec<String> = triple
-            .entry
-            .iter()
-            .map(|&(counter, offer)| self.counter(counter).is_in(&self.offers.of(counter, offer)))
-            .collect();
-        if !triple.guard.is_true() {
-            parts.extend(self.defined(&triple.guard));
-            parts.push(self.truth(&triple.guard));
-        }
-        for assignment in &triple.assignments {
-            let variable = &structure.variables[assignment.variable];
-            parts.extend(self.defined(&assignment.value));
-            if !bounds::values(structure, id, &assignment.value)?.is_within(variable.least, variable.greatest)
-            {
-                let value = self.number(&assignment.value);
-                parts.push(format!(
-                    "(<= {} {value} {})",
-                    integer(variable.least),
-                    integer(variable.greatest)
-                ));
-            }
-        }
-        Ok(parts)
+    /// The conjuncts that enable a triple, regardless of the turn.
+    fn entry(&self, triple: &Triple) -> Vec<String> {
+        let offered = |&(counter, offer): &_| self.counter(counter).is_in(&self.offers.of(counter, offer));
+        let data = data_guard(self, self.program.structure, triple, |value, _, variable| {
+            vec![format!("(<= {} {value} {})", integer(variable.least), integer(variable.greatest))]
+        });
+        triple.entry.iter().map(offered).chain(data).collect()
     }
 
     /// That the condition of an "eventually" does not hold; `None` for other questions.
     fn avoids(&self) -> Result<Option<String>, NotWritable> {
         match &self.program.question.demand {
             Demand::Never(_) | Demand::Recoverable { .. } => Ok(None),
-            Demand::Eventually(condition) => Ok(Some(format!("(not {})", self.condition(condition)?))),
+            Demand::Eventually(condition) => Ok(Some(format!("(not {})", self.holds(condition)?))),
         }
     }
 
@@ -239,7 +213,7 @@ impl Writer<'_> {
     /// What steps assume of every state, and the error proves: that one of some Booleans is true, and which
     /// values variables have.
     fn invariants(&self, cells: &[&Cell]) -> Vec<String> {
-        let of_variables = self.program.structure.invariants.iter().map(|one| self.truth(one));
+        let of_variables = self.program.structure.invariants.iter().map(|one| self.condition(one));
         cells.iter().filter_map(|cell| cell.is_one()).chain(of_variables).collect()
     }
 
@@ -364,8 +338,7 @@ impl Writer<'_> {
 
     /// What is known of an agent since the state was saved: what was, or is news.
     fn next_flag(flag: &Cell, news: &str, save: &Cell) -> String {
-        let [own, save] = [flag, save].map(|cell| cell.variables().0.concat());
-        format!("(or (and {own} (not {save})) {news})")
+        format!("(or (and {} (not {})) {news})", flag.name(), save.name())
     }
 
     fn error(&self, cells: &[&Cell], text: &mut String) -> Result<(), NotWritable> {
@@ -387,7 +360,7 @@ impl Writer<'_> {
                     .extend(self.flags.iter().map(|[acted, other]| any_of(&[acted.is(1), other.is(wanted)])));
                 inner.push(any_of(&["stuck".to_owned(), all_of(&lasso)]));
             }
-            _ => inner.push(self.condition(self.program.question.demand.condition())?),
+            _ => inner.push(self.holds(self.program.question.demand.condition())?),
         }
         let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
         // What steps rely on is proved together with the question: so nothing is trusted, and Spacer is much

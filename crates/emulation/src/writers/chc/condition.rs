@@ -1,12 +1,10 @@
 //! Conditions in SMT-LIB, about the state and the names of a clause.
 
 use super::{Writer, all_of, any_of};
-use crate::expression::Expression;
 use crate::question::{Condition, Term};
-use crate::triple::{CounterId, LocationId, TripleId};
-use crate::writers::atom::Atoms;
+use crate::triple::TripleId;
+use crate::writers::notation::Notation;
 use crate::writers::{NotWritable, Ranges};
-use paramcheck_reference::LabelId;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
@@ -15,16 +13,33 @@ impl Writer<'_> {
     ///
     /// # Errors
     /// A sum that may be too large.
-    pub(super) fn condition(&self, condition: &Condition) -> Result<String, NotWritable> {
+    pub(super) fn holds(&self, condition: &Condition) -> Result<String, NotWritable> {
         let all = |parts: &[Condition]| -> Result<Vec<String>, NotWritable> {
-            parts.iter().map(|part| self.condition(part)).collect()
+            parts.iter().map(|part| self.holds(part)).collect()
         };
+        let structure = self.program.structure;
         Ok(match condition {
             Condition::Constant(value) => value.to_string(),
-            Condition::Not(inner) => format!("(not {})", self.condition(inner)?),
+            Condition::Not(inner) => format!("(not {})", self.holds(inner)?),
             Condition::And(parts) => all_of(&all(parts)?),
             Condition::Or(parts) => any_of(&all(parts)?),
-            atom => self.atom(atom)?,
+            Condition::Did(labels) => {
+                let ranges =
+                    Ranges::new(labels.iter().map(|label| label.index() + 1), (0, structure.labels.len()));
+                self.did.as_ref().map_or("false".to_owned(), |did| did.is_in(&ranges))
+            }
+            Condition::Can(labels) => {
+                any_of(&structure.steps_of(labels).map(|(id, _)| self.may_now(id)).collect::<Vec<_>>())
+            }
+            Condition::Stuck => "stuck".to_owned(),
+            Condition::Terminated => {
+                let agents = structure.agents.iter();
+                let ended = agents.map(|agent| self.is_at(agent.counter, structure.finals(agent.counter)));
+                all_of(&ended.collect::<Vec<_>>())
+            }
+            Condition::At(counter, locations) => self.is_at(*counter, locations.iter().copied()),
+            Condition::Holds(expression) => self.condition(expression),
+            Condition::Count(terms, comparison, bound) => self.count(terms, *comparison, *bound)?,
         })
     }
 
@@ -33,44 +48,10 @@ impl Writer<'_> {
         let triple = &self.program.structure.triples[id];
         match &self.agent {
             Some(agent) if self.has_turn(triple) => {
-                let last = self.program.structure.agents.len().saturating_sub(1);
-                let turns = Ranges::new(triple.agents.iter().map(|agent| *agent as usize), (0, last));
-                all_of(&[Self::may(id), agent.is_in(&turns)])
+                all_of(&[Self::may(id), agent.is_in(&Ranges::agents(self.program.structure, triple))])
             }
             _ => Self::may(id),
         }
-    }
-}
-
-impl Atoms for Writer<'_> {
-    fn did(&self, labels: &[LabelId]) -> String {
-        let numbers = labels.iter().map(|label| label.index() + 1);
-        let ranges = Ranges::new(numbers, (0, self.program.structure.labels.len()));
-        self.did.as_ref().map_or("false".to_owned(), |did| did.is_in(&ranges))
-    }
-
-    fn can(&self, labels: &[LabelId]) -> String {
-        let such = self.program.structure.steps_of(labels);
-        any_of(&such.map(|(id, _)| self.may_now(id)).collect::<Vec<_>>())
-    }
-
-    fn stuck(&self) -> String {
-        "stuck".to_owned()
-    }
-
-    fn terminated(&self) -> String {
-        let structure = self.program.structure;
-        let agents = structure.agents.iter();
-        let ended = agents.map(|agent| self.is_at(agent.counter, structure.finals(agent.counter)));
-        all_of(&ended.collect::<Vec<_>>())
-    }
-
-    fn at(&self, counter: CounterId, locations: &[LocationId]) -> String {
-        self.is_at(counter, locations.iter().copied())
-    }
-
-    fn truth_of(&self, expression: &Expression) -> String {
-        self.truth(expression)
     }
 
     fn count(&self, terms: &[Term], comparison: Comparison, bound: u64) -> Result<String, NotWritable> {

@@ -24,10 +24,8 @@ impl Writer<'_> {
             }
             let _ = writeln!(text, " */\n{declaration}");
         }
-        for (array, name) in structure.arrays.iter().zip(&self.terms.arrays) {
-            let own = || array.variables().map(|id| &structure.variables[id]);
-            let least = own().map(|one| one.least).min().unwrap_or(0);
-            let greatest = own().map(|one| one.greatest).max().unwrap_or(0);
+        for (position, (array, name)) in structure.arrays.iter().zip(&self.terms.arrays).enumerate() {
+            let (least, greatest) = structure.array_bounds(position);
             let what = format!("{}, {least} to {greatest}", array.name);
             let _ = writeln!(text, "{} {name}[{}];  {}", kind(least, greatest), array.count, remark(&what));
         }
@@ -46,12 +44,12 @@ impl Writer<'_> {
             let _ = writeln!(
                 text,
                 "{kind} {} = 0;  /* what the last step did, as far as claims refer to it */",
-                self.did
+                self.terms.did
             );
         }
         if self.terms.plan.takes_turns {
             let kind = kind(0, structure.agents.len() as i64 - 1);
-            let _ = writeln!(text, "{kind} {} = 0;  /* whose turn it is */", self.turn);
+            let _ = writeln!(text, "{kind} {} = 0;  /* whose turn it is */", self.terms.turn);
         }
         if self.has_phase {
             let first = match (self.terms.plan.has_choice, self.terms.plan.takes_turns) {
@@ -68,9 +66,9 @@ impl Writer<'_> {
         }
         let temporary = structure.triples.iter().map(|triple| triple.assignments.len()).max().unwrap_or(0);
         if temporary > 1 {
-            (0..temporary).for_each(|number| {
+            for number in 0..temporary {
                 let _ = writeln!(text, "int next_value_{number};");
-            });
+            }
         }
         text.push('\n');
     }
@@ -94,25 +92,25 @@ impl Writer<'_> {
     /// The macros that conditions need.
     pub(super) fn macros(&self, text: &mut String) {
         let structure = self.terms.structure();
-        for (name, meaning) in self.terms.meanings().chain(self.terms.offers()) {
+        for (name, meaning) in self.terms.meanings() {
             let _ = writeln!(text, "#define {name} {meaning}");
         }
         for (id, triple) in structure.steps() {
             if let Some(name) = &self.may[id] {
-                let _ = writeln!(text, "#define {name} ({})", self.guard(id, triple));
+                let _ = writeln!(text, "#define {name} ({})", self.guard(triple));
             }
         }
-        for (name, own) in self.able.iter().zip(structure.steps_by_agent()) {
+        for (name, own) in self.terms.able.iter().zip(structure.steps_by_agent()) {
             let parts: Vec<&str> = own.into_iter().filter_map(|id| self.may[id].as_deref()).collect();
             let _ = writeln!(text, "#define {name} ({})", SYNTAX.any(&parts));
         }
         if self.terms.plan.needs.stuck {
             let parts: Vec<&str> = self.may.iter().flatten().map(String::as_str).collect();
-            let _ = writeln!(text, "#define {} (!({}))", self.stuck, SYNTAX.any(&parts));
+            let _ = writeln!(text, "#define {} (!({}))", self.terms.stuck, SYNTAX.any(&parts));
         }
         if self.terms.plan.needs.terminated {
-            let all = SYNTAX.all(&self.terms.terminated());
-            let _ = writeln!(text, "#define {} ({all})", self.terminated);
+            let all = self.terms.all_terminated();
+            let _ = writeln!(text, "#define {} ({all})", self.terms.terminated);
         }
     }
 }

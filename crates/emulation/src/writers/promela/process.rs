@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::{STEP, Writer};
 use crate::triple::Triple;
+use crate::writers::notation::Notation;
 use paramcheck_text::comment::remark;
 use paramcheck_text::index::Idx;
 
@@ -21,12 +22,12 @@ impl Writer<'_> {
             let kind = if triple.branches() { "atomic" } else { "d_step" };
             let _ = write!(text, "  :: {kind} {{ {now}{} -> {}", self.takes(id, triple), self.effect(triple));
             if self.terms.plan.needs.did {
-                let _ = write!(text, "{} = {}; ", self.did, self.terms.plan.did_after(triple));
+                let _ = write!(text, "{} = {}; ", self.terms.did, self.terms.plan.did_after(triple));
             }
             if self.terms.plan.takes_turns {
                 // Whoever took it.
                 let agents = structure.agents.len();
-                let _ = write!(text, "{} = ({} + 1) % {agents}; ", self.turn, self.turn);
+                let _ = write!(text, "{} = ({} + 1) % {agents}; ", self.terms.turn, self.terms.turn);
             }
             if self.terms.plan.takes_turns || self.terms.plan.wakes(triple) {
                 let _ = write!(text, "{phase} = 1; ");
@@ -37,7 +38,8 @@ impl Writer<'_> {
             self.between(text);
         }
         if self.terms.plan.legend.is_some() {
-            let _ = writeln!(text, "  /* termination */\n  :: d_step {{ {} -> skip }}", self.terminated);
+            let _ =
+                writeln!(text, "  /* termination */\n  :: d_step {{ {} -> skip }}", self.terms.terminated);
         } else {
             text.push_str("  /* nothing is possible */\n  :: else -> skip\n");
         }
@@ -68,7 +70,7 @@ impl Writer<'_> {
             if let Some(assumption) = &structure.assumption {
                 // Values that are not allowed are those of no run: what comes then is in no state of
                 // interest.
-                let allowed = self.terms.expressions().condition(assumption);
+                let allowed = self.terms.condition(assumption);
                 next = format!("if :: {allowed} -> {phase} = 1 :: else -> {phase} = 3 fi");
                 end = format!("  /* not allowed */\n  :: {phase} == 3 -> break\n");
             }
@@ -78,7 +80,7 @@ impl Writer<'_> {
             writeln!(text, "  /* start and join triples, then the turn */\n  :: d_step {{ {phase} == 1 ->");
         for (id, triple) in self.terms.plan.silent() {
             let what = self.terms.plan.words(id, triple);
-            let guard = self.guard(id, triple);
+            let guard = self.guard(triple);
             let _ = writeln!(
                 text,
                 "       if :: {guard} -> {}skip :: else fi;  {}",
@@ -94,8 +96,8 @@ impl Writer<'_> {
                 let _ = writeln!(
                     text,
                     "       if :: {turn} == {agent} && !{} -> {turn} = {next} :: else fi;",
-                    self.able[agent],
-                    turn = self.turn,
+                    self.terms.able[agent],
+                    turn = self.terms.turn,
                 );
             }
         }
@@ -104,7 +106,6 @@ impl Writer<'_> {
 
     /// What a triple does to counters and variables.
     fn effect(&self, triple: &Triple) -> String {
-        let write = self.terms.expressions();
         let mut text = String::new();
         match triple.assignments.as_slice() {
             [] => {}
@@ -113,12 +114,12 @@ impl Writer<'_> {
                     text,
                     "{} = {}; ",
                     self.terms.variables[one.variable.index()],
-                    write.number(&one.value)
+                    self.terms.number(&one.value)
                 );
             }
             several => {
                 for (number, one) in several.iter().enumerate() {
-                    let _ = write!(text, "next_value_{number} = {}; ", write.number(&one.value));
+                    let _ = write!(text, "next_value_{number} = {}; ", self.terms.number(&one.value));
                 }
                 for (number, one) in several.iter().enumerate() {
                     let _ = write!(

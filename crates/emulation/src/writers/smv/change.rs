@@ -6,6 +6,7 @@ use itertools::Itertools;
 
 use super::{NO_STEP, STEP, Writer, value};
 use crate::triple::{CounterId, LocationId, TripleId, TriplesByCase};
+use crate::writers::notation::Notation;
 use paramcheck_text::index::{Idx, IndexVec};
 
 impl Writer<'_> {
@@ -17,7 +18,7 @@ impl Writer<'_> {
             let _ = writeln!(text, "TRANS {} = {} -> {takes}", STEP[0], value(id));
         }
         text.push_str("-- a step that changes nothing where nothing is possible\n");
-        let _ = writeln!(text, "TRANS {} = {NO_STEP} -> {}", STEP[0], self.stuck);
+        let _ = writeln!(text, "TRANS {} = {NO_STEP} -> {}", STEP[0], self.terms.stuck);
     }
 
     /// Where a counter goes by where it is; of a set NuSMV takes any.
@@ -60,7 +61,6 @@ impl Writer<'_> {
                 .collect();
             assign(text, name, &self.terms.initial(id), &cases, name);
         }
-        let write = self.terms.expressions();
         for ((variable, name), own) in structure.variables.iter().zip(&self.terms.variables).zip(variables) {
             let initial = format!("{{{}}}", itertools::join(&variable.initial, ", "));
             let cases: Vec<String> = own
@@ -68,7 +68,7 @@ impl Writer<'_> {
                 .map(|(id, position)| {
                     // Only where it may be taken is the value one of the variable's.
                     let assignment = &structure.triples[id].assignments[position];
-                    let result = write.number(&assignment.value);
+                    let result = self.terms.number(&assignment.value);
                     // Of unreachable states NuSMV does not know that.
                     let room = match assignment.value.is_known() {
                         true => {
@@ -82,29 +82,29 @@ impl Writer<'_> {
             assign(text, name, &initial, &cases, name);
         }
         if let Some(assumption) = &structure.assumption {
-            let _ = writeln!(text, "INIT {};", write.condition(assumption));
+            let _ = writeln!(text, "INIT {};", self.terms.condition(assumption));
         }
         // What is known of the last step stays as it is where there is none.
         let mut still: Vec<String> = self.terms.plan.silent().map(|(id, _)| value(id)).collect();
         still.push(NO_STEP.to_owned());
         let still = is_step(&still);
         if self.has_did() {
-            let mut cases = vec![format!("{still} : {}", self.did)];
+            let mut cases = vec![format!("{still} : {}", self.terms.did)];
             let mut by_number: Vec<Vec<String>> = vec![Vec::new(); self.terms.plan.did.len() + 1];
-            structure
-                .steps()
-                .for_each(|(id, triple)| by_number[self.terms.plan.did_after(triple)].push(value(id)));
+            for (id, triple) in structure.steps() {
+                by_number[self.terms.plan.did_after(triple)].push(value(id));
+            }
             for (number, values) in
                 by_number.iter().enumerate().skip(1).filter(|(_, values)| !values.is_empty())
             {
                 cases.push(format!("{} : {number}", is_step(values)));
             }
-            assign(text, &self.did, "0", &cases, "0");
+            assign(text, &self.terms.did, "0", &cases, "0");
         }
         if self.terms.plan.takes_turns {
             let agents = structure.agents.len();
-            let cases = [format!("{still} : {}", self.turn)];
-            assign(text, &self.turn, "0", &cases, &format!("({} + 1) mod {agents}", self.actor));
+            let cases = [format!("{still} : {}", self.terms.turn)];
+            assign(text, &self.terms.turn, "0", &cases, &format!("({} + 1) mod {agents}", self.actor));
         }
         if self.has_actors() {
             let mut cases = Vec::new();

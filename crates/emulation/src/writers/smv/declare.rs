@@ -37,13 +37,13 @@ impl Writer<'_> {
             let _ = writeln!(
                 text,
                 "  {} : 0..{};  -- what the last step did",
-                self.did,
+                self.terms.did,
                 self.terms.plan.did.len()
             );
         }
         if self.terms.plan.takes_turns {
             let last = structure.agents.len() - 1;
-            let _ = writeln!(text, "  {} : 0..{last};  -- whose turn it is", self.turn);
+            let _ = writeln!(text, "  {} : 0..{last};  -- whose turn it is", self.terms.turn);
         }
         if self.has_actors() {
             // 0: none yet.

@@ -10,7 +10,7 @@ impl Writer<'_> {
     pub(super) fn definitions(&self, text: &mut String) {
         let structure = self.terms.structure();
         text.push_str("\nDEFINE\n");
-        for (name, meaning) in self.terms.meanings().chain(self.terms.offers()) {
+        for (name, meaning) in self.terms.meanings() {
             let _ = writeln!(text, "  {name} := {meaning};");
         }
         // Start and join triples in their order: one that is possible keeps the later ones and all steps
@@ -18,7 +18,7 @@ impl Writer<'_> {
         let mut earlier: Option<String> = None;
         for (id, triple) in self.terms.plan.silent() {
             let may = &self.may[id];
-            let mut parts = self.terms.guard(id, triple);
+            let mut parts = self.terms.guard(triple);
             let _ = writeln!(text, "  -- {}: {}", id.index(), one_line(&self.terms.plan.words(id, triple)));
             if let Some(earlier) = &earlier {
                 parts.insert(0, format!("!{earlier}"));
@@ -33,7 +33,7 @@ impl Writer<'_> {
             let _ = writeln!(text, "  {} := !{busy};", self.settled);
         }
         for (id, triple) in structure.steps() {
-            let parts: Vec<String> = self.settled().into_iter().chain(self.terms.guard(id, triple)).collect();
+            let parts: Vec<String> = self.settled().into_iter().chain(self.terms.guard(triple)).collect();
             let what = self.terms.plan.words(id, triple);
             let _ = writeln!(text, "  -- {}: {}", id.index(), one_line(&what));
             let _ = writeln!(text, "  {} := {};", self.may[id], SYNTAX.all(&parts));
@@ -41,23 +41,23 @@ impl Writer<'_> {
         let steps: Vec<&str> = structure.steps().map(|(id, _)| self.may[id].as_str()).collect();
         let mut parts: Vec<String> = self.settled().into_iter().collect();
         parts.push(format!("!({})", SYNTAX.any(&steps)));
-        let _ = writeln!(text, "  {} := {};", self.stuck, SYNTAX.all(&parts));
-        for (name, own) in self.able.iter().zip(structure.steps_by_agent()) {
+        let _ = writeln!(text, "  {} := {};", self.terms.stuck, SYNTAX.all(&parts));
+        for (name, own) in self.terms.able.iter().zip(structure.steps_by_agent()) {
             let parts: Vec<&str> = own.into_iter().map(|id| self.may[id].as_str()).collect();
             let _ = writeln!(text, "  {name} := {};", SYNTAX.any(&parts));
         }
         if self.terms.plan.takes_turns {
             let _ = write!(text, "  -- the first from the turn on that can act\n  {} := case", self.actor);
-            for (agent, able) in self.able.iter().enumerate() {
-                let _ = write!(text, "\n      {} <= {agent} & {able} : {agent};", self.turn);
+            for (agent, able) in self.terms.able.iter().enumerate() {
+                let _ = write!(text, "\n      {} <= {agent} & {able} : {agent};", self.terms.turn);
             }
-            for (agent, able) in self.able.iter().enumerate() {
+            for (agent, able) in self.terms.able.iter().enumerate() {
                 let _ = write!(text, "\n      {able} : {agent};");
             }
-            let _ = writeln!(text, "\n      TRUE : {};\n    esac;", self.turn);
+            let _ = writeln!(text, "\n      TRUE : {};\n    esac;", self.terms.turn);
         }
         if self.terms.plan.needs.terminated {
-            let _ = writeln!(text, "  {} := {};", self.terminated, SYNTAX.all(&self.terms.terminated()));
+            let _ = writeln!(text, "  {} := {};", self.terms.terminated, self.terms.all_terminated());
         }
     }
 }

@@ -2,18 +2,10 @@
 
 use std::fmt::Write as _;
 
-use itertools::Itertools;
-
-use super::{SYNTAX, WORDS, Writer, is_one_of};
-use crate::expression::Expression;
-use crate::question::{Demand, Term};
-use crate::triple::{CounterId, LocationId};
-use crate::writers::atom::Atoms;
-use crate::writers::plan::counted;
+use super::{SYNTAX, Writer, is_one_of};
+use crate::question::Demand;
 use crate::writers::{NotWritable, Ranges};
-use paramcheck_reference::LabelId;
 use paramcheck_text::comment::one_line;
-use paramcheck_text::comparison::Comparison;
 
 impl Writer<'_> {
     pub(super) fn questions(&self, text: &mut String) -> Result<(), NotWritable> {
@@ -21,7 +13,8 @@ impl Writer<'_> {
             self.fairness(text);
         }
         for (question, name) in self.terms.plan.questions.iter().zip(&self.properties) {
-            let mut holds = self.infix_condition(question.demand.condition(), WORDS)?;
+            let mut holds =
+                self.terms.holds(question.demand.condition(), &|id, triple| self.takes(id, triple))?;
             if let Some(settled) = self.settled() {
                 holds = format!("{settled} & ({holds})");
             }
@@ -47,7 +40,7 @@ impl Writer<'_> {
 
     fn fairness(&self, text: &mut String) {
         let _ = writeln!(text, "\n-- {}", self.terms.plan.schedule.words());
-        for (agent, able) in self.able.iter().enumerate() {
+        for (agent, able) in self.terms.able.iter().enumerate() {
             let own = self.sets.iter().enumerate().filter(|(_, set)| set.contains(&(agent as u32)));
             let ranges = Ranges::new(own.map(|(position, _)| position + 1), (0, self.sets.len()));
             let acted = is_one_of(&self.actors, &ranges);
@@ -62,52 +55,5 @@ impl Writer<'_> {
                 }
             };
         }
-    }
-}
-
-impl Atoms for Writer<'_> {
-    fn did(&self, labels: &[LabelId]) -> String {
-        self.terms.is_did(&self.did, labels)
-    }
-
-    fn can(&self, labels: &[LabelId]) -> String {
-        self.terms.can(labels, |id, triple| self.takes(id, triple))
-    }
-
-    fn stuck(&self) -> String {
-        self.stuck.clone()
-    }
-
-    fn terminated(&self) -> String {
-        self.terminated.clone()
-    }
-
-    fn at(&self, counter: CounterId, locations: &[LocationId]) -> String {
-        self.terms.at(counter, locations.iter().copied())
-    }
-
-    fn truth_of(&self, expression: &Expression) -> String {
-        self.terms.expressions().condition(expression)
-    }
-
-    fn count(&self, terms: &[Term], comparison: Comparison, bound: u64) -> Result<String, NotWritable> {
-        let (weights, bound) = counted(terms, bound)?;
-        // One count per weight.
-        let weighted = terms.iter().zip(weights).sorted_by_key(|(_, weight)| *weight).collect::<Vec<_>>();
-        let counts = weighted.iter().chunk_by(|(_, weight)| *weight);
-        let parts = counts.into_iter().map(|(weight, group)| {
-            let inside = itertools::join(
-                group.map(|(term, _)| self.terms.at(term.counter, term.locations.iter().copied())),
-                ", ",
-            );
-            let factor = if weight == 1 { String::new() } else { format!("{weight} * ") };
-            format!("{factor}count({inside})")
-        });
-        let sum = if terms.is_empty() { "0".to_owned() } else { itertools::join(parts, " + ") };
-        let sign = match comparison {
-            Comparison::Equal => "=",
-            other => other.symbol(),
-        };
-        Ok(format!("({sum} {sign} {bound})"))
     }
 }

@@ -15,8 +15,20 @@ use super::{NotWritten, cell, heading, undefined};
 use crate::program::cells::Place;
 use crate::program::{AgentProgram, Goal, NotProgrammed, program};
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::expression::{Expression, Operator, VariableId};
-use paramcheck_emulation::triple::{CounterId, Triple, TripleId};
+use paramcheck_emulation::expression::{Operator, Reference, Variable, VariableId};
+use paramcheck_emulation::triple::{CounterId, LocationId, Triple, TripleId};
+use paramcheck_emulation::writers::notation::{Notation, Syntax, literal};
+
+const SYNTAX: Syntax = Syntax {
+    not_operand: super::SYNTAX.not,
+    binary: |operator, left, right| match operator {
+        Operator::Divide => format!("quotient ({left}, {right})"),
+        Operator::Remainder => format!("remains ({left}, {right})"),
+        _ => (Syntax::INFIX.binary)(operator, left, right),
+    },
+    choice: |condition, then, otherwise| format!("ite ({condition}, {then}, {otherwise})"),
+    ..super::SYNTAX
+};
 
 /// What every module has: numbers by case, and division that is total.
 const HELPERS: &str = "
@@ -46,16 +58,11 @@ pub fn lnt(
 ) -> Result<String, NotWritten> {
     let own = program(system, text, rules, Goal::Fault, None, budget)?;
     let writer = Writer::new(system, &own, undefined(rules.width), rules.is_sync);
-    let mut text = heading(
-        model,
-        &format!(
-            "signals:   ASSIGN !id !\"variable\" !value, DONE, FAULT (undefined is {})",
-            writer.undefined
-        ),
-        system,
-        &rules,
-        ["-- ", ""],
+    let signals = format!(
+        "signals:   ASSIGN !id !\"variable\" !value, DONE, FAULT (undefined is {})",
+        writer.undefined
     );
+    let mut text = heading(model, &signals, system, &rules, ["-- ", ""]);
     text.push_str("module AGENTS is\n");
     writer.types(&mut text);
     text.push_str(HELPERS);
@@ -118,10 +125,7 @@ impl<'a> Writer<'a> {
             extents[field].2 = extents[field].2.max(at + 1);
             Slot::Agent(agent, extents[field].0, at)
         };
-        let slot = |(id, variable): (VariableId, &paramcheck_emulation::expression::Variable)| match (
-            cells[id.index()],
-            variable.agent,
-        ) {
+        let slot = |(id, variable): (VariableId, &Variable)| match (cells[id.index()], variable.agent) {
             (Some(number), Some(agent)) => {
                 let name = system.cell_name(number).1;
                 take(agent as usize, usize::from(system.is_stigmergic(&name)))
@@ -140,14 +144,7 @@ impl<'a> Writer<'a> {
             }
         };
         let slots = structure.variables.enumerate().map(slot).collect();
-        let mut place = |counter: &paramcheck_emulation::triple::Counter| {
-            let agent = counter.agent as usize;
-            let at = next[agent][4];
-            next[agent][4] += 1;
-            extents[4].2 = extents[4].2.max(at + 1);
-            Slot::Agent(agent, "places", at)
-        };
-        let counters = structure.counters.iter().map(&mut place).collect();
+        let counters = structure.counters.iter().map(|counter| take(counter.agent as usize, 4)).collect();
         Writer { system, own, slots, counters, cells, extents, environment, shared, undefined, is_sync }
     }
 
@@ -220,80 +217,16 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn number(&self, expression: &Expression) -> String {
-        match expression {
-            Expression::Constant(number) if *number < 0 => format!("(-{})", number.unsigned_abs()),
-            Expression::Constant(number) => number.to_string(),
-            Expression::Variable(id) => Self::read(self.slots[*id]),
-            Expression::Known(inner, ..) => self.number(inner),
-            Expression::Negate(inner) => format!("(-{})", self.number(inner)),
-            Expression::If(parts) => {
-                let [condition, then, otherwise] = parts.as_ref();
-                format!(
-                    "ite ({}, {}, {})",
-                    self.condition(condition),
-                    self.number(then),
-                    self.number(otherwise)
-                )
-            }
-            Expression::Element(array, index) => {
-                let index = self.number(index);
-                let variables: Vec<VariableId> = self.structure().arrays[*array].variables().collect();
-                let cases = variables.into_iter().enumerate().rev();
-                cases.fold("0".to_owned(), |rest, (position, id)| {
-                    format!("ite ({index} == {position}, {}, {rest})", Self::read(self.slots[id]))
-                })
-            }
-            Expression::Defined(id) => format!("def_{} (s)", id.index()),
-            Expression::Binary(operator, left, right) if !operator.is_condition() => {
-                let (left, right) = (self.number(left), self.number(right));
-                match operator {
-                    Operator::Divide => format!("quotient ({left}, {right})"),
-                    Operator::Remainder => format!("remains ({left}, {right})"),
-                    other => format!("({left} {} {right})", other.symbol()),
-                }
-            }
-            condition => format!("ite ({}, 1, 0)", self.condition(condition)),
-        }
-    }
-
-    fn condition(&self, expression: &Expression) -> String {
-        match expression {
-            Expression::Constant(number) => (*number != 0).to_string(),
-            Expression::Not(inner) => format!("not ({})", self.condition(inner)),
-            Expression::Known(inner, ..) => self.condition(inner),
-            Expression::Truth(id) => format!("def_{} (s)", id.index()),
-            Expression::At(counter, locations) => {
-                let place = Self::read(self.counters[*counter]);
-                let parts = locations.iter().map(|location| format!("({place} == {})", location.index()));
-                let parts: Vec<String> = parts.collect();
-                if parts.is_empty() { "false".to_owned() } else { format!("({})", parts.join(" or ")) }
-            }
-            Expression::If(parts) if expression.is_condition() => {
-                let [condition, then, otherwise] = parts.as_ref().each_ref().map(|part| self.condition(part));
-                format!("(({condition} and {then}) or (not ({condition}) and {otherwise}))")
-            }
-            Expression::Binary(Operator::And, left, right) => {
-                format!("({} and {})", self.condition(left), self.condition(right))
-            }
-            Expression::Binary(Operator::Or, left, right) => {
-                format!("({} or {})", self.condition(left), self.condition(right))
-            }
-            Expression::Binary(operator, left, right) if operator.is_condition() => {
-                format!("({} {} {})", self.number(left), operator.symbol(), self.number(right))
-            }
-            number => format!("({} != 0)", self.number(number)),
-        }
+    /// The statement that moves a counter.
+    fn goto(&self, counter: CounterId, location: LocationId) -> String {
+        Self::write(self.counters[counter], &location.index().to_string())
     }
 
     /// Definitions, and when triples are possible.
     fn functions(&self, text: &mut String) {
         for (id, definition) in self.structure().definitions.enumerate() {
-            let value = &definition.value;
-            let (kind, value) = match value.is_condition() {
-                true => ("Bool", self.condition(value)),
-                false => ("Int", self.number(value)),
-            };
+            let kind = if definition.value.is_condition() { "Bool" } else { "Int" };
+            let value = self.meaning(&definition.value);
             let name = id.index();
             let _ =
                 write!(text, "\nfunction def_{name} (s : Sys) : {kind} is\n  return {value}\nend function\n");
@@ -316,7 +249,7 @@ impl<'a> Writer<'a> {
                 let locations = self.structure().counters[*counter].locations.enumerate();
                 let offering = locations.filter(|(_, location)| location.offers.contains(offer));
                 let offering = offering.map(|(id, _)| id).collect();
-                self.condition(&Expression::At(*counter, offering))
+                self.reference(&Reference::At(*counter, offering))
             })
             .collect();
         if !triple.guard.is_true() {
@@ -330,9 +263,7 @@ impl<'a> Writer<'a> {
         text.push_str("\nfunction settle (in out s : Sys) is\n");
         let mut lines: Vec<String> = Vec::new();
         for (id, triple) in self.structure().silent() {
-            let exit = triple.exit.iter().map(|(counter, location)| {
-                Self::write(self.counters[*counter], &location.index().to_string())
-            });
+            let exit = triple.exit.iter().map(|(counter, location)| self.goto(*counter, *location));
             let exit = itertools::join(exit, "; ");
             lines.push(format!("  if may_{} (s) then {exit} end if", id.index()));
         }
@@ -347,8 +278,7 @@ impl<'a> Writer<'a> {
         let place = self.cells[id.index()].map(|number| &self.own.cells.places[number]);
         match place {
             Some(Place::Variable { undefined: Some(own), .. }) => {
-                let own = if *own < 0 { format!("(-{})", own.unsigned_abs()) } else { own.to_string() };
-                format!("ite ({value} == {own}, (-{}), {value})", self.undefined.unsigned_abs())
+                format!("ite ({value} == {}, {}, {value})", literal(*own), literal(self.undefined))
             }
             _ => value.to_owned(),
         }
@@ -356,8 +286,7 @@ impl<'a> Writer<'a> {
 
     fn signal(&self, number: usize, value: &str) -> String {
         let (owner, name) = cell(self.system, number);
-        let owner = if owner < 0 { "(-1)".to_owned() } else { owner.to_string() };
-        format!("ASSIGN (!{owner}, !\"{name}\", !{value})")
+        format!("ASSIGN (!{}, !\"{name}\", !{value})", literal(owner))
     }
 
     fn main(&self, text: &mut String, budget: &Budget) -> Result<(), NotWritten> {
@@ -373,41 +302,27 @@ impl<'a> Writer<'a> {
         let agents = itertools::join(self.system.agents.indices().map(agent), ", ");
         let _ = writeln!(text, "    s := sys (Agents ({agents}), Env (0), Shared (0));");
         for (id, counter) in structure.counters.enumerate() {
-            let _ = writeln!(
-                text,
-                "    {};",
-                Self::write(self.counters[id], &counter.initial.index().to_string())
-            );
+            let _ = writeln!(text, "    {};", self.goto(id, counter.initial));
         }
         for (id, variable) in structure.variables.enumerate() {
-            match variable.initial.as_slice() {
-                [only] => {
-                    let value =
-                        if *only < 0 { format!("(-{})", only.unsigned_abs()) } else { only.to_string() };
-                    let _ = writeln!(text, "    {};", Self::write(self.slots[id], &value));
-                }
-                several => {
-                    let parts = several.iter().map(|value| match *value < 0 {
-                        true => format!("(v == (-{}))", value.unsigned_abs()),
-                        false => format!("(v == {value})"),
-                    });
-                    let any = itertools::join(parts, " or ");
-                    let _ = writeln!(
-                        text,
-                        "    v := any Int where {};\n    {};",
-                        if any.is_empty() { "false" } else { &any },
-                        Self::write(self.slots[id], "v")
-                    );
-                }
-            }
+            let value = if let [only] = variable.initial[..] {
+                literal(only)
+            } else {
+                let any = itertools::join(
+                    variable.initial.iter().map(|value| format!("(v == {})", literal(*value))),
+                    " or ",
+                );
+                let _ =
+                    writeln!(text, "    v := any Int where {};", if any.is_empty() { "false" } else { &any });
+                "v".to_owned()
+            };
+            let _ = writeln!(text, "    {};", Self::write(self.slots[id], &value));
         }
         let assumption = structure.assumption.as_ref().map_or("true".to_owned(), |own| self.condition(own));
         let _ = writeln!(text, "    only if {assumption} then");
         for (number, place) in self.own.cells.places.iter().enumerate() {
             let value = match place {
-                Place::Fixed(Some(value)) if *value < 0 => format!("(-{})", value.unsigned_abs()),
-                Place::Fixed(Some(value)) => value.to_string(),
-                Place::Fixed(None) => format!("(-{})", self.undefined.unsigned_abs()),
+                Place::Fixed(value) => literal(value.unwrap_or(self.undefined)),
                 Place::Variable { id, .. } => self.shown(*id, &Self::read(self.slots[*id])),
             };
             let _ = writeln!(text, "      {};", self.signal(number, &value));
@@ -468,9 +383,7 @@ impl<'a> Writer<'a> {
         for (number, one) in &assignments {
             lines.push(Self::write(self.slots[one.variable], &format!("n{number}")));
         }
-        for (counter, location) in &triple.exit {
-            lines.push(Self::write(self.counters[*counter], &location.index().to_string()));
-        }
+        lines.extend(triple.exit.iter().map(|(counter, location)| self.goto(*counter, *location)));
         lines.push("eval settle (!?s)".to_owned());
         for (number, one) in &assignments {
             if let Some(own) = self.cells[one.variable.index()] {
@@ -485,5 +398,30 @@ impl<'a> Writer<'a> {
             text.push_str("            end var\n");
         }
         text.push_str("          end if\n");
+    }
+}
+
+impl Notation for Writer<'_> {
+    fn syntax(&self) -> &Syntax {
+        &SYNTAX
+    }
+
+    fn reference(&self, reference: &Reference) -> String {
+        match reference {
+            Reference::Variable(id) => Self::read(self.slots[*id]),
+            Reference::Element(array, index) => {
+                let index = self.number(index);
+                let elements =
+                    self.structure().arrays[*array].variables().map(|id| Self::read(self.slots[id]));
+                SYNTAX.select(elements.chain([literal(0)]), |position| format!("{index} == {position}"))
+            }
+            Reference::At(_, locations) if locations.is_empty() => "false".to_owned(),
+            Reference::At(counter, locations) => {
+                let place = Self::read(self.counters[*counter]);
+                let parts = locations.iter().map(|location| format!("({place} == {})", location.index()));
+                format!("({})", itertools::join(parts, " or "))
+            }
+            Reference::Defined(id) | Reference::Truth(id) => format!("def_{} (s)", id.index()),
+        }
     }
 }

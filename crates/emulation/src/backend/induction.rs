@@ -1,0 +1,71 @@
+//! The dialogue with a bounded model checker for C: k-induction, by programs without loops.
+//!
+//! For growing numbers of steps, the tool gets two programs in turn (see [`writers::c`](crate::writers::c)). The
+//! base case starts in an initial state, and the inductive step in any state. If neither reaches an error, the
+//! property holds. "Eventually" becomes the reachability of a lasso.
+
+use paramcheck_text::limits::Budget;
+
+use super::dialogue::{Answer, Next, Output, Unknown};
+use crate::program::Program;
+use crate::replay::Counterexample;
+use crate::writers::NotWritable;
+use crate::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
+
+/// The numbers of steps that are tried.
+pub(super) const STEPS: [u32; 6] = [2, 4, 8, 16, 32, 64];
+
+/// The next move, after the outputs `done` of the tool `title`.
+///
+/// `is_safe` reads whether no error is reached, and `trace` reads a counterexample. `job` starts the next program,
+/// and gets a name for its file.
+pub(super) fn next(
+    title: &str,
+    done: &[Output],
+    is_safe: fn(&Output) -> Option<bool>,
+    trace: impl FnOnce(&Output) -> Option<Counterexample>,
+    job: impl FnOnce(Shape, &str) -> Next,
+) -> Next {
+    let was_base = done.len() % 2 == 1;
+    if let Some(last) = done.last() {
+        match (is_safe(last), was_base) {
+            (Some(true), true) | (Some(false), false) => {}
+            (Some(true), false) => return Next::Answer(Answer::Proved),
+            (Some(false), true) => return Next::Answer(Answer::Violated(trace(last))),
+            (None, _) => return Next::Answer(last.failure(&format!("{title} gives no verdict"))),
+        }
+    }
+    match STEPS.get(done.len() / 2) {
+        Some(&steps) if was_base => job(Shape::Step(steps), &format!("step{steps}.c")),
+        Some(&steps) => job(Shape::Base(steps), &format!("base{steps}.c")),
+        None => {
+            let most = STEPS[STEPS.len() - 1];
+            let reason = format!("no error within {most} steps, and no proof by induction over as many");
+            Next::Answer(Answer::Unknown(Unknown::Inconclusive(reason)))
+        }
+    }
+}
+
+/// The program in C, as a problem of reachability.
+pub(super) fn text(
+    program: &Program<'_>,
+    verifier: Verifier,
+    shape: Shape,
+    budget: &Budget,
+) -> Result<String, NotWritable> {
+    c(program, Options { target: Target::Verifier(verifier), shape, liveness: Liveness::Safety }, budget)
+}
+
+/// Whether no error is reached, if the tool's `lines` and its exit code agree. A violation has the code `failure`.
+pub(super) fn verdict<'a>(
+    lines: impl Iterator<Item = &'a str>,
+    code: Option<i32>,
+    failure: i32,
+) -> Option<bool> {
+    let lines: Vec<&str> = lines.map(str::trim).collect();
+    match (lines.contains(&"VERIFICATION SUCCESSFUL"), lines.contains(&"VERIFICATION FAILED"), code?) {
+        (true, false, 0) => Some(true),
+        (false, true, code) if code == failure => Some(false),
+        _ => None,
+    }
+}

@@ -1,0 +1,64 @@
+//! Conditions that all writers need: the guard of a triple, and the connectives of a property.
+
+use super::NotWritable;
+use super::notation::{Connective, Notation, Syntax};
+use crate::expression::Variable;
+use crate::expression::bounds::{ANY, Bounds, is_within};
+use crate::question::Condition;
+use crate::triple::{Structure, Triple};
+
+/// The conjuncts that state that a triple's guard holds and that its assignments are defined and in range.
+///
+/// `range_checks` is called for each value that may be out of range, with its text and its bounds.
+pub(super) fn data_guard(
+    notation: &impl Notation,
+    structure: &Structure,
+    triple: &Triple,
+    range_checks: impl Fn(&str, Bounds, &Variable) -> Vec<String>,
+) -> Vec<String> {
+    let mut parts = notation.defined(&triple.guard);
+    if !triple.guard.is_true() {
+        parts.push(notation.condition(&triple.guard));
+    }
+    for assignment in &triple.assignments {
+        parts.extend(notation.defined(&assignment.value));
+        let variable = &structure.variables[assignment.variable];
+        let bounds = structure.estimate(&assignment.value).map_or(ANY, |estimate| estimate.value);
+        if !is_within(bounds, variable.bounds()) {
+            parts.extend(range_checks(&notation.number(&assignment.value), bounds, variable));
+        }
+    }
+    parts
+}
+
+/// More operands are grouped by parentheses: Spin and NuSMV recurse along a chain, and crash at some thousands.
+const MAX_CHAIN: usize = 512;
+
+/// Prints a condition with infix connectives. Recursion is bounded by the parsers' limit on nesting.
+///
+/// `atom` prints the atoms. `outer` is the connective of which this condition is an operand.
+pub(super) fn infix(
+    condition: &Condition,
+    syntax: &Syntax,
+    outer: Option<Connective>,
+    atom: &dyn Fn(&Condition) -> Result<String, NotWritable>,
+) -> Result<String, NotWritable> {
+    let (operands, connective) = match condition {
+        Condition::Constant(value) => return Ok(syntax.constants[usize::from(*value)].to_owned()),
+        Condition::Not(inner) => return Ok((syntax.not)(&infix(inner, syntax, None, atom)?)),
+        Condition::And(operands) => (operands, Connective::And),
+        Condition::Or(operands) => (operands, Connective::Or),
+        _ => return atom(condition),
+    };
+    let mut parts = Vec::new();
+    for operand in operands {
+        parts.push(infix(operand, syntax, Some(connective), atom)?);
+    }
+    let sign = syntax.connectives[connective as usize];
+    let text = match parts.len() {
+        0 => return Ok(syntax.neutral(connective).to_owned()),
+        1..=MAX_CHAIN => parts.join(sign),
+        _ => itertools::join(parts.chunks(MAX_CHAIN).map(|chain| format!("({})", chain.join(sign))), sign),
+    };
+    Ok(if outer.is_some_and(|outer| outer != connective) { format!("({text})") } else { text })
+}
