@@ -5,7 +5,7 @@
 //! labelled system. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results against the
 //! reference semantics in `paramcheck_rcheck::semantics`.
 //!
-//! For others: [`triples`] prints the structure automata, [`sequential`] makes the program of one question for all
+//! For others: [`triples`] prints the structure automata, [`program`] makes the program of one question for all
 //! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
 
 mod atoms;
@@ -13,8 +13,8 @@ mod code;
 mod engine;
 mod machine;
 mod observed;
+pub mod program;
 mod reduce;
-pub mod sequential;
 pub mod smv;
 mod successors;
 mod symmetry;

@@ -1,7 +1,7 @@
 //! The structure automata of a system as transition triples, for people: a table, or a graph.
 //!
 //! Each command is a triple of its agent. Which triples a step joins depends on the state, so these are not what
-//! other verifiers get: that is made in [`sequential`](super::sequential).
+//! other verifiers get: that is made in [`program`](super::program).
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::System;

@@ -33,7 +33,7 @@ pub use dialect::unchecked_warning;
 pub use evidence::{Run, truth};
 pub use foreign::Foreign;
 pub use judge::starved;
-pub use paramcheck_rcheck_engine::sequential::Goal;
+pub use paramcheck_rcheck_engine::program::Goal;
 pub use paramcheck_rcheck_engine::{Counts, Unfit};
 
 /// The maximum number of states of a system whose proofs are rechecked.

@@ -4,7 +4,7 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_rcheck_engine::sequential::{NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::program::{NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::{smv::smv, triples};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::export;

@@ -11,7 +11,7 @@ use paramcheck_interface::Bug;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck_engine::Engine;
-use paramcheck_rcheck_engine::sequential::{Goal, NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::program::{Goal, NotProgrammed, Sequential};
 use paramcheck_text::limits::Budget;
 
 use super::{End, Violation, confirmed, evidence, truth};
