@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use paramcheck_model::syntax::{format, parse, parse_error_definition, print, same_tree};
+use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
 use paramcheck_process::Language;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes;
@@ -12,6 +12,9 @@ use paramcheck_text::source::SourceFile;
 
 mod generate;
 mod properties;
+mod same_tree;
+
+use same_tree::same_tree;
 
 /// The models under `tests/cases` with their texts.
 fn corpus() -> &'static [(PathBuf, String)] {

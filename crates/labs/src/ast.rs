@@ -5,6 +5,7 @@
 //! way that writers do not expect, and warnings speak of that. Source: the grammar in `docs/labs.md`.
 
 use paramcheck_temporal::formula::Formula;
+use paramcheck_text::define_spellings;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -210,28 +211,17 @@ pub struct Assignment {
     pub values: Vec<Expr>,
 }
 
-/// The arrow of an assignment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Arrow {
-    /// `<-`: attributes
-    Attribute,
-    /// `<~`: variables of stigmergies
-    Stigmergy,
-    /// `<--`: the environment
-    Environment,
-    /// `:=`: locals of a block
-    Local,
-}
-
-impl Arrow {
-    /// How it is written.
-    pub fn spelling(self) -> &'static str {
-        match self {
-            Arrow::Attribute => "<-",
-            Arrow::Stigmergy => "<~",
-            Arrow::Environment => "<--",
-            Arrow::Local => ":=",
-        }
+define_spellings! {
+    /// The arrow of an assignment.
+    pub enum Arrow {
+        /// (attributes)
+        Attribute = "<-",
+        /// (variables of stigmergies)
+        Stigmergy = "<~",
+        /// (the environment)
+        Environment = "<--",
+        /// (locals of a block)
+        Local = ":=",
     }
 }
 
@@ -346,45 +336,23 @@ pub enum Who {
     Agent(Expr),
 }
 
-/// An operator between two operands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)] // each is named for its spelling in `Operator::spelling`
-pub enum Operator {
-    Add,
-    Subtract,
-    Multiply,
-    Divide,
-    RoundDivide,
-    Modulo,
-    Equal,
-    NotEqual,
-    Less,
-    AtMost,
-    Greater,
-    AtLeast,
-    And,
-    Or,
-}
-
-impl Operator {
-    /// How it is written.
-    pub fn spelling(self) -> &'static str {
-        match self {
-            Operator::Add => "+",
-            Operator::Subtract => "-",
-            Operator::Multiply => "*",
-            Operator::Divide => "/",
-            Operator::RoundDivide => ":",
-            Operator::Modulo => "%",
-            Operator::Equal => "=",
-            Operator::NotEqual => "!=",
-            Operator::Less => "<",
-            Operator::AtMost => "<=",
-            Operator::Greater => ">",
-            Operator::AtLeast => ">=",
-            Operator::And => "and",
-            Operator::Or => "or",
-        }
+define_spellings! {
+    /// An operator between two operands.
+    pub enum Operator {
+        Add = "+",
+        Subtract = "-",
+        Multiply = "*",
+        Divide = "/",
+        RoundDivide = ":",
+        Modulo = "%",
+        Equal = "=" | "==",
+        NotEqual = "!=",
+        Less = "<",
+        AtMost = "<=",
+        Greater = ">",
+        AtLeast = ">=",
+        And = "and" | "&" | "&&",
+        Or = "or" | "|" | "||",
     }
 }
 

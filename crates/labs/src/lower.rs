@@ -74,7 +74,7 @@ impl Work {
 pub fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
     let mut diagnostics = Vec::new();
     let system = meaning(file, parameters, &mut diagnostics);
-    diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map_or(0, |label| label.span.start));
+    diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
     // What is the same for many agents, or kinds, is said once.
     diagnostics.dedup();
     let is_sound = is_sound(&diagnostics);

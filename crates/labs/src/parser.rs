@@ -27,7 +27,7 @@ mod temporal;
 #[cfg(test)]
 mod tests;
 
-use input::{Input, LabsInput, SyntaxError};
+use input::{Input, LabsInput};
 
 /// What [`parse`] makes of a text.
 #[derive(Clone, Debug)]
@@ -43,29 +43,14 @@ pub struct Parsed {
 
 /// Reads a file. Never fails: see [`Parsed::diagnostics`].
 pub fn parse(text: &str) -> Parsed {
-    let read = reading::read(Labs, text, |input| reading::items(input, section::section, next_section));
+    let read = reading::read(Labs, text, |input| {
+        reading::items(input, section::section, |input| input.skip_to(Input::begins_section))
+    });
     Parsed { file: File { sections: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 
 /// Reads one property given apart from a file: `NAME = always …`, with or without `;` behind. The property is
 /// there if it could be read, even if something was reported.
 pub fn parse_property(text: &str) -> (Option<Property>, Vec<Diagnostic>) {
-    let read = reading::read(Labs, text, |input| match property::single(input) {
-        Ok((_, property)) => Some(property),
-        Err(error) => {
-            if let Some(error) = SyntaxError::of(error) {
-                error.report();
-            }
-            None
-        }
-    });
-    (read.value, read.diagnostics)
-}
-
-/// Where to go on after an error.
-fn next_section(mut input: Input<'_>) -> Input<'_> {
-    while !input.is_at_end() && !input.begins_section() {
-        input = input.advance();
-    }
-    input
+    reading::single(Labs, text, property::single)
 }

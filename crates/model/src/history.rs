@@ -8,7 +8,7 @@
 
 use std::collections::VecDeque;
 
-use crate::component::{ComponentType, State, StateId, Transition, TransitionId, TypeId};
+use crate::component::{ComponentType, State, StateId, Transition, TransitionId, Transitions, TypeId};
 use crate::error::structure::{self, Set, StructuralFormula, Subformula};
 use crate::error::{Count, ErrorFormula, NamedError};
 use crate::rule::Atom;
@@ -104,14 +104,14 @@ struct Split {
     /// Per state its copies.
     copies: IndexVec<StateId, Vec<StateId>>,
     /// Between copies.
-    transitions: IndexVec<TransitionId, Transition>,
+    transitions: Transitions,
 }
 
 impl Split {
     fn new(system: &System, component: TypeId, history: History) -> Split {
         let before = &system.types[component];
         let copies = before.states.iter().map(|_| Vec::new()).collect();
-        let transitions = IndexVec::new();
+        let transitions = Transitions::default();
         let mut split = Split { component, history, states: IndexVec::new(), copies, transitions };
         let atoms = system.rules.iter().flat_map(|rule| rule.instance_atoms());
         let created = atoms.filter(|atom| atom.component == component).flat_map(|atom| &atom.initial);
@@ -134,7 +134,7 @@ impl Split {
     fn spread(&mut self, before: &ComponentType, queue: &mut VecDeque<StateId>) {
         while let Some(from) = queue.pop_front() {
             let (state, remembered) = self.states[from];
-            for (id, transition) in before.transitions.enumerate().filter(|(_, one)| one.from == state) {
+            for (id, transition) in before.transitions_from(state) {
                 let to = self.copy(transition.to, self.history.after(remembered, id, transition), queue);
                 self.transitions.push(Transition { from, port: transition.port, to });
             }

@@ -86,7 +86,7 @@ pub fn lower(model: &ast::Model) -> Lowered {
         never::warn(&draft, derivable, types, &mut report);
     }
     let mut diagnostics = report.into_diagnostics();
-    diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map(|label| label.span));
+    diagnostics.sort_by_key(Diagnostic::span);
     Lowered { system, diagnostics }
 }
 

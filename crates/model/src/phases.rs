@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::collective::Quantified;
-use crate::component::{ComponentType, PortId, Transition, TransitionId, TypeId};
+use crate::component::{ComponentType, PortId, Transition, TransitionId, Transitions, TypeId};
 use crate::rule::{Combination, Interaction, Rule};
 use crate::system::System;
 use paramcheck_text::index::IndexVec;
@@ -51,7 +51,9 @@ impl Phases {
         let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
         for collective in interactions.filter(|one| one.is_collective()) {
             let locals = transitions_of(system, collective);
-            locals.iter().for_each(|&local| groups.unite(locals[0], local));
+            for &local in locals.iter() {
+                groups.unite(locals[0], local);
+            }
         }
         let mut apart: BTreeMap<Local, BTreeSet<Local>> = BTreeMap::new();
         for combination in never {
@@ -135,7 +137,7 @@ impl Phases {
         let wanted = self.wanted(system);
         let mut split = system.without_liveness();
         for (component, definition) in system.types.enumerate() {
-            let mut transitions: IndexVec<TransitionId, Transition> = IndexVec::new();
+            let mut transitions = Transitions::default();
             for (id, transition) in definition.transitions.enumerate() {
                 let Some(port) = transition.port else {
                     transitions.push(transition.clone());

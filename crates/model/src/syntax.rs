@@ -8,9 +8,7 @@ pub mod ast;
 mod foreign;
 pub mod parser;
 pub mod print;
-mod same_tree;
 pub mod vocabulary;
 
 pub use parser::{Parsed, parse, parse_error_definition, parse_live_definition};
 pub use print::{format, print};
-pub use same_tree::same_tree;

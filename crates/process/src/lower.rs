@@ -62,7 +62,7 @@ pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
     let mut report = Report::default();
     let system = system(model, language, &mut report);
     let mut diagnostics = report.diagnostics;
-    diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map(|label| label.span));
+    diagnostics.sort_by_key(Diagnostic::span);
     let system = system.filter(|_| !diagnostics.iter().any(Diagnostic::is_error));
     Lowered { system, diagnostics }
 }

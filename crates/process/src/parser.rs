@@ -39,17 +39,11 @@ pub struct Parsed {
 
 /// Reads a process file. Never fails: see [`Parsed::diagnostics`].
 pub fn parse(text: &str, language: Language) -> Parsed {
-    let mut read = reading::read(language, text, |input| reading::items(input, item::item, next_item));
+    let mut read = reading::read(language, text, |input| {
+        reading::items(input, item::item, |input| input.skip_to(Input::begins_item))
+    });
     if read.diagnostics.iter().any(Diagnostic::is_error) {
         read.diagnostics = merge::merged(text, language, read.diagnostics);
     }
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
-}
-
-/// Where to go on after an error.
-fn next_item(mut input: Input<'_>) -> Input<'_> {
-    while !input.is_at_end() && !input.begins_item() {
-        input = input.advance();
-    }
-    input
 }

@@ -8,13 +8,11 @@ use super::ast::{
     PostfixKind, Process, ProcessKind,
 };
 use super::show::Level;
+use paramcheck_text::document::{Doc, Layout, Source};
 use paramcheck_text::reading::Ident;
 
 #[cfg(test)]
 mod tests;
-
-/// Longer lines are broken where they can be.
-const WIDTH: usize = 100;
 
 impl std::fmt::Display for Atom {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -108,21 +106,10 @@ impl Writer {
 
     /// The pieces filled into lines.
     fn finish(self) -> String {
-        let mut text = String::new();
-        let mut column = 0;
-        for (position, piece) in self.pieces.iter().enumerate() {
-            let width = piece.chars().count();
-            if position > 0 && column + 1 + width > WIDTH {
-                text.push_str("\n    ");
-                column = 4;
-            } else if position > 0 {
-                text.push(' ');
-                column += 1;
-            }
-            text.push_str(piece);
-            column += width;
-        }
-        text
+        let mut pieces = self.pieces.into_iter();
+        let first = pieces.next().map(Doc::plain);
+        let parts = first.into_iter().chain(pieces.map(|piece| Doc::filled(piece, 0))).collect();
+        Layout::text(&Doc::Indented(parts), Source::default()).trim_end().to_owned()
     }
 
     /// Recursion is bounded by the parser's limit on nesting.
@@ -149,7 +136,9 @@ impl Writer {
             }
             ProcessKind::Postfix(inside, operators) => {
                 self.process(inside, Level::Prefix);
-                operators.iter().for_each(|operator| self.postfix(operator));
+                for operator in operators.iter() {
+                    self.postfix(operator);
+                }
             }
             ProcessKind::Sequence(parts) => {
                 for (position, part) in parts.iter().enumerate() {

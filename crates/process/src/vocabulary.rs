@@ -1,8 +1,9 @@
 //! The words and signs of processes and choreographies.
 
 use super::Language;
+use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
-use paramcheck_text::reading::{self, Codes, Spelt, Vocabulary};
+use paramcheck_text::reading::{self, Codes, Vocabulary};
 
 /// A token of a process file.
 pub(crate) type Token = reading::Token<Language>;
@@ -26,7 +27,7 @@ impl Vocabulary for Language {
     };
 
     // A `-` that begins `->` would else be read by itself.
-    const FOREIGN: &'static [&'static str] = &["--"];
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[("--", "comments begin with `//`")];
 
     fn hint(unreadable: &str) -> Option<&'static str> {
         Some(match unreadable.chars().next()? {
@@ -38,7 +39,6 @@ impl Vocabulary for Language {
             '≜' | ':' | '≝' => "a process is defined with `=`",
             '?' => "in CCS an input is the action `a`, an output its co-action `'a`; no values are passed",
             '→' | '⇒' => ARROW,
-            '-' if unreadable.starts_with("--") => "comments begin with `//`",
             '-' => "`-` means nothing here; names may contain `_`",
             '~' => "the co-action of `a` is written `'a`, negation in checks `!`",
             '¬' => "negation is written `!`",
@@ -66,108 +66,52 @@ impl Vocabulary for Language {
 pub(crate) const ARROW: &str = "the prefix is written `a.P`, in checks `φ -> ψ` is `!φ | ψ` (but in `ltl` it stands as it is), in \
      choreographies what p and q do together is `a@[p, q]`";
 
-/// A reserved word.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Keyword {
-    /// `system`
-    System,
-    /// `check`
-    Check,
-    /// `always`
-    Always,
-    /// `eventually`
-    Eventually,
-    /// `ltl`
-    Ltl,
-    /// `deadlock`
-    Deadlock,
-    /// `did`
-    Did,
-    /// `can`
-    Can,
-    /// `terminated`
-    Terminated,
-    /// `tau`, `τ`
-    Tau,
+define_spellings! {
+    /// A reserved word.
+    pub enum Keyword {
+        System = "system",
+        Check = "check",
+        Always = "always",
+        Eventually = "eventually",
+        Ltl = "ltl",
+        Deadlock = "deadlock",
+        Did = "did",
+        Can = "can",
+        Terminated = "terminated",
+        Tau = "tau" | "τ",
+    }
 }
 
-impl Spelt for Keyword {
-    const SPELLINGS: &'static [(&'static str, Keyword)] = &[
-        ("system", Keyword::System),
-        ("check", Keyword::Check),
-        ("always", Keyword::Always),
-        ("eventually", Keyword::Eventually),
-        ("ltl", Keyword::Ltl),
-        ("deadlock", Keyword::Deadlock),
-        ("did", Keyword::Did),
-        ("can", Keyword::Can),
-        ("terminated", Keyword::Terminated),
-        ("tau", Keyword::Tau),
-        ("τ", Keyword::Tau),
-    ];
-}
-
-/// Punctuation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)] // each is named for its spelling below
-pub enum Symbol {
-    Semicolon,
-    Comma,
-    Dot,
-    Quote,
-    LeftParen,
-    RightParen,
-    LeftBrace,
-    RightBrace,
-    LeftBracket,
-    RightBracket,
-    Plus,
-    Star,
-    Bar,
-    DoubleBar,
-    Ampersand,
-    DoubleAmpersand,
-    Not,
-    Equal,
-    At,
-    Caret,
-    Backslash,
-    Slash,
-    Arrow,
-    DoubleArrow,
-    LeftAngles,
-    RightAngles,
-}
-
-impl Spelt for Symbol {
-    const SPELLINGS: &'static [(&'static str, Symbol)] = &[
-        ("<->", Symbol::DoubleArrow),
-        ("->", Symbol::Arrow),
-        ("<<", Symbol::LeftAngles),
-        (">>", Symbol::RightAngles),
-        ("||", Symbol::DoubleBar),
-        ("&&", Symbol::DoubleAmpersand),
-        (";", Symbol::Semicolon),
-        (",", Symbol::Comma),
-        (".", Symbol::Dot),
-        ("'", Symbol::Quote),
-        ("(", Symbol::LeftParen),
-        (")", Symbol::RightParen),
-        ("{", Symbol::LeftBrace),
-        ("}", Symbol::RightBrace),
-        ("[", Symbol::LeftBracket),
-        ("]", Symbol::RightBracket),
-        ("+", Symbol::Plus),
-        ("*", Symbol::Star),
-        ("|", Symbol::Bar),
-        ("&", Symbol::Ampersand),
-        ("!", Symbol::Not),
-        ("=", Symbol::Equal),
-        ("@", Symbol::At),
-        ("^", Symbol::Caret),
-        ("\\", Symbol::Backslash),
-        ("/", Symbol::Slash),
-    ];
+define_spellings! {
+    /// Punctuation.
+    pub enum Symbol {
+        DoubleArrow = "<->",
+        Arrow = "->",
+        LeftAngles = "<<",
+        RightAngles = ">>",
+        DoubleBar = "||",
+        DoubleAmpersand = "&&",
+        Semicolon = ";",
+        Comma = ",",
+        Dot = ".",
+        Quote = "'",
+        LeftParen = "(",
+        RightParen = ")",
+        LeftBrace = "{",
+        RightBrace = "}",
+        LeftBracket = "[",
+        RightBracket = "]",
+        Plus = "+",
+        Star = "*",
+        Bar = "|",
+        Ampersand = "&",
+        Not = "!",
+        Equal = "=",
+        At = "@",
+        Caret = "^",
+        Backslash = "\\",
+        Slash = "/",
+    }
 }
 
 /// Whether other languages call the process that has ended so.

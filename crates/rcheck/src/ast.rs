@@ -7,6 +7,7 @@
 mod parts;
 
 use crate::vocabulary::Syntax;
+use paramcheck_text::define_spellings;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -301,75 +302,39 @@ pub enum Word {
     Getter,
 }
 
-/// A temporal operator of one operand.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Temporal {
-    /// `X`
-    Next,
-    /// `F`
-    Finally,
-    /// `G`
-    Globally,
-}
-
-impl Temporal {
-    /// How it is written.
-    pub fn spelling(self) -> &'static str {
-        match self {
-            Temporal::Next => "X",
-            Temporal::Finally => "F",
-            Temporal::Globally => "G",
-        }
+define_spellings! {
+    /// A temporal operator of one operand.
+    pub enum Temporal {
+        Next = "X",
+        Finally = "F",
+        Globally = "G",
     }
 }
 
-/// An operator of two operands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)] // each is named for its spelling below
-pub enum Operator {
-    Iff,
-    Implies,
-    Or,
-    And,
-    Until,
-    Release,
-    WeakUntil,
-    Equal,
-    NotEqual,
-    Less,
-    AtMost,
-    Greater,
-    AtLeast,
-    Add,
-    Subtract,
-    Multiply,
-    Divide,
+define_spellings! {
+    /// An operator of two operands.
+    pub enum Operator {
+        Iff = "<->",
+        Implies = "->",
+        Or = "|" | "||",
+        And = "&" | "&&",
+        Until = "U",
+        Release = "R",
+        WeakUntil = "W",
+        Equal = "=" | "==",
+        NotEqual = "!=",
+        Less = "<",
+        AtMost = "<=",
+        Greater = ">",
+        AtLeast = ">=",
+        Add = "+",
+        Subtract = "-",
+        Multiply = "*",
+        Divide = "/",
+    }
 }
 
 impl Operator {
-    /// How it is written.
-    pub fn spelling(self) -> &'static str {
-        match self {
-            Operator::Iff => "<->",
-            Operator::Implies => "->",
-            Operator::Or => "|",
-            Operator::And => "&",
-            Operator::Until => "U",
-            Operator::Release => "R",
-            Operator::WeakUntil => "W",
-            Operator::Equal => "=",
-            Operator::NotEqual => "!=",
-            Operator::Less => "<",
-            Operator::AtMost => "<=",
-            Operator::Greater => ">",
-            Operator::AtLeast => ">=",
-            Operator::Add => "+",
-            Operator::Subtract => "-",
-            Operator::Multiply => "*",
-            Operator::Divide => "/",
-        }
-    }
-
     /// Whether it is one of `U`, `R`, `W`.
     pub fn is_temporal(self) -> bool {
         matches!(self, Operator::Until | Operator::Release | Operator::WeakUntil)
@@ -435,7 +400,9 @@ impl Expr {
             ExprKind::Call(_, arguments) => arguments.iter().for_each(visit),
             ExprKind::Chain(first, rest) => {
                 visit(first);
-                rest.iter().for_each(|(_, operand)| visit(operand));
+                for (_, operand) in rest {
+                    visit(operand);
+                }
             }
             ExprKind::Not(inner)
             | ExprKind::Negative(inner)

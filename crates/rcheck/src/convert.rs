@@ -148,7 +148,9 @@ fn rename(expr: &mut Expr, new: &BTreeMap<String, String>) {
         ExprKind::Call(_, arguments) => arguments.iter_mut().for_each(|one| rename(one, new)),
         ExprKind::Chain(first, rest) => {
             rename(first, new);
-            rest.iter_mut().for_each(|(_, operand)| rename(operand, new));
+            for (_, operand) in rest {
+                rename(operand, new);
+            }
         }
         ExprKind::Not(inner)
         | ExprKind::Negative(inner)

@@ -57,7 +57,9 @@ pub fn translate(system: &System, spec: &Spec) -> Translation {
     let mut translator = Translator { system, differences: BTreeSet::new() };
     let mut spec = spec.clone();
     translator.formula(&mut spec.formula);
-    spec.observations.iter_mut().for_each(|observation| translator.observation(observation));
+    for observation in &mut spec.observations {
+        translator.observation(observation);
+    }
     Translation { spec, differences: translator.differences }
 }
 
@@ -99,7 +101,9 @@ impl Translator<'_> {
             let label = command.label.as_deref().unwrap_or_default();
             self.differences.insert(format!("the label `{label}` {meaning}"));
         }
-        term.operands_mut().into_iter().for_each(|operand| self.condition(operand));
+        for operand in term.operands_mut() {
+            self.condition(operand);
+        }
     }
 
     /// Makes the observation require each field that it mentions.

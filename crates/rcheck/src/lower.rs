@@ -71,7 +71,7 @@ pub fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
         readings::warn(file, text, &mut context.diagnostics);
     }
     let mut diagnostics = context.diagnostics;
-    diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map_or(0, |label| label.span.start));
+    diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
     // What is the same for many instances, or uses of a guard, is reported once.
     diagnostics.dedup();
     let is_sound = !diagnostics.iter().any(Diagnostic::is_error);

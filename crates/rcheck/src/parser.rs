@@ -25,6 +25,7 @@ mod process;
 mod tests;
 
 pub use input::MAX_DEPTH;
+use input::{Input, RcheckInput};
 
 /// How texts are read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -57,7 +58,7 @@ pub fn parse(text: &str, options: Options) -> Parsed {
     let language = Rcheck { syntax, as_rcheck };
     let read = reading::read(language, text, |input| {
         let names = expression::Names::new(&instances);
-        reading::items(input, |input| item::item(input, names), item::next_item)
+        reading::items(input, |input| item::item(input, names), |input| input.skip_to(Input::begins_item))
     });
     Parsed {
         file: File { syntax, items: read.value },

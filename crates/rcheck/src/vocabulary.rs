@@ -4,8 +4,9 @@
 //! `supplier`, `initiator` and `producer`, `p2p` and `PROGRESS` are not reserved: lowering knows them where
 //! nothing else has their name.
 
+use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
-use paramcheck_text::reading::{self, Codes, Spelt, Vocabulary};
+use paramcheck_text::reading::{self, Codes, Vocabulary};
 
 /// The two syntaxes of `.rcp` files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,14 +30,6 @@ pub struct Rcheck {
 /// What a token of R-CHECK is.
 pub type TokenKind = reading::TokenKind<Rcheck>;
 
-/// Signs of other languages for what R-CHECK writes otherwise.
-const FOREIGN: &[(&str, &str)] = &[
-    ("<>", "unequal is written `!=`; `eventually` is written `F`"),
-    ("/=", "unequal is written `!=`"),
-    ("=<", "write `<=`"),
-    ("=>", "an implication is written `->`"),
-];
-
 impl Vocabulary for Rcheck {
     type Keyword = Keyword;
     type Symbol = Symbol;
@@ -51,12 +44,14 @@ impl Vocabulary for Rcheck {
         unclosed_bracket: &codes::UNCLOSED_BRACKET,
         too_many: &codes::TOO_MANY,
     };
-    const FOREIGN: &'static [&'static str] = &["<>", "/=", "=<", "=>"];
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[
+        ("<>", "unequal is written `!=`; `eventually` is written `F`"),
+        ("/=", "unequal is written `!=`"),
+        ("=<", "write `<=`"),
+        ("=>", "an implication is written `->`"),
+    ];
 
     fn hint(unreadable: &str) -> Option<&'static str> {
-        if let Some((_, hint)) = FOREIGN.iter().find(|(sign, _)| *sign == unreadable) {
-            return Some(hint);
-        }
         Some(match unreadable.chars().next()? {
             '≥' => "write `>=`",
             '≤' => "write `<=`",
@@ -81,167 +76,83 @@ impl Vocabulary for Rcheck {
     }
 }
 
-/// A reserved word.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)] // each is named for its spelling below
-pub enum Keyword {
-    Enum,
-    Agent,
-    Guard,
-    System,
-    Spec,
-    Local,
-    Init,
-    Relabel,
-    Repeat,
-    Rep,
-    True,
-    False,
-    Bool,
-    Int,
-    Location,
-    Chan,
-    Myself,
-    Any,
-    Get,
-    Supply,
-    Sender,
-    Getter,
-    Forall,
-    Exists,
-    Next,
-    Finally,
-    Globally,
-    Until,
-    Release,
-    WeakUntil,
+define_spellings! {
+    /// A reserved word.
+    pub enum Keyword {
+        Enum = "enum",
+        Agent = "agent",
+        Guard = "guard",
+        System = "system",
+        Spec = "SPEC" | "LTLSPEC" | "LTOL" | "LTL",
+        Local = "local",
+        Init = "init",
+        Relabel = "relabel",
+        Repeat = "repeat",
+        Rep = "rep",
+        True = "true" | "TRUE",
+        False = "false" | "FALSE",
+        Bool = "bool",
+        Int = "int",
+        Location = "location",
+        Chan = "chan",
+        Myself = "myself",
+        Any = "any",
+        Get = "GET",
+        Supply = "SUPPLY",
+        Sender = "sender",
+        Getter = "getter",
+        Forall = "forall",
+        Exists = "exists",
+        Next = "X",
+        Finally = "F",
+        Globally = "G",
+        Until = "U",
+        Release = "R",
+        WeakUntil = "W",
+    }
 }
 
-impl Spelt for Keyword {
-    const SPELLINGS: &'static [(&'static str, Keyword)] = &[
-        ("enum", Keyword::Enum),
-        ("agent", Keyword::Agent),
-        ("guard", Keyword::Guard),
-        ("system", Keyword::System),
-        ("SPEC", Keyword::Spec),
-        ("LTLSPEC", Keyword::Spec),
-        ("LTOL", Keyword::Spec),
-        ("LTL", Keyword::Spec),
-        ("local", Keyword::Local),
-        ("init", Keyword::Init),
-        ("relabel", Keyword::Relabel),
-        ("repeat", Keyword::Repeat),
-        ("rep", Keyword::Rep),
-        ("true", Keyword::True),
-        ("TRUE", Keyword::True),
-        ("false", Keyword::False),
-        ("FALSE", Keyword::False),
-        ("bool", Keyword::Bool),
-        ("int", Keyword::Int),
-        ("location", Keyword::Location),
-        ("chan", Keyword::Chan),
-        ("myself", Keyword::Myself),
-        ("any", Keyword::Any),
-        ("GET", Keyword::Get),
-        ("SUPPLY", Keyword::Supply),
-        ("sender", Keyword::Sender),
-        ("getter", Keyword::Getter),
-        ("forall", Keyword::Forall),
-        ("exists", Keyword::Exists),
-        ("X", Keyword::Next),
-        ("F", Keyword::Finally),
-        ("G", Keyword::Globally),
-        ("U", Keyword::Until),
-        ("R", Keyword::Release),
-        ("W", Keyword::WeakUntil),
-    ];
-}
-
-/// Punctuation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)] // each is named for its spelling below
-pub enum Symbol {
-    Iff,
-    ToLeft,
-    DoubleLess,
-    AtMost,
-    Less,
-    Arrow,
-    DoubleGreater,
-    AtLeast,
-    Greater,
-    DoubleLeftBracket,
-    LeftBracket,
-    DoubleRightBracket,
-    RightBracket,
-    BigAnd,
-    BigOr,
-    DoubleBar,
-    Bar,
-    DoubleAmpersand,
-    Ampersand,
-    DoubleEqual,
-    Equal,
-    NotEqual,
-    Not,
-    Assign,
-    Colon,
-    DoubleDot,
-    Dot,
-    At,
-    Question,
-    Plus,
-    Minus,
-    Star,
-    Slash,
-    Semicolon,
-    Comma,
-    LeftParen,
-    RightParen,
-    LeftBrace,
-    RightBrace,
-}
-
-impl Spelt for Symbol {
-    const SPELLINGS: &'static [(&'static str, Symbol)] = &[
-        ("<->", Symbol::Iff),
-        ("<-", Symbol::ToLeft),
-        ("<<", Symbol::DoubleLess),
-        ("<=", Symbol::AtMost),
-        ("<", Symbol::Less),
-        ("->", Symbol::Arrow),
-        (">>", Symbol::DoubleGreater),
-        (">=", Symbol::AtLeast),
-        (">", Symbol::Greater),
-        ("[[", Symbol::DoubleLeftBracket),
-        ("[", Symbol::LeftBracket),
-        ("]]", Symbol::DoubleRightBracket),
-        ("]", Symbol::RightBracket),
-        ("/\\", Symbol::BigAnd),
-        ("\\/", Symbol::BigOr),
-        ("||", Symbol::DoubleBar),
-        ("|", Symbol::Bar),
-        ("&&", Symbol::DoubleAmpersand),
-        ("&", Symbol::Ampersand),
-        ("==", Symbol::DoubleEqual),
-        ("=", Symbol::Equal),
-        ("!=", Symbol::NotEqual),
-        ("!", Symbol::Not),
-        (":=", Symbol::Assign),
-        (":", Symbol::Colon),
-        ("..", Symbol::DoubleDot),
-        (".", Symbol::Dot),
-        ("@", Symbol::At),
-        ("?", Symbol::Question),
-        ("+", Symbol::Plus),
-        ("-", Symbol::Minus),
-        ("*", Symbol::Star),
-        ("/", Symbol::Slash),
-        (";", Symbol::Semicolon),
-        (",", Symbol::Comma),
-        ("(", Symbol::LeftParen),
-        (")", Symbol::RightParen),
-        ("{", Symbol::LeftBrace),
-        ("}", Symbol::RightBrace),
-    ];
+define_spellings! {
+    /// Punctuation.
+    pub enum Symbol {
+        Iff = "<->",
+        ToLeft = "<-",
+        DoubleLess = "<<",
+        AtMost = "<=",
+        Less = "<",
+        Arrow = "->",
+        DoubleGreater = ">>",
+        AtLeast = ">=",
+        Greater = ">",
+        DoubleLeftBracket = "[[",
+        LeftBracket = "[",
+        DoubleRightBracket = "]]",
+        RightBracket = "]",
+        BigAnd = "/\\",
+        BigOr = "\\/",
+        DoubleBar = "||",
+        Bar = "|",
+        DoubleAmpersand = "&&",
+        Ampersand = "&",
+        DoubleEqual = "==",
+        Equal = "=",
+        NotEqual = "!=",
+        Not = "!",
+        Assign = ":=",
+        Colon = ":",
+        DoubleDot = "..",
+        Dot = ".",
+        At = "@",
+        Question = "?",
+        Plus = "+",
+        Minus = "-",
+        Star = "*",
+        Slash = "/",
+        Semicolon = ";",
+        Comma = ",",
+        LeftParen = "(",
+        RightParen = ")",
+        LeftBrace = "{",
+        RightBrace = "}",
+    }
 }

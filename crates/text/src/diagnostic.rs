@@ -61,6 +61,11 @@ impl Diagnostic {
         self
     }
 
+    /// The primary place.
+    pub fn span(&self) -> Span {
+        self.labels.first().map_or(Span::default(), |label| label.span)
+    }
+
     /// Whether the model has no meaning because of it.
     pub fn is_error(&self) -> bool {
         self.code.severity == Severity::Error

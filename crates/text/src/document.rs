@@ -2,16 +2,21 @@
 //!
 //! A tree of [`Doc`] comes in, text goes out. A group stays on one line if it fits, and is not to be broken
 //! anyway. Pieces know where they stand in the source, if there is one; comments of the source are written
-//! before the piece that follows them, a blank line is kept where there were some.
+//! before the piece that follows them, a blank line is kept where there were some. A printer that
+//! allows comments only in certain places names these with [`Doc::Comments`] instead.
 
 use crate::line;
 use crate::reading::Comment;
+
+mod print;
+
+pub use print::Print;
 
 /// Longer lines are broken where they can be.
 const WIDTH: usize = 100;
 
 /// How far the inner lines of a group are indented.
-const INDENT: usize = 4;
+pub const INDENT: usize = 4;
 
 /// A text to be laid out.
 #[derive(Debug)]
@@ -28,32 +33,60 @@ pub enum Doc {
     Hard,
     /// The end of a line, and without a source a blank line.
     Apart,
+    /// The end of a line, and a blank line unless the line ends with `{`.
+    BlankLine,
+    /// The remaining comments before an offset of the source. One that starts a line there starts a line here.
+    Comments {
+        /// The offset.
+        before: usize,
+        /// Whether a blank line before such a comment is kept.
+        keeps_blank_lines: bool,
+    },
     /// Further in, if lines end inside.
     Indented(Vec<Doc>),
+    /// Like [`Doc::Indented`], but by the given number of columns.
+    Nested(usize, Vec<Doc>),
     /// Broken as a whole.
     Group {
         /// What is in it.
         parts: Vec<Doc>,
         /// Its letters on one line.
         width: usize,
+        /// The number of columns that must remain free after it if it is to stay on one line.
+        margin: usize,
         /// Whether it does not stay on one line, even if it would fit.
         is_broken: bool,
     },
 }
 
 impl Doc {
+    /// Text that has no place in the source.
+    pub fn plain(text: impl Into<String>) -> Doc {
+        Doc::Text(text.into(), None)
+    }
+
     /// A group; its width is computed here.
     pub fn group(parts: Vec<Doc>, is_broken: bool) -> Doc {
+        Doc::group_with_margin(parts, 0, is_broken)
+    }
+
+    /// A group that is also broken if fewer than `margin` columns would remain after it.
+    pub fn group_with_margin(parts: Vec<Doc>, margin: usize, is_broken: bool) -> Doc {
         let is_broken = is_broken || parts.iter().any(Doc::is_broken);
-        Doc::Group { width: width(&parts), parts, is_broken }
+        Doc::Group { width: width(&parts), parts, margin, is_broken }
+    }
+
+    /// A blank and `text` if they fit and leave `margin` columns free; otherwise `text` on a new line.
+    pub fn filled(text: impl Into<String>, margin: usize) -> Doc {
+        Doc::group_with_margin(vec![Doc::Line, Doc::plain(text)], margin, false)
     }
 
     fn width(&self) -> usize {
         match self {
             Doc::Text(text, _) => text.chars().count(),
             Doc::Blank | Doc::Line => 1,
-            Doc::Soft | Doc::Hard | Doc::Apart => 0,
-            Doc::Indented(parts) => width(parts),
+            Doc::Soft | Doc::Hard | Doc::Apart | Doc::BlankLine | Doc::Comments { .. } => 0,
+            Doc::Indented(parts) | Doc::Nested(_, parts) => width(parts),
             Doc::Group { width, .. } => *width,
         }
     }
@@ -61,9 +94,9 @@ impl Doc {
     /// Whether a line ends within, whatever the room.
     fn is_broken(&self) -> bool {
         match self {
-            Doc::Hard | Doc::Apart => true,
-            Doc::Text(..) | Doc::Blank | Doc::Line | Doc::Soft => false,
-            Doc::Indented(parts) => parts.iter().any(Doc::is_broken),
+            Doc::Hard | Doc::Apart | Doc::BlankLine => true,
+            Doc::Text(..) | Doc::Blank | Doc::Line | Doc::Soft | Doc::Comments { .. } => false,
+            Doc::Indented(parts) | Doc::Nested(_, parts) => parts.iter().any(Doc::is_broken),
             Doc::Group { is_broken, .. } => *is_broken,
         }
     }
@@ -138,6 +171,11 @@ impl Source<'_> {
         self.text.get(start..end).map_or(0, |text| line::starts(text).count())
     }
 
+    /// The number of line breaks in the white space just before offset `at`.
+    pub fn breaks_before(self, at: usize) -> usize {
+        self.line_ends(self.text.get(..at).map_or(at, |before| before.trim_end().len()), at)
+    }
+
     /// Whether a line ends from `start` to `end`.
     pub fn ends_line(self, start: usize, end: usize) -> bool {
         self.line_ends(start, end) > 0
@@ -167,6 +205,8 @@ pub struct Layout<'a> {
     pending: Pending,
     /// Whether the last piece is an opening bracket.
     is_opened: bool,
+    /// Whether the current line ends with a line comment.
+    is_line_closed: bool,
     /// How far lines are indented now.
     indent: usize,
 }
@@ -182,6 +222,7 @@ impl<'a> Layout<'a> {
             column: 0,
             pending: Pending::Nothing,
             is_opened: false,
+            is_line_closed: false,
             indent: 0,
         };
         layout.write(doc, false);
@@ -198,26 +239,38 @@ impl<'a> Layout<'a> {
     fn write(&mut self, doc: &Doc, is_broken: bool) {
         match doc {
             Doc::Text(text, at) => self.piece(text, *at),
-            Doc::Line | Doc::Soft if is_broken => self.pending = Pending::Newline(self.indent),
+            Doc::Line | Doc::Soft if is_broken => self.end_line(false),
             Doc::Line | Doc::Blank if self.pending == Pending::Nothing => self.pending = Pending::Blank,
             Doc::Line | Doc::Blank | Doc::Soft => {}
-            Doc::Apart if self.source.text.is_empty() => self.pending = Pending::BlankLine(self.indent),
-            Doc::Hard | Doc::Apart => self.pending = Pending::Newline(self.indent),
-            Doc::Indented(parts) => {
-                self.indent += INDENT;
-                parts.iter().for_each(|part| self.write(part, is_broken));
-                self.indent -= INDENT;
-            }
-            Doc::Group { parts, width, is_broken } => {
+            Doc::Hard => self.end_line(false),
+            Doc::Apart => self.end_line(self.source.text.is_empty()),
+            Doc::BlankLine => self.end_line(true),
+            Doc::Comments { before, keeps_blank_lines } => self.comments_here(*before, *keeps_blank_lines),
+            Doc::Indented(parts) => self.write_all(parts, INDENT, is_broken),
+            Doc::Nested(indent, parts) => self.write_all(parts, *indent, is_broken),
+            Doc::Group { parts, width, margin, is_broken } => {
                 let column = match self.pending {
                     Pending::Nothing => self.column,
                     Pending::Blank => self.column + 1,
                     Pending::Newline(indent) | Pending::BlankLine(indent) => indent,
                 };
-                let is_broken = *is_broken || column + width > WIDTH;
-                parts.iter().for_each(|part| self.write(part, is_broken));
+                self.write_all(parts, 0, *is_broken || column + width + margin > WIDTH);
             }
         }
+    }
+
+    fn write_all(&mut self, parts: &[Doc], indent: usize, is_broken: bool) {
+        self.indent += indent;
+        for part in parts {
+            self.write(part, is_broken);
+        }
+        self.indent -= indent;
+    }
+
+    /// Ends the line before the next piece. A blank line that is already pending stays so.
+    fn end_line(&mut self, is_apart: bool) {
+        let is_apart = is_apart || matches!(self.pending, Pending::BlankLine(_));
+        self.pending = if is_apart { Pending::BlankLine(self.indent) } else { Pending::Newline(self.indent) };
     }
 
     fn piece(&mut self, text: &str, at: Option<usize>) {
@@ -247,17 +300,42 @@ impl<'a> Layout<'a> {
             }
             Pending::Newline(_) | Pending::BlankLine(_) if self.output.is_empty() => {}
             pending @ (Pending::Newline(indent) | Pending::BlankLine(indent)) => {
+                let is_blank_due = matches!(pending, Pending::BlankLine(_)) && !self.output.ends_with('{');
                 self.output.push('\n');
+                self.is_line_closed = false;
                 let is_apart = match (at, self.last) {
                     (Some(at), Some((_, end))) => self.source.line_ends(end.min(at), at) > 1,
                     _ => false,
                 };
-                if is_apart || matches!(pending, Pending::BlankLine(_)) {
+                if is_apart || is_blank_due {
                     self.output.push('\n');
                 }
                 self.output.extend(std::iter::repeat_n(' ', indent));
                 self.column = indent;
             }
+        }
+    }
+
+    /// Takes the next comment if it begins before `end`.
+    fn next_comment(&mut self, end: usize) -> Option<(Comment, &'a str)> {
+        let comment = *self.source.comments.get(self.written).filter(|comment| comment.span.start < end)?;
+        self.written += 1;
+        Some((comment, self.source.text[comment.span.start..comment.span.end].trim_end()))
+    }
+
+    /// Writes [`Doc::Comments`].
+    fn comments_here(&mut self, end: usize, keeps_blank_lines: bool) {
+        while let Some((comment, text)) = self.next_comment(end) {
+            let breaks = self.source.breaks_before(comment.span.start);
+            if breaks == 0 && !self.is_line_closed && !self.output.is_empty() {
+                self.output.push(' ');
+            } else {
+                self.end_line(keeps_blank_lines && breaks > 1);
+                self.separate(None);
+            }
+            self.output.push_str(text);
+            self.is_line_closed = comment.is_line;
+            self.end_line(false);
         }
     }
 
@@ -268,10 +346,7 @@ impl<'a> Layout<'a> {
             Pending::Newline(indent) | Pending::BlankLine(indent) => indent,
             Pending::Nothing | Pending::Blank => self.indent,
         };
-        while let Some(comment) = self.source.comments.get(self.written)
-            && comment.span.start < end
-        {
-            self.written += 1;
+        while let Some((comment, text)) = self.next_comment(end) {
             let start = comment.span.start;
             let is_behind = self.last.is_some_and(|(last, _)| !self.source.ends_line(last, start));
             if is_behind {
@@ -280,7 +355,7 @@ impl<'a> Layout<'a> {
                 self.pending = Pending::Newline(if is_closing { indent + INDENT } else { indent });
                 self.separate(Some(start).filter(|_| !self.is_opened));
             }
-            self.output.push_str(self.source.text.get(start..comment.span.end).unwrap_or("").trim_end());
+            self.output.push_str(text);
             self.is_opened = false;
             self.last = Some((start, comment.span.end));
             self.pending = Pending::Newline(indent);

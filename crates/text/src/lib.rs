@@ -28,6 +28,7 @@
 //! assert!(shown.contains("^^^ unknown") && shown.ends_with("= help: did you mean `two`?"));
 //! ```
 
+pub mod bits;
 pub mod columns;
 pub mod comment;
 pub mod comparison;

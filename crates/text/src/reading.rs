@@ -3,8 +3,8 @@
 //!
 //! A language is a [`Vocabulary`]: its reserved words and signs, the codes of its diagnostics, hints about
 //! what it can't read. [`lex`] makes tokens and comments of a text, [`Input`] is how parsers read the
-//! tokens, [`read`] runs a parser on a text, [`items`] one item after the other, going on behind errors. The
-//! grammars themselves are in the parsers of `syntax` and `process`.
+//! tokens, [`read`] runs a parser on a text, [`items`] one item after the other, going on behind errors.
+//! [`operators`] parses by precedence. The grammars themselves are in the crates of the languages.
 
 use std::fmt::Debug;
 
@@ -14,10 +14,11 @@ use crate::source::Span;
 
 mod input;
 mod lexer;
+pub mod operators;
 mod quotes;
 mod token;
 
-pub use input::{Input, ParseResult, SyntaxError, items};
+pub use input::{Failure, Input, ParseResult, SyntaxError, items};
 pub use lexer::{Comment, Lexed, lex};
 pub use token::{Spelt, Token, TokenKind, shortened};
 
@@ -33,8 +34,8 @@ pub trait Vocabulary: Copy + Eq + Debug + 'static {
 
     /// The codes of the diagnostics that every language has.
     const CODES: Codes;
-    /// Signs of other languages that are read, and reported, as one.
-    const FOREIGN: &'static [&'static str] = &[];
+    /// Signs of other languages that are read, and reported, as one; each with its hint.
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[];
     /// Whether names may have primes behind their first letter.
     const HAS_PRIMES: bool = false;
     /// How comments are written.
@@ -99,6 +100,22 @@ pub fn read<V: Vocabulary, T>(language: V, text: &str, parser: impl FnOnce(Input
     Reading { value, comments: lexed.comments, diagnostics }
 }
 
+/// Reads a text that consists of one construct. The construct is returned even if mistakes in it were repaired.
+pub fn single<V: Vocabulary, T>(
+    language: V,
+    text: &str,
+    construct: impl for<'a> FnOnce(Input<'a, V>) -> ParseResult<'a, V, T>,
+) -> (Option<T>, Vec<Diagnostic>) {
+    let read = read(language, text, |input| match construct(input) {
+        Ok((_, value)) => Some(value),
+        Err(error) => {
+            input.recover(error);
+            None
+        }
+    });
+    (read.value, read.diagnostics)
+}
+
 /// Quotes the part of `text` at `span` as one printable line: comments are removed, and each run of white space
 /// becomes one space. All source text in results, pictures and generated programs is quoted this way.
 pub fn excerpt<V: Vocabulary>(language: V, text: &str, span: Span) -> String {
@@ -115,9 +132,9 @@ pub fn excerpt<V: Vocabulary>(language: V, text: &str, span: Span) -> String {
 /// The diagnostics of lexer and parser by place, cut off at the limit.
 fn merged<V: Vocabulary>(mut diagnostics: Vec<Diagnostic>, more: Vec<Diagnostic>) -> Vec<Diagnostic> {
     diagnostics.extend(more);
-    diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map_or(0, |label| label.span.start));
+    diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
     if let Some(first_hidden) = diagnostics.get(MAX_DIAGNOSTICS) {
-        let span = first_hidden.labels.first().map_or(Span::default(), |label| label.span);
+        let span = first_hidden.span();
         diagnostics.truncate(MAX_DIAGNOSTICS);
         diagnostics.push(
             Diagnostic::new(V::CODES.too_many, "there are more errors from here on", span, "")

@@ -19,6 +19,11 @@ impl Span {
         Span { start, end }
     }
 
+    /// The smallest span that covers all of `spans`; the empty span at offset 0 if there are none.
+    pub fn covering(spans: impl IntoIterator<Item = Span>) -> Span {
+        spans.into_iter().reduce(Span::to).unwrap_or_default()
+    }
+
     /// The smallest span that covers both.
     pub fn to(self, other: Span) -> Span {
         Span { start: self.start.min(other.start), end: self.end.max(other.end) }

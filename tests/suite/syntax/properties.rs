@@ -1,7 +1,7 @@
 //! What holds of every text and every tree.
 
 use paramcheck_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
-use paramcheck_model::syntax::{format, parse, parse_error_definition, print, same_tree};
+use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;
 use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelt, lex};
@@ -10,6 +10,8 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
+
+use super::same_tree::same_tree;
 
 use super::{corpus, generate};
 use crate::suite::support::scale::{count, every};

@@ -26,7 +26,7 @@ impl Places {
             places.first.push(places.list.len());
             for state in component.states.indices() {
                 places.list.push((id, state));
-                let leaving = || component.transitions.iter().filter(|transition| transition.from == state);
+                let leaving = || component.transitions_from(state).map(|(_, transition)| transition);
                 let mut ports: Vec<PortId> = leaving().filter_map(|transition| transition.port).collect();
                 ports.sort();
                 ports.dedup();

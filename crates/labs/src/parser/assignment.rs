@@ -2,8 +2,7 @@
 
 use super::expression::{Place, Scope, condition, indices, number};
 use super::input::{
-    Form, Input, LabsInput, ParseResult, close, extra_separator, list, missing_semicolon, name,
-    wrong_separator,
+    Form, Input, LabsInput, ParseResult, close, extra_separator, missing_semicolon, name, wrong_separator,
 };
 use super::quantifier;
 use crate::ast::{Arrow, Assignment, Expr, ExprKind, Pick, Reference, Statement, Target};
@@ -81,7 +80,8 @@ pub(crate) fn alone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Option<As
 /// An arrow of guards is next, behind an assignment.
 fn guarded_by_assignment(input: Input<'_>, assignment: &Assignment) -> Diagnostic {
     let message = format!("{} stands behind a condition, not behind an assignment", input.found());
-    let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "")
+    let diagnostic = input
+        .diagnose(&codes::UNEXPECTED, message, "")
         .label(assignment.arrow_span, "this makes it an assignment");
     match assignment.arrow {
         Arrow::Attribute => diagnostic.help("to compare with a negative number, leave a space: `x < -1`"),
@@ -129,7 +129,7 @@ pub(crate) fn block(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<State
 /// What is next in a block is no assignment.
 fn no_assignment(input: Input<'_>) -> Diagnostic {
     let message = format!("expected an assignment, found {}", input.found());
-    let diagnostic = Diagnostic::new(&codes::NO_ASSIGNMENT, message, input.peek().span, "");
+    let diagnostic = input.diagnose(&codes::NO_ASSIGNMENT, message, "");
     let is_group = input.at(Symbol::LeftParen) || input.at(Symbol::LeftBrace);
     diagnostic.help(match is_group {
         true => "a block has nothing but assignments, separated by `;`; guards and choices stand around it",
@@ -149,7 +149,7 @@ fn statement(input: Input<'_>, scope: Scope) -> ParseResult<'_, Statement> {
         return Ok((rest, Statement::Pick(pick)));
     }
     let start = input.peek().span;
-    let (rest, targets) = list(input, |input| target(input, scope))?;
+    let (rest, targets) = input.list(Symbol::Comma, |input| target(input, scope))?;
     let arrow_span = rest.peek().span;
     let Some(arrow) = arrow(rest) else { return no_arrow(rest) };
     let behind = rest.advance();
@@ -273,9 +273,8 @@ fn pick(input: Input<'_>, scope: Scope) -> ParseResult<'_, Pick> {
     let (rest, local) = name(input, Form::Low, "an array of locals")?;
     let rest = rest.advance().advance();
     if arrow(rest).is_none_or(|arrow| arrow != Arrow::Local) {
-        let message = format!("expected `:=`, found {}", rest.found());
         return rest.fail(
-            Diagnostic::new(&codes::WRONG_ARROW, message, rest.peek().span, "expected `:=`")
+            rest.mismatch(&codes::WRONG_ARROW, "`:=`")
                 .help("`p[]` stands before `:= pick` only, an element is `p[0]`"),
         );
     }

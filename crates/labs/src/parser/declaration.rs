@@ -2,8 +2,7 @@
 
 use super::expression::{Place, Scope, indices, number, range_sign};
 use super::input::{
-    Form, Input, LabsInput, ParseResult, defining, extra_separator, list, missing_semicolon, name,
-    wrong_separator,
+    Form, Input, LabsInput, ParseResult, defining, extra_separator, missing_semicolon, name, wrong_separator,
 };
 use crate::ast::{Declaration, Initial, Spawn, Tuple, Variable};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
@@ -90,7 +89,7 @@ fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
             return Ok((rest, Initial::Range(low, high)));
         }
     };
-    let (rest, mut values) = list(input.advance(), |input| number(input, CONSTANT()))?;
+    let (rest, mut values) = input.advance().list(Symbol::Comma, |input| number(input, CONSTANT()))?;
     if values.len() == 1 && rest.at(Symbol::DoubleDot) {
         let (rest, high) = number(range_sign(rest)?.0, CONSTANT())?;
         let (rest, ()) = rest.close(open, closing)?;
@@ -105,7 +104,7 @@ fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
 pub(crate) fn tuples(mut input: Input<'_>) -> ParseResult<'_, Vec<Tuple>> {
     let mut tuples = Vec::new();
     loop {
-        let (rest, variables) = list(input, variable)?;
+        let (rest, variables) = input.list(Symbol::Comma, variable)?;
         let (mut rest, ()) = colon(rest)?;
         let mut initials = Vec::new();
         loop {

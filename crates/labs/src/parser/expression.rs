@@ -3,16 +3,24 @@
 //! `and` and `or` bind least, both equally; then a comparison, of which there is one; then `!`; then sums,
 //! products, signs. Depth of recursion and height of trees are bounded.
 
-use super::input::{Form, Input, LabsInput, MAX_DEPTH, ParseResult, list, name, too_deep, wrong_name};
+use std::cell::Cell;
+
+use super::input::{Form, Input, LabsInput, MAX_DEPTH, ParseResult, name, too_deep, wrong_name};
 use super::quantifier;
 use crate::ast::{Expr, ExprKind, Operator, Reference, Who};
-use crate::vocabulary::{Keyword, Symbol, TokenKind};
+use crate::vocabulary::{Keyword, Labs, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
+use paramcheck_text::reading::Failure;
+use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: about how many operators may follow one another.
 const MAX_HEIGHT: usize = 1_000;
+
+/// The operators of conditions and numbers.
+pub(super) const OF_CONDITIONS: [&str; 15] =
+    ["and", "or", "=", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", ":", "%"];
 
 /// Where an expression stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,9 +61,9 @@ impl Scope {
     }
 
     /// One level deeper, for what begins at `input`.
-    pub(crate) fn deeper<'a>(self, input: Input<'a>) -> Result<Scope, nom::Err<super::SyntaxError<'a>>> {
+    pub(crate) fn deeper<'a>(self, input: Input<'a>) -> Result<Scope, Failure<'a, Labs>> {
         if self.depth >= MAX_DEPTH {
-            return input.fail(too_deep(input.peek().span)).map(|(_, never)| never);
+            return Err(input.error(too_deep(input)));
         }
         Ok(Scope { depth: self.depth + 1, ..self })
     }
@@ -153,37 +161,44 @@ fn tall_number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
 /// The operator that is next makes a condition of what is a number.
 fn bare_condition(input: Input<'_>) -> Diagnostic {
     let message = format!("{} can't stand here: a number is expected", input.found());
-    Diagnostic::new(&codes::BARE_CONDITION, message, input.peek().span, "")
+    input
+        .diagnose(&codes::BARE_CONDITION, message, "")
         .help("put the condition in parentheses: `(a = b)` is 1 if it holds, otherwise 0")
 }
 
 /// Operands joined by operators that bind as tightly as `least`, or more.
 fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Tall> {
-    let (mut input, mut left) = operand(input, scope, least)?;
-    let mut is_compared = false;
-    while !(scope.is_atom && matches!(input.word(), "&" | "|" | "&&" | "||"))
-        && let Some((operator, rest)) = operator(input, least == Level::Logic)
-    {
-        let level = operator.level();
-        if level < least {
-            break;
+    // The loosest level that the next operand may have.
+    let required = Cell::new(least);
+    operators(
+        input,
+        |input, _| operand(input, scope, required.get()).map(|(rest, tall)| (rest, Start::Operand(tall))),
+        |input, pending, last| {
+            let is_end = scope.is_atom && matches!(input.word(), "&" | "|" | "&&" | "||");
+            let found = if is_end { None } else { operator(input, least == Level::Logic) };
+            let Some((operator, rest)) = found.filter(|(operator, _)| operator.level() >= least) else {
+                return Ok((input, Next::End));
+            };
+            if operator.level() == Level::Comparison {
+                let earlier = pending.infix(Level::Comparison as u8);
+                report_comparison(input, &last.expr, earlier.map(|earlier| input.span_from(earlier.start)));
+            }
+            required.set(operator.operands()[1]);
+            Ok((rest, joining(operator, input.peek().span)))
+        },
+    )
+}
+
+/// The infix operator at `sign`.
+fn joining(operator: Operator, sign: Span) -> Next<'static, Tall> {
+    let join = move |left: Tall, right: Tall, span| {
+        let height = left.height.max(right.height);
+        if height >= MAX_HEIGHT {
+            return Err(too_high(sign));
         }
-        if level == Level::Comparison {
-            report_comparison(input, &left.expr, is_compared);
-            is_compared = true;
-        }
-        is_compared &= level != Level::Logic;
-        let (rest, right) = binary(rest, scope, operator.operands()[1])?;
-        let height = left.height.max(right.height) + 1;
-        if height > MAX_HEIGHT {
-            return input.fail(too_high(input.peek().span));
-        }
-        let span = left.expr.span.to(right.expr.span);
-        let kind = ExprKind::Binary(operator, Box::new(left.expr), Box::new(right.expr));
-        left = Tall { expr: Expr { span, kind }, height };
-        input = rest;
-    }
-    Ok((input, left))
+        Ok(Tall::over(height, span, ExprKind::Binary(operator, Box::new(left.expr), Box::new(right.expr))))
+    };
+    Next::Left(operator.level() as u8, Box::new(join))
 }
 
 /// The diagnostic for one operator too many.
@@ -193,13 +208,14 @@ fn too_high(span: Span) -> Diagnostic {
         .help("put parts of the expression in parentheses")
 }
 
-/// Reports a comparison, the sign of which is next, whose left side is none.
-fn report_comparison(input: Input<'_>, left: &Expr, is_compared: bool) {
-    if is_compared {
+/// Reports the comparison that comes next if it continues an `earlier` one, or if `left` is a negation.
+fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
+    if let Some(earlier) = earlier {
         let message = "a comparison has two sides";
         input.report(
-            Diagnostic::new(&codes::CHAINED_COMPARISON, message, input.peek().span, "the second comparison")
-                .label(left.span, "the first one")
+            input
+                .diagnose(&codes::CHAINED_COMPARISON, message, "the second comparison")
+                .label(earlier, "the first one")
                 .help("write two comparisons, joined by `and`: `a < b and b < c`"),
         );
     } else if matches!(left.kind, ExprKind::Not(_)) {
@@ -237,19 +253,10 @@ fn operator(input: Input<'_>, is_whole: bool) -> Option<(Operator, Input<'_>)> {
         },
         _ => return None,
     };
-    if input.kind() != TokenKind::Keyword(Keyword::And)
-        && input.kind() != TokenKind::Keyword(Keyword::Or)
-        && input.word() != operator.spelling()
-    {
-        input.report(other_spelling(input, operator.spelling()));
+    if input.word() != operator.spelling() {
+        input.report(input.misspelled(&codes::WRONG_OPERATOR, operator.spelling()));
     }
     Some((operator, input.advance()))
-}
-
-/// The operator that is next is written otherwise.
-pub(crate) fn other_spelling(input: Input<'_>, right: &str) -> Diagnostic {
-    let message = format!("{} is written `{right}`", input.found());
-    Diagnostic::new(&codes::WRONG_OPERATOR, message, input.peek().span, format!("expected `{right}`"))
 }
 
 // Frames of recursive functions are kept small: each way is a function of its own, as are messages.
@@ -260,7 +267,7 @@ fn operand<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, 
         TokenKind::Symbol(Symbol::Not) => negated(input, scope, least),
         TokenKind::Symbol(Symbol::Minus) => negative(input, scope),
         TokenKind::Name if input.word() == "not" && begins_operand(input.advance()) => {
-            input.report(other_spelling(input, "!"));
+            input.report(input.misspelled(&codes::WRONG_OPERATOR, "!"));
             negated(input, scope, least)
         }
         _ => atom(input, scope),
@@ -295,7 +302,7 @@ fn begins_operand(input: Input<'_>) -> bool {
 fn atom(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
     match input.kind() {
         TokenKind::Number => {
-            let (rest, number) = numeral(input)?;
+            let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
             Ok((rest, Tall::atom(input.peek().span, ExprKind::Number(number))))
         }
         TokenKind::Name if input.at_form(Form::Extern) => parameter(input),
@@ -358,28 +365,7 @@ pub(crate) fn range_sign(input: Input<'_>) -> ParseResult<'_, ()> {
     if input.at(Symbol::DoubleDot) {
         return Ok((input.advance(), ()));
     }
-    input.fail(
-        Diagnostic::new(
-            &codes::UNEXPECTED,
-            format!("expected `..`, found {}", input.found()),
-            input.peek().span,
-            "expected `..`",
-        )
-        .help("`[0..3]` is any of 0, 1 and 2"),
-    )
-}
-
-/// A number without a sign.
-fn numeral(input: Input<'_>) -> ParseResult<'_, i64> {
-    let number = input.word().parse::<i64>().ok();
-    if number.is_none() {
-        let message = format!("{} is too large", input.found());
-        input.report(
-            Diagnostic::new(&codes::NUMBER_TOO_LARGE, message, input.peek().span, "")
-                .help(format!("the largest that can be read is {}", i64::MAX)),
-        );
-    }
-    Ok((input.advance(), number.unwrap_or(0)))
+    input.fail(input.mismatch(&codes::UNEXPECTED, "`..`").help("`[0..3]` is any of 0, 1 and 2"))
 }
 
 /// `(a, b)`, possibly nothing between, and the height of its trees.
@@ -393,7 +379,7 @@ fn arguments(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, usiz
     if input.at(Symbol::RightParen) {
         return Ok((input.advance(), (Vec::new(), 0)));
     }
-    let (input, arguments) = list(input, |input| tall_number(input, scope))?;
+    let (input, arguments) = input.list(Symbol::Comma, |input| tall_number(input, scope))?;
     let (input, ()) = input.close(open, Symbol::RightParen)?;
     Ok((input, levelled(arguments)))
 }
@@ -460,12 +446,8 @@ fn behind(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
     if input.at_keyword(keyword) {
         return Ok((input.advance(), ()));
     }
-    let word = keyword.spelling();
-    let message = format!("expected `{word}`, found {}", input.found());
-    input.fail(
-        Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, format!("expected `{word}`"))
-            .help("write `if … then … else …`; there is no `if` without `else`"),
-    )
+    let diagnostic = input.mismatch(&codes::UNEXPECTED, &format!("`{}`", keyword.spelling()));
+    input.fail(diagnostic.help("write `if … then … else …`; there is no `if` without `else`"))
 }
 
 /// `abs(a)`, `min(a, b)`, `max(a, b)`
@@ -516,7 +498,8 @@ fn variable(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
 
 fn not_constant(input: Input<'_>) -> Diagnostic {
     let message = format!("{} is not known before the system runs", input.found());
-    Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "expected a number")
+    input
+        .diagnose(&codes::UNEXPECTED, message, "expected a number")
         .help("numbers, parameters as `_n`, and `id` can stand here")
 }
 
@@ -532,7 +515,7 @@ fn tall_indices(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, u
     }
     let open = input.peek().span;
     let scope = scope.deeper(input)?;
-    let (rest, indices) = list(input.advance(), |input| tall_number(input, scope))?;
+    let (rest, indices) = input.advance().list(Symbol::Comma, |input| tall_number(input, scope))?;
     let (rest, ()) = rest.close(open, Symbol::RightBracket)?;
     Ok((rest, levelled(indices)))
 }
@@ -571,7 +554,7 @@ fn named(input: Input<'_>) -> ParseResult<'_, (Who, usize)> {
         "`forall Kind a, x of a = 0` is about all agents of a kind, `x of 3` about the agent 3";
     match input.kind() {
         TokenKind::Number => {
-            let (rest, number) = numeral(input)?;
+            let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
             let span = input.peek().span;
             Ok((rest, (Who::Agent(Expr { span, kind: ExprKind::Number(number) }), 1)))
         }
@@ -591,5 +574,5 @@ fn any_agent(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Who, usize)> {
 
 fn wrong_agent(input: Input<'_>, what: &str, help: &str) -> Diagnostic {
     let message = format!("expected {what} behind `of`, found {}", input.found());
-    Diagnostic::new(&codes::WRONG_AGENT, message, input.peek().span, format!("expected {what}")).help(help)
+    input.diagnose(&codes::WRONG_AGENT, message, format!("expected {what}")).help(help)
 }

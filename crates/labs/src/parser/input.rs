@@ -12,9 +12,6 @@ pub(crate) type Input<'a> = reading::Input<'a, Labs>;
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Labs, T>;
 
-/// Why a construct could not be read.
-pub(crate) type SyntaxError<'a> = reading::SyntaxError<'a, Labs>;
-
 /// How deep parentheses, signs, guards and `if` may be nested.
 pub(crate) const MAX_DEPTH: usize = 100;
 
@@ -58,8 +55,6 @@ impl Form {
 pub(crate) trait LabsInput<'a>: Copy {
     /// Whether the next token is a name of this form, or would be with other letters.
     fn at_form(self, form: Form) -> bool;
-    /// Whether the next token is this word.
-    fn at_word(self, word: &str) -> bool;
     /// Whether a section begins here, beyond doubt.
     fn begins_section(self) -> bool;
     /// Whether a definition, or another part of a section, begins here.
@@ -73,17 +68,11 @@ pub(crate) trait LabsInput<'a>: Copy {
     /// The input behind the partner of the bracket that is next, as far as the brackets are those of the same
     /// part of the same section; the end of that part if there is none.
     fn behind_bracket(self) -> Self;
-    /// The next token as a name.
-    fn ident(self) -> Ident;
 }
 
 impl<'a> LabsInput<'a> for Input<'a> {
     fn at_form(self, form: Form) -> bool {
         self.kind() == TokenKind::Name && Form::of(self.word()) == Some(form)
-    }
-
-    fn at_word(self, word: &str) -> bool {
-        self.kind() == TokenKind::Name && self.word() == word
     }
 
     fn begins_section(self) -> bool {
@@ -166,10 +155,6 @@ impl<'a> LabsInput<'a> for Input<'a> {
             }
         }
     }
-
-    fn ident(self) -> Ident {
-        Ident { text: self.word().to_owned(), span: self.peek().span }
-    }
 }
 
 /// A name of this form. One of another form and a reserved word are reported, and taken as the name.
@@ -178,13 +163,13 @@ pub(crate) fn name<'a>(input: Input<'a>, form: Form, what: &'static str) -> Pars
         TokenKind::Keyword(_) => input.report_reserved_word(what),
         TokenKind::Name if !input.at_form(form) => input.report(wrong_name(input, form, what)),
         TokenKind::Name if !input.word().is_ascii() => input.report(
-            Diagnostic::new(
-                &codes::WRONG_NAME,
-                format!("{} has letters that names in LAbS don't have", input.found()),
-                input.peek().span,
-                "",
-            )
-            .help("names consist of the letters a to z and A to Z, digits and `_`"),
+            input
+                .diagnose(
+                    &codes::WRONG_NAME,
+                    format!("{} has letters that names in LAbS don't have", input.found()),
+                    "",
+                )
+                .help("names consist of the letters a to z and A to Z, digits and `_`"),
         ),
         TokenKind::Name => {}
         _ => return input.expected(what),
@@ -202,27 +187,10 @@ pub(crate) fn wrong_name(input: Input<'_>, form: Form, what: &str) -> Diagnostic
         Form::Up => first.to_uppercase().chain(letters).collect(),
         Form::Extern => format!("_{}", first.to_lowercase().chain(letters).collect::<String>()),
     };
-    let diagnostic =
-        Diagnostic::new(&codes::WRONG_NAME, format!("{what} {}", form.rule()), input.peek().span, "");
+    let diagnostic = input.diagnose(&codes::WRONG_NAME, format!("{what} {}", form.rule()), "");
     match Form::of(&wanted) == Some(form) && wanted != input.word() {
         true => diagnostic.help(format!("write `{wanted}`")),
         false => diagnostic,
-    }
-}
-
-/// Elements separated by commas, at least one.
-pub(crate) fn list<'a, T>(
-    mut input: Input<'a>,
-    element: impl Fn(Input<'a>) -> ParseResult<'a, T>,
-) -> ParseResult<'a, Vec<T>> {
-    let mut elements = Vec::new();
-    loop {
-        let (rest, next) = element(input)?;
-        elements.push(next);
-        if !rest.at(Symbol::Comma) {
-            return Ok((rest, elements));
-        }
-        input = rest.advance();
     }
 }
 
@@ -237,29 +205,25 @@ pub(crate) fn defining<'a>(
     if input.at(right) {
         return Ok((input.advance(), ()));
     }
-    let sign = right.spelling();
-    let span = input.peek().span;
-    let message = format!("expected `{sign}`, found {}", input.found());
+    let mismatch = |code| input.mismatch(code, &format!("`{}`", right.spelling())).help(help);
     if wrong.iter().any(|wrong| input.at(*wrong)) {
-        let label = format!("expected `{sign}`");
-        input.report(Diagnostic::new(&codes::WRONG_DEFINING_SIGN, message, span, label).help(help));
+        input.report(mismatch(&codes::WRONG_DEFINING_SIGN));
         return Ok((input.advance(), ()));
     }
-    input.fail(Diagnostic::new(&codes::UNEXPECTED, message, span, format!("expected `{sign}`")).help(help))
+    input.fail(mismatch(&codes::UNEXPECTED))
 }
 
 /// The sign that is next stands where the other one, `right`, separates.
 pub(crate) fn wrong_separator(input: Input<'_>, right: char, help: &str) -> Diagnostic {
-    let message = format!("expected `{right}`, found {}", input.found());
-    let label = format!("expected `{right}`");
-    Diagnostic::new(&codes::WRONG_SEPARATOR, message, input.peek().span, label).help(help)
+    input.mismatch(&codes::WRONG_SEPARATOR, &format!("`{right}`")).help(help)
 }
 
 /// The sign that is next separates nothing.
 pub(crate) fn extra_separator(input: Input<'_>) -> Diagnostic {
     let found = input.found();
     let message = format!("nothing comes behind this {found}");
-    Diagnostic::new(&codes::EXTRA_SEPARATOR, message, input.peek().span, "not needed here")
+    input
+        .diagnose(&codes::EXTRA_SEPARATOR, message, "not needed here")
         .help(format!("leave it out: {found} stands between two things"))
 }
 
@@ -274,17 +238,11 @@ pub(crate) fn close<'a>(input: Input<'a>, open: Span, partner: Symbol) -> ParseR
 
 /// A `;` is missing before the next token.
 pub(crate) fn missing_semicolon(input: Input<'_>, help: &str) -> Diagnostic {
-    let message = format!("missing `;` before {}", input.found());
-    Diagnostic::new(&codes::MISSING_SEPARATOR, message, input.gap(), "expected `;`").help(help)
+    input.missing(&codes::MISSING_SEPARATOR, ";").help(help)
 }
 
-/// The diagnostic for one level too many.
-pub(crate) fn too_deep(span: Span) -> Diagnostic {
-    Diagnostic::new(
-        &codes::NESTED_TOO_DEEP,
-        format!("nested deeper than {MAX_DEPTH} levels"),
-        span,
-        "one level too many",
-    )
-    .help("give inner processes names of their own; compute parts of an expression in a block first")
+/// The diagnostic for a next token that opens one level too many.
+pub(crate) fn too_deep(input: Input<'_>) -> Diagnostic {
+    let help = "give inner processes names of their own; compute parts of an expression in a block first";
+    input.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(help)
 }

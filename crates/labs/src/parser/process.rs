@@ -4,7 +4,7 @@
 //! an operator of expressions or the arrow of a guard.
 
 use super::assignment;
-use super::expression::{Scope, condition, other_spelling};
+use super::expression::{OF_CONDITIONS, Scope, condition};
 use super::input::{
     Form, Input, LabsInput, MAX_DEPTH, ParseResult, close, extra_separator, missing_semicolon, wrong_name,
     wrong_separator,
@@ -13,7 +13,7 @@ use crate::ast::{Arrow, Assignment, Expr, ExprKind, Operator, Process, ProcessKi
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
-use paramcheck_text::join::joined;
+use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::source::Span;
 
 /// How processes are joined.
@@ -21,36 +21,13 @@ const OPERATORS: &str =
     "one process after the other is written `P; Q`, a choice `P ++ Q`, both at once `P || Q`";
 
 /// A process, as far as it goes.
-pub(crate) fn process(mut input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
-    let mut parallel = Vec::new();
-    let mut choice = Vec::new();
-    let mut sequence = Vec::new();
-    loop {
-        let (rest, operand) = base(input, scope)?;
-        sequence.push(operand);
-        let Some(rest) = operator(rest, &mut sequence, &mut choice, &mut parallel) else {
-            end(&mut sequence, &mut choice, ProcessKind::Sequence);
-            end(&mut choice, &mut parallel, ProcessKind::Choice);
-            return Ok((skip_semicolon(rest), whole(parallel, ProcessKind::Parallel)));
-        };
-        input = rest;
-    }
-}
-
-/// Ends a list of operands: all together are one of the next.
-fn end(operands: &mut Vec<Process>, next: &mut Vec<Process>, kind: fn(Vec<Process>) -> ProcessKind) {
-    next.push(whole(std::mem::take(operands), kind));
-}
-
-/// The only operand, or all of them as one process.
-fn whole(operands: Vec<Process>, kind: impl FnOnce(Vec<Process>) -> ProcessKind) -> Process {
-    joined(operands, |operands| {
-        let span = match (operands.first(), operands.last()) {
-            (Some(first), Some(last)) => first.span.to(last.span),
-            _ => Span::default(),
-        };
-        Process { span, kind: kind(operands) }
-    })
+pub(crate) fn process(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
+    let (rest, process) = operators(
+        input,
+        |input, _| base(input, scope).map(|(rest, operand)| (rest, Start::Operand(operand))),
+        |input, _, _| Ok(operator(input)),
+    )?;
+    Ok((skip_semicolon(rest), process))
 }
 
 /// Skips a `;` behind which nothing comes, and reports it.
@@ -62,44 +39,30 @@ fn skip_semicolon(input: Input<'_>) -> Input<'_> {
     input.advance()
 }
 
-/// The input behind the operator that is next, which ends what binds more tightly; `None` where the process
-/// ends.
-fn operator<'a>(
-    input: Input<'a>,
-    sequence: &mut Vec<Process>,
-    choice: &mut Vec<Process>,
-    parallel: &mut Vec<Process>,
-) -> Option<Input<'a>> {
-    match input.kind() {
-        TokenKind::Symbol(Symbol::Semicolon) => {
-            let rest = input.advance();
-            (!rest.ends_process()).then_some(rest)
-        }
-        TokenKind::Symbol(Symbol::DoublePlus | Symbol::Plus) => {
-            if input.at(Symbol::Plus) {
-                input.report(other_spelling(input, "++"));
-            }
-            end(sequence, choice, ProcessKind::Sequence);
-            Some(input.advance())
-        }
-        TokenKind::Symbol(Symbol::DoubleBar | Symbol::Bar) => {
-            if input.at(Symbol::Bar) {
-                input.report(other_spelling(input, "||"));
-            }
-            end(sequence, choice, ProcessKind::Sequence);
-            end(choice, parallel, ProcessKind::Choice);
-            Some(input.advance())
-        }
-        TokenKind::Symbol(Symbol::Comma) if input.advance().begins_process() => {
+/// Reads the operator after an operand. A missing or misspelled one is reported.
+fn operator(input: Input<'_>) -> (Input<'_>, Next<'static, Process>) {
+    let joining = |level, kind: fn(Vec<Process>) -> ProcessKind| {
+        Next::List(level, Box::new(move |operands, span| Process { span, kind: kind(operands) }))
+    };
+    let sequence = || joining(2, ProcessKind::Sequence);
+    let (right, next) = match input.word() {
+        "||" | "|" => ("||", joining(0, ProcessKind::Parallel)),
+        "++" | "+" => ("++", joining(1, ProcessKind::Choice)),
+        ";" if !input.advance().ends_process() => (";", sequence()),
+        "," if input.advance().begins_process() => {
             input.report(wrong_separator(input, ';', OPERATORS));
-            Some(input.advance())
+            return (input.advance(), sequence());
         }
         _ if input.begins_process() => {
             input.report(missing_semicolon(input, OPERATORS));
-            Some(input)
+            return (input, sequence());
         }
-        _ => None,
+        _ => return (input, Next::End),
+    };
+    if input.word() != right {
+        input.report(input.misspelled(&codes::WRONG_OPERATOR, right));
     }
+    (input.advance(), next)
 }
 
 /// A process without an operator that joins, or a guard and all that it guards.
@@ -160,30 +123,7 @@ fn is_of_guard(input: Input<'_>) -> bool {
     if is_process || behind.behind(1, Symbol::RightParen).is_none() {
         return false;
     }
-    match behind.kind() {
-        TokenKind::Keyword(keyword) => matches!(keyword, Keyword::And | Keyword::Or),
-        TokenKind::Symbol(symbol) => matches!(
-            symbol,
-            Symbol::Arrow
-                | Symbol::DoubleArrow
-                | Symbol::Equal
-                | Symbol::DoubleEqual
-                | Symbol::NotEqual
-                | Symbol::Less
-                | Symbol::AtMost
-                | Symbol::Greater
-                | Symbol::AtLeast
-                | Symbol::Plus
-                | Symbol::Minus
-                | Symbol::Star
-                | Symbol::Slash
-                | Symbol::Colon
-                | Symbol::Percent
-                | Symbol::Ampersand
-                | Symbol::DoubleAmpersand
-        ),
-        _ => false,
-    }
+    OF_CONDITIONS.contains(&behind.word()) || ["->", "=>", "&", "&&"].contains(&behind.word())
 }
 
 /// Whether nothing belongs to the name before.
@@ -225,9 +165,9 @@ fn without_arrow(input: Input<'_>, guard: Expr, scope: Scope) -> ParseResult<'_,
         || [Symbol::LeftParen, Symbol::LeftBrace].iter().any(|open| input.at(*open))
         || [Keyword::Skip, Keyword::Nil].iter().any(|word| input.at_keyword(*word));
     if is_process && input.begins_process() {
-        let message = format!("missing `->` before {}", input.found());
         input.report(
-            Diagnostic::new(&codes::MISSING_ARROW, message, input.gap(), "expected `->`")
+            input
+                .missing(&codes::MISSING_ARROW, "->")
                 .label(guard.span, "behind this guard")
                 .help("`g -> P`: P, if g holds; `g => P`: P, or `Skip` if g does not hold"),
         );

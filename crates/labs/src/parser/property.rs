@@ -27,13 +27,13 @@ pub(crate) fn assumption(input: Input<'_>) -> ParseResult<'_, Assumption> {
     let (input, ()) = equals(input, "an assumption is written `NAME = φ`")?;
     if MODALITIES.contains(&input.word()) && begins_formula(input.advance()) {
         return input.fail(
-            Diagnostic::new(
-                &codes::MALFORMED_PROPERTY,
-                format!("an assumption has no {}", input.found()),
-                input.peek().span,
-                "expected a condition",
-            )
-            .help("assumptions are about the initial states"),
+            input
+                .diagnose(
+                    &codes::MALFORMED_PROPERTY,
+                    format!("an assumption has no {}", input.found()),
+                    "expected a condition",
+                )
+                .help("assumptions are about the initial states"),
         );
     }
     let (input, formula) = formula(input, scope())?;
@@ -100,10 +100,9 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
     };
     if MODALITIES.contains(&rest.word()) && begins_formula(rest.advance()) {
         return rest.fail(
-            Diagnostic::new(
+            rest.diagnose(
                 &codes::MALFORMED_PROPERTY,
                 format!("{} can't stand inside of a formula", rest.found()),
-                rest.peek().span,
                 "",
             )
             .help("a property has one such word; `fairly_inf φ`: φ can always be reached again"),
@@ -154,13 +153,9 @@ fn between(input: Input<'_>, is_open: bool) -> ParseResult<'_, ()> {
     let right = if is_open { "until" } else { "and" };
     let message = format!("expected `{right}`, found {}", input.found());
     input.fail(
-        Diagnostic::new(
-            &codes::MALFORMED_PROPERTY,
-            message,
-            input.peek().span,
-            format!("expected `{right}`"),
-        )
-        .help("a scope is written `between (p) and (q), …`, or `from (p) until (q), …` if it need not close"),
+        input.diagnose(&codes::MALFORMED_PROPERTY, message, format!("expected `{right}`")).help(
+            "a scope is written `between (p) and (q), …`, or `from (p) until (q), …` if it need not close",
+        ),
     )
 }
 
@@ -181,17 +176,11 @@ fn within(input: Input<'_>) -> ParseResult<'_, (Within, Expr)> {
     }
     if is_word && paramcheck_text::nearest::nearest(input.word(), ["thereIs", "always"]).is_some() {
         let message = format!("expected `thereIs` or `always`, found {}", input.found());
-        return input.fail(
-            Diagnostic::new(&codes::MALFORMED_PROPERTY, message, input.peek().span, "").help(IN_A_SCOPE),
-        );
+        return input.fail(input.diagnose(&codes::MALFORMED_PROPERTY, message, "").help(IN_A_SCOPE));
     }
     let (rest, first) = formula(input, scope())?;
     if !rest.at_word("precedes") {
-        let message = format!("expected `precedes`, found {}", rest.found());
-        return rest.fail(
-            Diagnostic::new(&codes::MALFORMED_PROPERTY, message, rest.peek().span, "expected `precedes`")
-                .help(IN_A_SCOPE),
-        );
+        return rest.fail(rest.mismatch(&codes::MALFORMED_PROPERTY, "`precedes`").help(IN_A_SCOPE));
     }
     let (rest, formula) = formula(rest.advance(), scope())?;
     Ok((rest, (Within::Precedes(first), formula)))
@@ -200,7 +189,7 @@ fn within(input: Input<'_>) -> ParseResult<'_, (Within, Expr)> {
 /// A property has no name before what is next.
 fn nameless(input: Input<'_>) -> Diagnostic {
     let message = format!("expected a name for the property, found {}", input.found());
-    Diagnostic::new(&codes::MALFORMED_PROPERTY, message, input.peek().span, "expected a name and `=`")
+    input.diagnose(&codes::MALFORMED_PROPERTY, message, "expected a name and `=`")
 }
 
 /// A property given apart from a file.
@@ -211,6 +200,6 @@ pub(crate) fn single(input: Input<'_>) -> ParseResult<'_, Property> {
         return input.fail(nameless(input).help(format!("name it: 'NAME = {}'", shortened(text.trim_end()))));
     }
     let (input, property) = property(input)?;
-    let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
+    let input = input.skip(Symbol::Semicolon);
     if input.is_at_end() { Ok((input, property)) } else { input.expected("the end of the property") }
 }

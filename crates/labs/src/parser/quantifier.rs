@@ -23,7 +23,7 @@ pub(crate) fn quantified<'a>(
     let mut quantifiers = Vec::new();
     while input.at_keyword(Keyword::Forall) || input.at_keyword(Keyword::Exists) {
         if quantifiers.len() == MAX_DEPTH {
-            return input.fail(too_deep(input.peek().span));
+            return input.fail(too_deep(input));
         }
         let is_universal = input.at_keyword(Keyword::Forall);
         let (rest, (kind, variable)) = bound(input)?;
@@ -55,7 +55,7 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
         let variable = at.word();
         let message = format!("expected a kind of agents, found {}", at.found());
         return at.fail(
-            Diagnostic::new(&codes::MALFORMED_QUANTIFIER, message, at.peek().span, "expected a kind")
+            at.diagnose(&codes::MALFORMED_QUANTIFIER, message, "expected a kind")
                 .help(format!("the kind stands first: `{word} Kind {variable}, …`")),
         );
     }
@@ -64,8 +64,8 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
     if at.at(Symbol::Comma) {
         return Ok((at.advance(), (kind, variable)));
     }
-    let message = format!("missing `,` before {}", at.found());
-    let diagnostic = Diagnostic::new(&codes::MISSING_COMMA, message, at.gap(), "expected `,`")
+    let diagnostic = at
+        .missing(&codes::MISSING_COMMA, ",")
         .help(format!("write `{word} {} {}, …`", kind.text, variable.text));
     at.report(diagnostic);
     let is_other = [Symbol::Colon, Symbol::Semicolon].iter().any(|sign| at.at(*sign));
@@ -75,9 +75,8 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
 /// The quantifier that is next is not in front of a formula.
 pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
     let found = input.found();
-    let diagnostic = |message: String, help: &str| {
-        Diagnostic::new(&codes::MALFORMED_QUANTIFIER, message, input.peek().span, "").help(help)
-    };
+    let diagnostic =
+        |message: String, help: &str| input.diagnose(&codes::MALFORMED_QUANTIFIER, message, "").help(help);
     if input.at_keyword(Keyword::Count) {
         return diagnostic(
             format!("{found} stands behind `:=` only"),

@@ -3,8 +3,8 @@
 use super::declaration::{declarations, spawned, tuples};
 use super::expression::{Place, Scope, condition};
 use super::input::{
-    Form, Input, LabsInput, PARTS, ParseResult, SECTIONS, SyntaxError, defining, extra_separator, name,
-    wrong_name, wrong_separator,
+    Form, Input, LabsInput, PARTS, ParseResult, SECTIONS, defining, extra_separator, name, wrong_name,
+    wrong_separator,
 };
 use super::process::process;
 use super::property::{assumption, property};
@@ -70,7 +70,7 @@ pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Option<Section>> {
 /// The bracket that is next closes none.
 fn unmatched(input: Input<'_>) -> Diagnostic {
     let message = format!("{} without its partner", input.found());
-    Diagnostic::new(&codes::UNMATCHED_BRACKET, message, input.peek().span, "no bracket is open here")
+    input.diagnose(&codes::UNMATCHED_BRACKET, message, "no bracket is open here")
 }
 
 /// The word that begins a section; one that is nearly one is reported, and taken for it.
@@ -81,7 +81,7 @@ fn section_word(input: Input<'_>) -> ParseResult<'_, &'static str> {
     }
     let message =
         format!("expected `system`, `stigmergy`, `agent`, `assume` or `check`, found {}", input.found());
-    let diagnostic = Diagnostic::new(&codes::UNKNOWN_PART, message, input.peek().span, "expected a section");
+    let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "expected a section");
     let near = nearest(word, SECTIONS).and_then(|near| SECTIONS.iter().find(|section| **section == near));
     match near {
         Some(near) => {
@@ -100,9 +100,8 @@ fn opening(input: Input<'_>) -> ParseResult<'_, Span> {
     if input.at(Symbol::LeftBrace) {
         return Ok((input.advance(), span));
     }
-    let message = format!("missing `{{` before {}", input.found());
-    let diagnostic = Diagnostic::new(&codes::UNCLOSED_BRACKET, message, input.gap(), "expected `{`")
-        .help("what belongs to a section stands in braces");
+    let diagnostic =
+        input.missing(&codes::UNCLOSED_BRACKET, "{").help("what belongs to a section stands in braces");
     if input.kind() == TokenKind::Name {
         input.report(diagnostic);
         return Ok((input, input.gap()));
@@ -129,14 +128,7 @@ fn parts<'a>(
         };
         match result {
             Ok((rest, ())) => input = rest,
-            Err(error) => {
-                let at = SyntaxError::of(error).map_or(start, |error| {
-                    let at = error.at;
-                    error.report();
-                    at
-                });
-                input = next_part(start, at);
-            }
+            Err(error) => input = next_part(start, start.recover(error)),
         }
     }
     input.close(open, Symbol::RightBrace)
@@ -318,7 +310,7 @@ fn unknown_part(input: Input<'_>, words: &[&str]) -> Diagnostic {
         ["link"] => format!("expected `link = …` or a variable, found {}", input.found()),
         _ => message,
     };
-    let diagnostic = Diagnostic::new(&codes::UNKNOWN_PART, message, input.peek().span, "");
+    let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "");
     match input.word() {
         "attributes" | "variables" => diagnostic.help("attributes stand behind `interface =`"),
         word if PARTS.contains(&word) && !words.contains(&word) => {

@@ -9,7 +9,7 @@ use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::source::Span;
 
-use super::expression::{Scope, comparison};
+use super::expression::{OF_CONDITIONS, Scope, comparison};
 use super::input::{Input, LabsInput, ParseResult};
 use super::quantifier::{bound, formula, quantified};
 use crate::ast::{Expr, ExprKind, Operator, Quantifier};
@@ -20,10 +20,6 @@ const OF_FORMULAS: [&str; 10] = ["X", "F", "G", "U", "R", "W", "&", "|", "->", "
 
 /// The operators of temporal formulas, except `!`, that a reader expects to bind tighter than `or`.
 const TIGHT: [&str; 7] = ["X", "F", "G", "U", "R", "W", "&"];
-
-/// The operators of conditions and numbers.
-const OF_CONDITIONS: [&str; 15] =
-    ["and", "or", "=", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", ":", "%"];
 
 /// `forall Kind a, G (x of a = 1 -> F x of a = 2)`
 pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
@@ -37,7 +33,7 @@ pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
 /// The temporal operator that is next stands inside of a condition.
 pub(crate) fn in_condition(input: Input<'_>) -> Diagnostic {
     let message = format!("{} can't stand inside of a condition", input.found());
-    Diagnostic::new(&codes::MALFORMED_PROPERTY, message, input.peek().span, "").help(
+    input.diagnose(&codes::MALFORMED_PROPERTY, message, "").help(
         "temporal operators are allowed only after `ltl`, and formulas are joined by `&` and `|`, not `and` and `or`",
     )
 }
@@ -132,7 +128,8 @@ impl Notation for Conditions {
     fn observation(input: Input<'_>) -> ParseResult<'_, Expr> {
         let message = "steps of agents have no names that could be observed";
         input.fail(
-            Diagnostic::new(&codes::MALFORMED_PROPERTY, message, input.peek().span, "")
+            input
+                .diagnose(&codes::MALFORMED_PROPERTY, message, "")
                 .help("say what a step changes: `x of 0 = 1 & X x of 0 = 2`"),
         )
     }

@@ -4,8 +4,7 @@ use super::Printer;
 use crate::ast::{Expr, ExprKind, Operator, Quantifier, Reference, Who};
 use crate::parser::expression::Level;
 use paramcheck_temporal::formula::Formula;
-use paramcheck_text::document::Doc;
-use paramcheck_text::reading::Ident;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
 /// How an expression stands in another one.
@@ -77,11 +76,11 @@ impl Printer<'_> {
             return self.bare(expr, within);
         }
         let inside = self.bare(expr, within.enclosed(Level::Logic));
-        Doc::group(vec![Doc::Text("(".to_owned(), None), inside, Doc::Text(")".to_owned(), None)], false)
+        Doc::group(vec![Doc::plain("("), inside, Doc::plain(")")], false)
     }
 
     fn bare(self, expr: &Expr, within: Within) -> Doc {
-        let Span { start, end } = expr.span;
+        let start = expr.span.start;
         let inner = |inner: &Expr, least: Level| self.expr(inner, within.enclosed(least));
         let list = |parts: &[Expr]| {
             self.separated(parts.iter().map(|part| (inner(part, Level::Sum), part.span)).collect(), ",")
@@ -115,25 +114,19 @@ impl Printer<'_> {
                 inner(low, Level::Sum),
                 self.behind("..", low.span.end),
                 inner(high, Level::Sum),
-                self.text("]", end.saturating_sub(1)),
+                self.last("]", expr.span),
             ],
             ExprKind::Absolute(operand) => {
-                vec![
-                    self.text("abs(", start),
-                    inner(operand, Level::Sum),
-                    self.text(")", end.saturating_sub(1)),
-                ]
+                vec![self.text("abs(", start), inner(operand, Level::Sum), self.last(")", expr.span)]
             }
             ExprKind::Extreme { is_max, operands } => {
                 let word = if *is_max { "max(" } else { "min(" };
-                vec![self.text(word, start), list(&operands[..]), self.text(")", end.saturating_sub(1))]
+                vec![self.text(word, start), list(&operands[..]), self.last(")", expr.span)]
             }
             ExprKind::If(_) => return self.choice(expr, within),
-            ExprKind::Foreign(name, arguments) => vec![
-                self.text(format!("${name}("), start),
-                list(arguments),
-                self.text(")", end.saturating_sub(1)),
-            ],
+            ExprKind::Foreign(name, arguments) => {
+                vec![self.text(format!("${name}("), start), list(arguments), self.last(")", expr.span)]
+            }
             ExprKind::Quantified(quantifiers, body) => {
                 return self.quantified(expr.span, quantifiers, body, within);
             }
@@ -144,11 +137,7 @@ impl Printer<'_> {
             ],
             ExprKind::Temporal(formula) => self.temporal(formula, start),
             ExprKind::Parenthesised(inside) => {
-                vec![
-                    self.text("(", start),
-                    inner(inside, Level::Logic),
-                    self.text(")", end.saturating_sub(1)),
-                ]
+                vec![self.text("(", start), inner(inside, Level::Logic), self.last(")", expr.span)]
             }
         };
         self.group(parts, expr.span, false)
@@ -275,10 +264,6 @@ impl Printer<'_> {
         parts.push(Doc::Line);
         parts.push(self.expr(body, within.enclosed(Level::Logic)));
         self.group(vec![Doc::Indented(parts)], span, is_broken)
-    }
-
-    pub(super) fn name(self, name: &Ident) -> Doc {
-        self.text(&name.text, name.span.start)
     }
 
     /// `[i, j]`, if there are indices.

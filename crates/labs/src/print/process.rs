@@ -3,7 +3,7 @@
 use super::Printer;
 use crate::ast::{Arrow, Assignment, Definition, Pick, Process, ProcessKind, Statement};
 use crate::parser::expression::Level;
-use paramcheck_text::document::Doc;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
 /// How tightly a process binds.
@@ -63,7 +63,7 @@ impl Printer<'_> {
         let is_guarded = matches!(process.kind, ProcessKind::Guarded { .. });
         if strength(process) < least || is_guarded && !is_last {
             let inside = self.process(process, Strength::Parallel, true);
-            let [open, close] = ["(", ")"].map(|sign| Doc::Text(sign.to_owned(), None));
+            let [open, close] = ["(", ")"].map(|sign| Doc::plain(sign));
             return Doc::group(vec![open, Doc::Indented(vec![Doc::Soft, inside]), Doc::Soft, close], false);
         }
         let Span { start, end } = process.span;
@@ -91,7 +91,7 @@ impl Printer<'_> {
                     self.text("{", start),
                     Doc::Indented(vec![Doc::Line, self.separated(parts, ";")]),
                     Doc::Line,
-                    self.text("}", end.saturating_sub(1)),
+                    self.last("}", process.span),
                 ];
                 self.group(block, process.span, self.ends_line(start, first))
             }
@@ -101,7 +101,7 @@ impl Printer<'_> {
             ProcessKind::Call(name) => self.name(name),
             ProcessKind::Parenthesised(inside) => {
                 let body = self.process(inside, Strength::Parallel, true);
-                let [open, close] = [self.text("(", start), self.text(")", end.saturating_sub(1))];
+                let [open, close] = [self.text("(", start), self.last(")", process.span)];
                 let ends_line = self.ends_line(start, inside.span.start);
                 let parts = if ends_line || self.source.text.is_empty() {
                     vec![open, Doc::Indented(vec![Doc::Soft, body]), Doc::Soft, close]
@@ -121,7 +121,7 @@ impl Printer<'_> {
         let parts = operands.iter().zip(1..).map(|(operand, position)| {
             (self.process(operand, least, is_last && position == count), operand.span)
         });
-        self.joined_by(parts.collect(), sign, true)
+        self.joined_by(parts.collect(), sign, |sign| [Doc::Blank, sign, Doc::Line])
     }
 
     /// Whether two processes, one after the other, need no line each, as `{ … }; Behavior`.
@@ -188,7 +188,7 @@ impl Printer<'_> {
         let Pick { span, local, count, kind, condition } = pick;
         let mut parts = vec![
             self.name(local),
-            Doc::Text("[] :=".to_owned(), None),
+            Doc::plain("[] :="),
             Doc::Blank,
             self.before("pick", count.span.start),
             Doc::Blank,

@@ -5,7 +5,7 @@ use crate::ast::{
     AgentSection, Assumption, Declaration, Definition, Expr, File, Initial, Modality, Property, Section,
     Spawn, StigmergySection, SystemSection, Tuple, Variable, Within,
 };
-use paramcheck_text::document::Doc;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -118,10 +118,7 @@ impl Printer<'_> {
     fn tuple(self, tuple: &Tuple) -> (Doc, Span) {
         let variables: Vec<(Doc, Span)> = tuple.variables.iter().map(|one| self.variable(one)).collect();
         let initials: Vec<(Doc, Span)> = tuple.initials.iter().map(|one| self.initial(one)).collect();
-        let span = |parts: &[(Doc, Span)]| match (parts.first(), parts.last()) {
-            (Some((_, first)), Some((_, last))) => first.to(*last),
-            _ => Span::default(),
-        };
+        let span = |parts: &[(Doc, Span)]| Span::covering(parts.iter().map(|(_, span)| *span));
         let (left, right) = (span(&variables), span(&initials));
         let colon = self.behind(":", left.end);
         let parts = vec![self.separated(variables, ","), colon, Doc::Blank, self.separated(initials, ",")];
@@ -186,14 +183,11 @@ impl Printer<'_> {
                 (self.group(parts, span, false), span)
             }
             Initial::OneOf(values) => {
-                let span = match (values.first(), values.last()) {
-                    (Some(first), Some(last)) => first.span.to(last.span),
-                    _ => Span::default(),
-                };
+                let span = Span::covering(values.iter().map(|value| value.span));
                 let values = values.iter().map(|value| (self.number(value, false), value.span)).collect();
                 let signs = ["[", "{"].iter();
                 let at = signs.filter_map(|sign| self.source.word_before(sign, span.start)).max();
-                let (open, close) = (Doc::Text("[".to_owned(), at), Doc::Text("]".to_owned(), None));
+                let (open, close) = (Doc::Text("[".to_owned(), at), Doc::plain("]"));
                 (self.group(vec![open, self.separated(values, ","), close], span, false), span)
             }
         }

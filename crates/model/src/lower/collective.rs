@@ -203,7 +203,9 @@ fn atoms_beyond<'r, 'a>(
     let mut callers: IndexVec<PredicateId, Vec<PredicateId>> =
         draft.predicates.iter().map(|_| Vec::new()).collect();
     for rule in rules.iter().filter(|rule| beyond.above(rule.head).is_some()) {
-        calls(rule).for_each(|(_, callee)| callers[callee].push(rule.head));
+        for (_, callee) in calls(rule) {
+            callers[callee].push(rule.head);
+        }
     }
     let is_passed = reached(draft, [head], |callee| callers[callee].iter().copied());
     let mut atoms = Vec::new();

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::draft::predicates_by_name;
 use super::names::{Report, with_help};
-use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
+use crate::component::{ComponentType, PortId, State, StateId, Transition, Transitions, TypeId};
 use crate::rule::PredicateId;
 use crate::syntax::ast::{self, ComponentItem, StateSet};
 use crate::system::System;
@@ -55,7 +55,7 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
             name: declaration.name.text.clone(),
             states: IndexVec::new(),
             initial: Vec::new(),
-            transitions: IndexVec::new(),
+            transitions: Transitions::default(),
         });
         components.declarations.push(declaration);
         match components.type_named.get(declaration.name.text.as_str()) {

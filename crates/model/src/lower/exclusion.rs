@@ -37,7 +37,9 @@ pub(super) fn excluding(parts: &[ErrorFormula]) -> Option<Vec<usize>> {
     }
     // Two by two they agree; of one sum, all together may leave no value.
     let mut of_sum: BTreeMap<&BTreeMap<(TypeId, StateId), u64>, Vec<&Demand>> = BTreeMap::new();
-    demands.iter().for_each(|demand| of_sum.entry(&demand.weights).or_default().push(demand));
+    for demand in demands.iter() {
+        of_sum.entry(&demand.weights).or_default().push(demand);
+    }
     let all = of_sum.into_values().find(|demands| {
         let values = demands.iter().map(|demand| &demand.values);
         values.fold(Values::any(), |all, one| all.and(one)).is_empty()
@@ -76,10 +78,14 @@ fn demanded(formula: &ErrorFormula, truth: bool, position: usize, demands: &mut 
         }
         ErrorFormula::Not(inner) => demanded(inner, !truth, position, demands),
         ErrorFormula::And(parts) if truth => {
-            parts.iter().for_each(|part| demanded(part, truth, position, demands));
+            for part in parts {
+                demanded(part, truth, position, demands);
+            }
         }
         ErrorFormula::Or(parts) if !truth => {
-            parts.iter().for_each(|part| demanded(part, truth, position, demands));
+            for part in parts {
+                demanded(part, truth, position, demands);
+            }
         }
         ErrorFormula::And(_)
         | ErrorFormula::Or(_)

@@ -106,7 +106,7 @@ fn never_served(component: &str, definition: &LiveDefinition) -> Diagnostic {
 }
 
 fn span_of(side: &[States]) -> Span {
-    side.iter().map(States::span).reduce(Span::to).unwrap_or_default()
+    Span::covering(side.iter().map(States::span))
 }
 
 fn all_of(components: &Components, component: TypeId) -> Places {

@@ -90,7 +90,9 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
 /// The states that are reached from `starts` if all transitions fire.
 fn entered_alone(component: &ComponentType, starts: &BTreeSet<StateId>) -> IndexVec<StateId, bool> {
     let mut next: IndexVec<StateId, Vec<StateId>> = component.states.iter().map(|_| Vec::new()).collect();
-    component.transitions.iter().for_each(|transition| next[transition.from].push(transition.to));
+    for transition in &component.transitions {
+        next[transition.from].push(transition.to);
+    }
     let mut entered: IndexVec<StateId, bool> = component.states.iter().map(|_| false).collect();
     let mut waiting: Vec<StateId> = starts.iter().copied().collect();
     while let Some(state) = waiting.pop() {
@@ -157,7 +159,9 @@ fn ports_never_firing(
             }
         }
     }
-    found.iter().for_each(|blocked| blocked.warn(draft, report));
+    for blocked in found.iter() {
+        blocked.warn(draft, report);
+    }
 }
 
 impl Blocked {

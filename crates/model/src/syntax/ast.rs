@@ -1,6 +1,6 @@
 //! Abstract syntax of rewriting systems, as written: names are text, every node has its place.
 //!
-//! Equality of trees with spans is rarely what is wanted: see [`same_tree`](super::same_tree()).
+//! Equality of trees with spans is rarely what is wanted: spans change when a text is formatted.
 
 pub use paramcheck_text::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;

@@ -63,36 +63,19 @@ pub fn parse(text: &str) -> Parsed {
 /// word `error` before and `;` behind. The definition is there if it could be read, even if
 /// something was reported.
 pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagnostic>) {
-    single(text, error::single_definition)
+    reading::single(Rewriting, text, error::single_definition)
 }
 
 /// Reads one live property given apart from a model: `NAME = waits ~> holds`, with or without the word `live`
 /// before and `;` behind. It is there if it could be read, even if something was reported.
 pub fn parse_live_definition(text: &str) -> (Option<LiveDefinition>, Vec<Diagnostic>) {
-    single(text, live::single_definition)
+    reading::single(Rewriting, text, live::single_definition)
 }
 
 /// Reads one property of runs given apart from a model: `NAME = G (#busy >= 1 -> F did out)`. It is there if it
 /// could be read, even if something was reported.
 pub fn parse_property(text: &str) -> (Option<PropertyDefinition>, Vec<Diagnostic>) {
-    single(text, property::single_property)
-}
-
-/// Reads a text that consists of one construct.
-fn single<T>(
-    text: &str,
-    construct: impl for<'a> Fn(Input<'a>) -> ParseResult<'a, T>,
-) -> (Option<T>, Vec<Diagnostic>) {
-    let read = reading::read(Rewriting, text, |input| match construct(input) {
-        Ok((_, value)) => Some(value),
-        Err(error) => {
-            if let Some(error) = SyntaxError::of(error) {
-                error.report();
-            }
-            None
-        }
-    });
-    (read.value, read.diagnostics)
+    reading::single(Rewriting, text, property::single_property)
 }
 
 /// Where to go on after an error.

@@ -3,31 +3,30 @@
 //! [`print`](print()) gives the canonical text of a tree: ASCII spelling, one statement or item per line
 //! where it fits, long ones broken before interactions, patterns, atoms and operands. [`format`](format())
 //! does the same for a text and keeps its comments and single blank lines. Parsing the result gives the same
-//! tree ([`same_tree`](super::same_tree())), and formatting it again gives the same text.
+//! tree except for spans, and formatting it again gives the same text.
 //!
-//! `pieces` cuts a tree into pieces that are never broken, each with its place in the source;
-//! `layout` puts pieces and comments on lines. A comment is written before the first piece that it
-//! precedes in the source, so none can be lost, doubled or overtaken by another, and a piece keeps
-//! its comments when the result is read again. Weaving comments into a general pretty-printer was
-//! rejected: the tree does not keep punctuation, so there is nothing finer to attach them to.
+//! `pieces` cuts a tree into pieces that are never broken, each with its place in the source; here they are
+//! arranged in a [`Doc`]. A comment is written before the first piece that it precedes in the source, so none can
+//! be lost, doubled or overtaken by another. Whether a construct is broken depends only on its width and on the
+//! comments before its last piece, so the decision is the same when the output is formatted again.
 
 use crate::syntax::ast::live::LiveDefinition;
-use crate::syntax::ast::{ComponentItem, ErrorExpression, Model};
+use crate::syntax::ast::{Component, ComponentItem, ErrorExpression, Item, Model};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::document::{Doc, INDENT, Layout, Source};
 use paramcheck_text::line::keep_endings;
 
-mod layout;
 mod pieces;
 
 #[cfg(test)]
 mod tests;
 
-use layout::Writer;
+use pieces::{Construct, Piece, Segment, Style};
 
 /// The canonical text of a tree.
 pub fn print(model: &Model) -> String {
-    write(model, Writer::new("", &[]))
+    write(model, Source::default())
 }
 
 /// The canonical text of a statement of a component, in one line and without its `;`.
@@ -56,14 +55,113 @@ pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }
-    Ok(keep_endings(text, &write(&parsed.model, Writer::new(text, &parsed.comments))))
+    Ok(keep_endings(text, &write(&parsed.model, Source { text, comments: &parsed.comments })))
 }
 
-fn write(model: &Model, mut writer: Writer<'_>) -> String {
+fn write(model: &Model, source: Source<'_>) -> String {
+    let mut parts = Vec::new();
     let mut previous = None;
     for item in &model.items {
-        writer.item(item, previous);
-        previous = Some(item);
+        if previous.replace(group(item)) != Some(group(item)) || matches!(item, Item::Component(_)) {
+            parts.push(Doc::BlankLine);
+        }
+        parts.push(self::item(item, source));
     }
-    writer.finish()
+    parts.push(Doc::Comments { before: usize::MAX, keeps_blank_lines: true });
+    Layout::text(&Doc::group(parts, true), source)
+}
+
+/// Items with the same number are not set apart by blank lines.
+fn group(item: &Item) -> u8 {
+    match item {
+        Item::Component(_) => 0,
+        Item::Link(_) => 1,
+        Item::Rule(_) => 2,
+        Item::Error(_) | Item::Critical(_) => 3,
+        Item::System(_) => 4,
+        Item::Live(_) | Item::Fairness(_) => 5,
+    }
+}
+
+fn item(item: &Item, source: Source<'_>) -> Doc {
+    let (span, construct) = match item {
+        Item::Component(inner) => return on_new_line(inner.span.start, component(inner, source), source),
+        Item::Rule(rule) => (rule.span, pieces::rule(rule)),
+        Item::Link(link) => (link.span, pieces::link(link)),
+        Item::Error(error) => (error.span, pieces::error(error)),
+        Item::Critical(critical) => (critical.span, pieces::critical(critical)),
+        Item::Live(live) => (live.span, pieces::live(live)),
+        Item::Fairness(fairness) => (fairness.span, pieces::fairness(fairness)),
+        Item::System(system) => (system.span, pieces::system(system)),
+    };
+    self::construct(span.start, &construct, source)
+}
+
+fn component(component: &Component, source: Source<'_>) -> Doc {
+    let mut inside = Vec::new();
+    for statement in &component.items {
+        let pieces = pieces::statement(statement);
+        let start = match statement {
+            ComponentItem::Transition(transition) => transition.span.start,
+            ComponentItem::Guard(guard) => guard.span.start,
+            // The tree does not keep the place of the keyword.
+            ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Final(_) => {
+                let first = pieces.pieces().next().map_or(component.span.start, |piece| piece.at);
+                source.word_before(&pieces.head, first).unwrap_or(first)
+            }
+        };
+        inside.push(construct(start, &pieces, source));
+    }
+    inside.push(Doc::Comments { before: component.span.end.saturating_sub(1), keeps_blank_lines: true });
+    let head = Doc::plain(format!("component {} {{", component.name.text));
+    Doc::group(vec![head, Doc::Indented(inside), Doc::Hard, Doc::plain("}")], true)
+}
+
+/// The comments before offset `start`, then `doc` on a new line.
+fn on_new_line(start: usize, doc: Doc, source: Source<'_>) -> Doc {
+    let line = if source.breaks_before(start) > 1 { Doc::BlankLine } else { Doc::Hard };
+    Doc::group(vec![Doc::Comments { before: start, keeps_blank_lines: true }, line, doc], true)
+}
+
+/// A statement or item that starts at offset `start`, with its `;`.
+fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
+    let mut parts = vec![Doc::plain(&construct.head)];
+    match construct.style {
+        Style::Filled => parts.push(Doc::Indented(filled(construct.pieces()))),
+        Style::Block => {
+            for (position, segments) in construct.bodies.iter().enumerate() {
+                parts.extend(body(segments, position > 0, source).into_iter().flatten());
+            }
+        }
+    }
+    parts.push(Doc::plain(";"));
+    let has_comments = construct.pieces().next_back().is_some_and(|last| source.has_comment(start, last.at));
+    on_new_line(start, Doc::group(parts, has_comments), source)
+}
+
+/// A body of a rule or link, after `|` if it `is_alternative`. Each segment starts a line unless all fit in one.
+fn body(segments: &[Segment], is_alternative: bool, source: Source<'_>) -> Option<[Doc; 3]> {
+    let (first, last) = (segments.first()?.first()?, segments.last()?.last()?);
+    let mut parts = Vec::new();
+    for (piece, others) in segments.iter().filter_map(|segment| segment.split_first()) {
+        if !parts.is_empty() {
+            parts.extend([comments_before(piece), Doc::Line]);
+        }
+        parts.extend([Doc::plain(&piece.text), Doc::Nested(2, filled(others.iter()))]);
+    }
+    let lead = match is_alternative {
+        true => Doc::Nested(INDENT - "| ".len(), vec![Doc::Line, Doc::plain("|"), Doc::Blank]),
+        false => Doc::Indented(vec![Doc::Line]),
+    };
+    let body = Doc::group_with_margin(parts, ";".len(), source.has_comment(first.at, last.at));
+    Some([Doc::Indented(vec![comments_before(first)]), lead, Doc::Indented(vec![body])])
+}
+
+/// As many pieces to a line as fit, with room for a `;` after each.
+fn filled<'p>(pieces: impl Iterator<Item = &'p Piece>) -> Vec<Doc> {
+    pieces.flat_map(|piece| [comments_before(piece), Doc::filled(&piece.text, ";".len())]).collect()
+}
+
+fn comments_before(piece: &Piece) -> Doc {
+    Doc::Comments { before: piece.at, keeps_blank_lines: false }
 }

@@ -1,7 +1,8 @@
 //! The words and signs of rewriting systems.
 
+use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::syntax as codes;
-use paramcheck_text::reading::{self, Codes, Spelt, Vocabulary};
+use paramcheck_text::reading::{self, Codes, Vocabulary};
 
 #[cfg(test)]
 mod tests;
@@ -10,11 +11,11 @@ mod tests;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rewriting;
 
-/// A token of a rewriting system.
-pub(crate) type Token = reading::Token<Rewriting>;
-
 /// What a token of a rewriting system is.
 pub type TokenKind = reading::TokenKind<Rewriting>;
+
+/// The hint for the arrows of other notations.
+const ARROW: &str = "the arrow of a rule is written `<-`";
 
 impl Vocabulary for Rewriting {
     type Keyword = Keyword;
@@ -30,13 +31,10 @@ impl Vocabulary for Rewriting {
         unclosed_bracket: &codes::UNCLOSED_BRACKET,
         too_many: &codes::TOO_MANY,
     };
-    const FOREIGN: &'static [&'static str] = &["::=", ":=", ":-"];
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[("::=", ARROW), (":=", ARROW), (":-", ARROW)];
     const HAS_PRIMES: bool = true;
 
     fn hint(unreadable: &str) -> Option<&'static str> {
-        if Self::FOREIGN.contains(&unreadable) {
-            return Some("the arrow of a rule is written `<-`");
-        }
         Some(match unreadable.chars().next()? {
             '≥' => "write `>=`",
             '≤' => "write `<=`",
@@ -61,47 +59,21 @@ impl Vocabulary for Rewriting {
     }
 }
 
-/// A reserved word.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Keyword {
-    /// `component`
-    Component,
-    /// `states`
-    States,
-    /// `init`
-    Init,
-    /// `final`
-    Final,
-    /// `new`, `ν`
-    New,
-    /// `forbid`
-    Forbid,
-    /// `link`
-    Link,
-    /// `error`
-    Error,
-    /// `critical`
-    Critical,
-    /// `system`
-    System,
-}
-
-impl Spelt for Keyword {
-    const SPELLINGS: &'static [(&'static str, Keyword)] = &[
-        ("component", Keyword::Component),
-        ("states", Keyword::States),
-        ("init", Keyword::Init),
-        ("final", Keyword::Final),
-        ("new", Keyword::New),
-        ("ν", Keyword::New),
-        // In mathematical italics.
-        ("\u{1d708}", Keyword::New),
-        ("forbid", Keyword::Forbid),
-        ("link", Keyword::Link),
-        ("error", Keyword::Error),
-        ("critical", Keyword::Critical),
-        ("system", Keyword::System),
-    ];
+define_spellings! {
+    /// A reserved word.
+    pub enum Keyword {
+        Component = "component",
+        States = "states",
+        Init = "init",
+        Final = "final",
+        // The last one is in mathematical italics.
+        New = "new" | "ν" | "\u{1d708}",
+        Forbid = "forbid",
+        Link = "link",
+        Error = "error",
+        Critical = "critical",
+        System = "system",
+    }
 }
 
 impl Keyword {
@@ -114,93 +86,43 @@ impl Keyword {
     }
 }
 
-/// Punctuation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs)] // each is what its canonical spelling below says
-pub enum Symbol {
-    Semicolon,
-    Colon,
-    Comma,
-    Dot,
-    MiddleDot,
-    LeftParen,
-    RightParen,
-    LeftBrace,
-    RightBrace,
-    LeftBracket,
-    RightBracket,
-    LeftAngle,
-    RightAngle,
-    LeftArrow,
-    RightArrow,
-    Dash,
-    Plus,
-    Star,
-    Bar,
-    DoubleBar,
-    Ampersand,
-    DoubleAmpersand,
-    Not,
-    Tilde,
-    LeadsTo,
-    NotEqual,
-    Equal,
-    DoubleEqual,
-    FatArrow,
-    DoubleArrow,
-    AtLeast,
-    AtMost,
-    Hash,
-    /// Only in terms of rewriting trees.
-    Caret,
-}
-
-impl Spelt for Symbol {
-    const SPELLINGS: &'static [(&'static str, Symbol)] = &[
-        ("<=>", Symbol::DoubleArrow),
-        ("<-", Symbol::LeftArrow),
-        ("->", Symbol::RightArrow),
-        ("||", Symbol::DoubleBar),
-        ("&&", Symbol::DoubleAmpersand),
-        ("!=", Symbol::NotEqual),
-        ("~=", Symbol::NotEqual),
-        ("~>", Symbol::LeadsTo),
-        ("==", Symbol::DoubleEqual),
-        ("=>", Symbol::FatArrow),
-        (">=", Symbol::AtLeast),
-        ("<=", Symbol::AtMost),
-        (";", Symbol::Semicolon),
-        (":", Symbol::Colon),
-        (",", Symbol::Comma),
-        (".", Symbol::Dot),
-        ("(", Symbol::LeftParen),
-        (")", Symbol::RightParen),
-        ("{", Symbol::LeftBrace),
-        ("}", Symbol::RightBrace),
-        ("[", Symbol::LeftBracket),
-        ("]", Symbol::RightBracket),
-        ("<", Symbol::LeftAngle),
-        (">", Symbol::RightAngle),
-        ("-", Symbol::Dash),
-        ("+", Symbol::Plus),
-        ("*", Symbol::Star),
-        ("|", Symbol::Bar),
-        ("&", Symbol::Ampersand),
-        ("!", Symbol::Not),
-        ("~", Symbol::Tilde),
-        ("=", Symbol::Equal),
-        ("#", Symbol::Hash),
-        ("^", Symbol::Caret),
-        ("·", Symbol::MiddleDot),
-        ("\u{387}", Symbol::MiddleDot),
-        ("\u{22c5}", Symbol::MiddleDot),
-        ("←", Symbol::LeftArrow),
-        ("\u{27f5}", Symbol::LeftArrow),
-        ("⟨", Symbol::LeftAngle),
-        ("\u{2329}", Symbol::LeftAngle),
-        ("\u{3008}", Symbol::LeftAngle),
-        ("⟩", Symbol::RightAngle),
-        ("\u{232a}", Symbol::RightAngle),
-        ("\u{3009}", Symbol::RightAngle),
-    ];
+define_spellings! {
+    /// Punctuation.
+    pub enum Symbol {
+        DoubleArrow = "<=>",
+        LeftArrow = "<-" | "←" | "\u{27f5}",
+        RightArrow = "->",
+        DoubleBar = "||",
+        DoubleAmpersand = "&&",
+        NotEqual = "!=" | "~=",
+        LeadsTo = "~>",
+        DoubleEqual = "==",
+        FatArrow = "=>",
+        AtLeast = ">=",
+        AtMost = "<=",
+        Semicolon = ";",
+        Colon = ":",
+        Comma = ",",
+        Dot = ".",
+        LeftParen = "(",
+        RightParen = ")",
+        LeftBrace = "{",
+        RightBrace = "}",
+        LeftBracket = "[",
+        RightBracket = "]",
+        LeftAngle = "<" | "⟨" | "\u{2329}" | "\u{3008}",
+        RightAngle = ">" | "⟩" | "\u{232a}" | "\u{3009}",
+        Dash = "-",
+        Plus = "+",
+        Star = "*",
+        Bar = "|",
+        Ampersand = "&",
+        Not = "!",
+        Tilde = "~",
+        Equal = "=",
+        Hash = "#",
+        /// (only in terms of rewriting trees)
+        Caret = "^",
+        MiddleDot = "·" | "\u{387}" | "\u{22c5}",
+    }
 }

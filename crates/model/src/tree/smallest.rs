@@ -47,7 +47,9 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
     let mut missing: IndexVec<RuleId, usize> = IndexVec::new();
     let mut queue = BinaryHeap::new();
     for (id, rule) in system.rules.enumerate() {
-        rule.predicate_atoms().for_each(|call| users[call.predicate].push(id));
+        for call in rule.predicate_atoms() {
+            users[call.predicate].push(id);
+        }
         let calls = rule.predicate_atoms().count();
         missing.push(calls);
         if calls == 0 {

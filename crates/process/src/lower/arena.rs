@@ -3,68 +3,39 @@
 use std::collections::BTreeMap;
 use std::hash::Hash;
 
-use rustc_hash::FxHashMap;
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
 
-use crate::model::{
-    Label, LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, Term, TermId,
-};
-use paramcheck_text::index::{Idx, IndexVec};
+use crate::model::{Label, LabelId, Synchronisation, Term, TermId};
+use paramcheck_text::index::Idx;
 
-/// Things with their ids.
-pub(crate) struct Table<I, T> {
-    pub(crate) items: IndexVec<I, T>,
-    ids: FxHashMap<T, I>,
-}
+/// Distinct values; the id of each is its index.
+pub(crate) type Table<T> = IndexSet<T, FxBuildHasher>;
 
-impl<I: Idx, T> Default for Table<I, T> {
-    fn default() -> Self {
-        Table { items: IndexVec::new(), ids: FxHashMap::default() }
-    }
-}
-
-impl<I: Idx, T: Clone + Eq + Hash> Table<I, T> {
-    /// The id of `item`, a new one if it is not there.
-    pub(crate) fn intern(&mut self, item: T) -> I {
-        if let Some(id) = self.ids.get(&item) {
-            return *id;
-        }
-        let id = self.items.push(item.clone());
-        self.ids.insert(item, id);
-        id
-    }
-
-    /// The id of `item`, if it is there.
-    pub(crate) fn find(&self, item: &T) -> Option<I> {
-        self.ids.get(item).copied()
-    }
+/// The id of `value`, which is added to `table` if it is new.
+pub(crate) fn intern<I: Idx, T: Eq + Hash>(table: &mut Table<T>, value: T) -> I {
+    I::new(table.insert_full(value).0)
 }
 
 /// The parts of a system that terms are made of.
+#[derive(Default)]
 pub(crate) struct Arena {
-    pub(crate) labels: Table<LabelId, Label>,
-    pub(crate) terms: Table<TermId, Term>,
-    pub(crate) synchronisations: Table<SynchronisationId, Synchronisation>,
-    pub(crate) restrictions: Table<RestrictionId, Vec<LabelId>>,
-    pub(crate) relabellings: Table<RelabellingId, BTreeMap<LabelId, LabelId>>,
+    pub(crate) labels: Table<Label>,
+    pub(crate) terms: Table<Term>,
+    pub(crate) synchronisations: Table<Synchronisation>,
+    pub(crate) restrictions: Table<Vec<LabelId>>,
+    pub(crate) relabellings: Table<BTreeMap<LabelId, LabelId>>,
 }
 
 impl Arena {
     /// With `tau` as the only label.
     pub(crate) fn new() -> Self {
-        let mut labels = Table::default();
-        labels.intern(Label::Tau);
-        Arena {
-            labels,
-            terms: Table::default(),
-            synchronisations: Table::default(),
-            restrictions: Table::default(),
-            relabellings: Table::default(),
-        }
+        Arena { labels: Table::from_iter([Label::Tau]), ..Arena::default() }
     }
 
     /// The term.
     pub(crate) fn term(&mut self, term: Term) -> TermId {
-        self.terms.intern(term)
+        intern(&mut self.terms, term)
     }
 
     /// `P; Q; …`; there is at least one operand.

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::Report;
-use super::arena::Arena;
+use super::arena::{Arena, intern};
 use super::reach::Reach;
 use super::terms::Terms;
 use crate::Language;
@@ -50,19 +50,19 @@ pub(crate) fn project(
             let projection = projection.unwrap_or_else(|| skip(&mut arena));
             peers.push(Peer { name: name.text.clone(), projection });
         }
-        let rendezvous = arena.synchronisations.intern(Synchronisation::Rendezvous);
+        let rendezvous = intern(&mut arena.synchronisations, Synchronisation::Rendezvous);
         let operands = peers.iter().map(|peer: &Peer| peer.projection).collect();
         system_root = arena.term(Term::Parallel(rendezvous, operands));
     }
     Some(System {
         language,
-        labels: arena.labels.items,
+        labels: arena.labels.into_iter().collect(),
         peers,
-        terms: arena.terms.items,
+        terms: arena.terms.into_iter().collect(),
         constants,
-        synchronisations: arena.synchronisations.items,
-        restrictions: arena.restrictions.items,
-        relabellings: arena.relabellings.items,
+        synchronisations: arena.synchronisations.into_iter().collect(),
+        restrictions: arena.restrictions.into_iter().collect(),
+        relabellings: arena.relabellings.into_iter().collect(),
         root: system_root,
         checks: Vec::new(),
     })
@@ -91,13 +91,14 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
         // Whoever uses a part last takes it, so that long sequences pass on what they are given.
         let mut take = |part: TermId| {
             let left = &mut uses[part.index()];
-            *left = left.saturating_sub(1);
-            if *left == 0 { seen[part.index()].take() } else { seen[part.index()].clone() }
-                .unwrap_or_default()
+            *left -= 1;
+            let projected = if *left == 0 { seen[part.index()].take() } else { seen[part.index()].clone() };
+            projected
+                .unwrap_or_else(|| unreachable!("a part is projected first, and kept until its last use"))
         };
-        let term = arena.terms.items[id].clone();
+        let term = arena.terms[id.index()].clone();
         let result = match &term {
-            Term::Prefix(label, _) => sees(&arena.labels.items[*label]).map(|peer| (peer, id)).collect(),
+            Term::Prefix(label, _) => sees(&arena.labels[label.index()]).map(|peer| (peer, id)).collect(),
             Term::Constant(constant) => take(constants[*constant].body),
             Term::Sequence(first, second) => {
                 let (first, second) = (take(*first), take(*second));
@@ -128,12 +129,12 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
         };
         seen[id.index()] = Some(result);
     }
-    seen[root.index()].take().unwrap_or_default()
+    seen[root.index()].take().unwrap_or_else(|| unreachable!("the root is projected last"))
 }
 
 /// The terms whose projections make up that of a term.
 fn parts(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, id: TermId) -> Vec<TermId> {
-    match &arena.terms.items[id] {
+    match &arena.terms[id.index()] {
         Term::Constant(constant) => vec![constants[*constant].body],
         Term::Prefix(..) => Vec::new(),
         term => term.parts().collect(),
@@ -142,7 +143,7 @@ fn parts(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, id: TermId) 
 
 /// How often each term is a part of one that `root` is made of.
 fn uses(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, root: TermId) -> Vec<usize> {
-    let mut uses = vec![0; arena.terms.items.len()];
+    let mut uses = vec![0; arena.terms.len()];
     let mut stack = vec![root];
     while let Some(id) = stack.pop() {
         for part in parts(arena, constants, id) {

@@ -50,7 +50,7 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
         let (code, what, label, help) = named(construct);
         report.push(diagnostic(terms, &cycles, reference, code, what, help).label(span, label));
     }
-    let has_terminated = terminated(&terms.arena.terms.items, &terms.constants);
+    let has_terminated = terminated(&terms.arena.terms.iter().cloned().collect(), &terms.constants);
     let mut is_passed = vec![false; terms.guards.len()];
     for (position, guard) in terms.guards.iter().enumerate() {
         is_passed[position] =

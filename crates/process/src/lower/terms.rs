@@ -5,15 +5,13 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::Report;
-use super::arena::{Arena, Table};
+use super::arena::{Arena, Table, intern};
 use super::reach::Scope;
 use crate::Language;
 use crate::ast::{
     Action, ActionKind, ParallelOperator, Place, Postfix, PostfixKind, Process, ProcessKind, Renaming,
 };
-use crate::model::{
-    Constant, ConstantId, Label, LabelId, PeerId, RelabellingId, Synchronisation, Term, TermId, tau,
-};
+use crate::model::{Constant, ConstantId, Label, LabelId, RelabellingId, Synchronisation, Term, TermId, tau};
 use crate::vocabulary::is_foreign_end;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
@@ -27,7 +25,7 @@ use paramcheck_text::source::Span;
 pub(crate) struct Terms {
     pub(crate) arena: Arena,
     pub(crate) constants: IndexVec<ConstantId, Constant>,
-    pub(crate) peers: Table<PeerId, String>,
+    pub(crate) peers: Table<String>,
     /// The system; [`Term::Nil`] if there is none.
     pub(crate) root: TermId,
     /// Every reference to a constant.
@@ -114,7 +112,7 @@ pub(crate) fn lower(
     };
     lowering.terms.arena.term(Term::Nil);
     for peer in peers {
-        lowering.terms.peers.intern(peer.text.clone());
+        lowering.terms.peers.insert(peer.text.clone());
     }
     if let Some(system) = scope.system {
         lowering.terms.root = lowering.process(system, Context::default());
@@ -242,7 +240,7 @@ impl Lowering<'_, '_> {
                 Synchronisation::Hoare(labels)
             }
         };
-        self.terms.arena.synchronisations.intern(synchronisation)
+        intern(&mut self.terms.arena.synchronisations, synchronisation)
     }
 
     fn postfix(&mut self, inside: TermId, operator: &Postfix) -> TermId {
@@ -254,7 +252,7 @@ impl Lowering<'_, '_> {
                     .collect();
                 labels.sort();
                 labels.dedup();
-                let restriction = self.terms.arena.restrictions.intern(labels);
+                let restriction = intern(&mut self.terms.arena.restrictions, labels);
                 self.term(Term::Restrict(inside, restriction))
             }
             PostfixKind::Relabel(renamings) => {
@@ -262,7 +260,7 @@ impl Lowering<'_, '_> {
                 self.term(Term::Relabel(inside, relabelling))
             }
             PostfixKind::Power(count) => {
-                let synchronisation = self.terms.arena.synchronisations.intern(Synchronisation::Ccs);
+                let synchronisation = intern(&mut self.terms.arena.synchronisations, Synchronisation::Ccs);
                 self.copies += *count as usize;
                 if self.copies > MAX_COPIES {
                     self.report.push(Diagnostic::new(
@@ -301,11 +299,11 @@ impl Lowering<'_, '_> {
                 map.insert(old, new);
             }
         }
-        self.terms.arena.relabellings.intern(map)
+        intern(&mut self.terms.arena.relabellings, map)
     }
 
     fn action(&mut self, name: &Ident, is_co: bool) -> LabelId {
-        self.terms.arena.labels.intern(Label::Action { name: name.text.clone(), is_co })
+        intern(&mut self.terms.arena.labels, Label::Action { name: name.text.clone(), is_co })
     }
 
     fn label(&mut self, action: &Action) -> LabelId {
@@ -313,7 +311,7 @@ impl Lowering<'_, '_> {
         let name = name.text.clone();
         let label = match place {
             Place::Anywhere => Label::Action { name, is_co: *is_co },
-            Place::At(peer) => Label::Local { name, peer: self.terms.peers.intern(peer.text.clone()) },
+            Place::At(peer) => Label::Local { name, peer: intern(&mut self.terms.peers, peer.text.clone()) },
             Place::Between(one, other) => {
                 if one.text == other.text {
                     self.report.push(
@@ -326,16 +324,16 @@ impl Lowering<'_, '_> {
                         .help(format!("what one peer does alone is written `{name}@{}`", one.text)),
                     );
                 }
-                let [one, other] = [one, other].map(|peer| self.terms.peers.intern(peer.text.clone()));
+                let [one, other] = [one, other].map(|peer| intern(&mut self.terms.peers, peer.text.clone()));
                 // `a@[x,y]` and `a@[y,x]` are one label, called as it is written first.
                 let turned = Label::Communication { name: name.clone(), peers: [other, one] };
-                if let Some(known) = self.terms.arena.labels.find(&turned) {
+                if let Some(known) = self.terms.arena.labels.get_index_of(&turned).map(LabelId::new) {
                     return known;
                 }
                 Label::Communication { name, peers: [one, other] }
             }
         };
-        self.terms.arena.labels.intern(label)
+        intern(&mut self.terms.arena.labels, label)
     }
 }
 

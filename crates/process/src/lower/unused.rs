@@ -20,7 +20,9 @@ pub(crate) fn warn(
     report: &mut Report,
 ) {
     let mut is_used = vec![false; scope.definitions.len()];
-    reach.definitions.iter().for_each(|position| is_used[*position] = true);
+    for position in &reach.definitions {
+        is_used[*position] = true;
+    }
     for (definition, _) in scope.definitions.iter().zip(&is_used).filter(|(_, is_used)| !**is_used) {
         let name = &definition.name;
         let message = format!("the process `{}` is never used", name.text);
@@ -41,7 +43,9 @@ pub(crate) fn warn(
     for position in &reach.definitions {
         idle.process(&scope.definitions[*position].body);
     }
-    systems(model).for_each(|system| idle.process(&system.body));
+    for system in systems(model) {
+        idle.process(&system.body);
+    }
 }
 
 struct Idle<'a, 'r> {
@@ -61,7 +65,9 @@ impl Idle<'_, '_> {
                 for operator in operators {
                     match &operator.kind {
                         PostfixKind::Restrict(names) => {
-                            names.iter().for_each(|name| self.name("restricted", &name.text, name.span));
+                            for name in names {
+                                self.name("restricted", &name.text, name.span);
+                            }
                         }
                         PostfixKind::Relabel(renamings) => renamings.iter().for_each(|renaming| {
                             self.name("relabelled", &renaming.old.text, renaming.old.span)
@@ -71,12 +77,18 @@ impl Idle<'_, '_> {
                 }
             }
             ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) => {
-                parts.iter().for_each(|part| self.process(part));
+                for part in parts {
+                    self.process(part);
+                }
             }
             ProcessKind::Parallel(parts, operator) => {
-                parts.iter().for_each(|part| self.process(part));
+                for part in parts {
+                    self.process(part);
+                }
                 if let ParallelOperator::Hoare(set) = operator {
-                    set.iter().for_each(|action| self.action(action));
+                    for action in set {
+                        self.action(action);
+                    }
                 }
             }
         }

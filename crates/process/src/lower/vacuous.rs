@@ -69,7 +69,9 @@ fn actions(written: &ast::Formula, formula: &Formula, restricted: &BTreeSet<Labe
         (ast::Formula::And(written), Formula::And(formula))
         | (ast::Formula::Or(written), Formula::Or(formula)) => {
             let parts = written.iter().zip(formula);
-            parts.for_each(|(written, formula)| actions(written, formula, restricted, report));
+            for (written, formula) in parts {
+                actions(written, formula, restricted, report);
+            }
         }
         _ => {}
     }

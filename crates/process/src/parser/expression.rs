@@ -1,235 +1,142 @@
-//! Processes and choreographies: operators by precedence, with a stack of its own instead of recursion,
-//! for a frame of parsers is large and the stack may be small.
+//! Processes and choreographies: their operands and operators.
 //!
 //! CCS binds `.`, then `\ {…}` `[…]` `^ n`, then `;`, then `+`, then the parallel operators; choreographies
 //! `*( )`, `;`, `+`, `||`. A `;` ends the process where an item follows (within parentheses that is an error,
 //! for they are not closed).
 
+use std::collections::BTreeMap;
+
 use super::MAX_DEPTH;
-use super::input::{Input, ParseResult, ProcessInput, SyntaxError, action, list, small_name};
+use super::input::{Input, ParseResult, ProcessInput, action, list, small_name};
 use crate::ast::{
     Action, ActionKind, ParallelOperator, Postfix, PostfixKind, Process, ProcessKind, Renaming,
 };
 use crate::vocabulary::{ARROW, Keyword, Symbol, TokenKind, is_foreign_end};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
+use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 use paramcheck_text::source::Span;
 
 /// The largest `n` in `P ^ n`.
 const MAX_COPIES: u32 = 1 << 16;
 
-/// What is read between two parentheses, or of the whole.
-#[derive(Default)]
-struct Level {
-    /// The opening parenthesis, or the beginning of the whole.
-    open: Span,
-    /// The star before it, if it is that of a loop.
-    star: Option<Span>,
-    /// The actions before the operand that is being read, `a.b.`
-    prefix: Vec<Action>,
-    /// Complete operands of `;`, of `+`, of parallel operators.
-    sequence: Vec<Process>,
-    choice: Vec<Process>,
-    parallel: Vec<Process>,
-    /// The parallel operator that joins the last, and where it first stands.
-    operator: Option<(ParallelOperator, Span)>,
-}
-
-impl Level {
-    /// Ends a sequence: its operands are an operand of `+`.
-    fn end_sequence(&mut self) {
-        let whole = joined(std::mem::take(&mut self.sequence), ProcessKind::Sequence);
-        self.choice.extend(whole);
-    }
-
-    /// Ends a choice: its operands are an operand of a parallel operator.
-    fn end_choice(&mut self) {
-        self.end_sequence();
-        let whole = joined(std::mem::take(&mut self.choice), ProcessKind::Choice);
-        self.parallel.extend(whole);
-    }
-
-    /// The whole; `None` if there is no operand, which no caller lets happen.
-    fn finish(mut self) -> Option<Process> {
-        self.end_choice();
-        let operator = self.operator.map_or(ParallelOperator::Synchronise, |(operator, _)| operator);
-        joined(self.parallel, |operands| ProcessKind::Parallel(operands, operator))
-    }
-}
-
-/// The only operand, or all of them as one process.
-fn joined(operands: Vec<Process>, kind: impl FnOnce(Vec<Process>) -> ProcessKind) -> Option<Process> {
-    let span = operands.first()?.span.to(operands.last()?.span);
-    if operands.len() > 1 {
-        return Some(Process { kind: kind(operands), span });
-    }
-    operands.into_iter().next()
-}
+/// The precedence levels of the infix operators.
+const PARALLEL: u8 = 0;
+const CHOICE: u8 = 1;
+const SEQUENCE: u8 = 2;
 
 /// A process.
-pub(crate) fn process(mut input: Input<'_>) -> ParseResult<'_, Process> {
-    let mut outer: Vec<Level> = Vec::new();
-    let mut level = Level { open: input.peek().span, ..Level::default() };
-    loop {
-        let start = level.prefix.first().map_or(input.peek().span, |first| first.span);
-        let operand;
-        (input, operand) = operand_of(input, &mut level)?;
-        let Some(operand) = operand else {
-            // A parenthesis has been read: its contents first.
-            if outer.len() >= MAX_DEPTH {
-                return input.fail(too_deep(input.previous(), "give inner parts names of their own"));
-            }
-            let star = input.behind(2, Symbol::Star).filter(|_| input.is_chor());
-            let fresh = Level { open: input.previous(), star, ..Level::default() };
-            outer.push(std::mem::replace(&mut level, fresh));
-            continue;
-        };
-        input = take(input, &mut level, start, operand)?.0;
-        while input.at(Symbol::RightParen)
-            && let Some(around) = outer.pop()
-        {
-            let inner = std::mem::replace(&mut level, around);
-            input = input.advance();
-            let span = input.span_from(inner.star.unwrap_or(inner.open));
-            let is_loop = inner.star.is_some();
-            let Some(inside) = inner.finish() else { return input.expected("a process") };
-            let kind = if is_loop { ProcessKind::Loop(Box::new(inside)) } else { inside.kind };
-            let operand = Process { kind, span };
-            let start = level.prefix.first().map_or(span, |first| first.span);
-            input = take(input, &mut level, start, operand)?.0;
-        }
-        let Some(rest) = operator(input, &mut level)? else {
-            if !outer.is_empty() {
-                return input.fail(input.unclosed(level.open, Symbol::RightParen));
-            }
-            return match level.finish() {
-                Some(process) => Ok((input, process)),
-                None => input.expected("a process"),
-            };
-        };
-        input = rest;
-    }
+pub(crate) fn process(input: Input<'_>) -> ParseResult<'_, Process> {
+    let mut parallel = BTreeMap::new();
+    operators(input, start, |input, pending, _| operator(input, pending, &mut parallel))
 }
 
-/// Puts prefix and postfix operators to an operand and the result to the sequence.
-fn take<'a>(
-    mut input: Input<'a>,
-    level: &mut Level,
-    start: Span,
-    mut operand: Process,
-) -> ParseResult<'a, ()> {
-    let mut actions = std::mem::take(&mut level.prefix);
-    if !actions.is_empty() {
-        let span = input.span_from(start);
-        let inner = match operand.kind {
-            // `a.(b.P)` is `a.b.P`.
-            ProcessKind::Prefix(more, inner) => {
-                actions.extend(more);
-                inner
-            }
-            kind => Box::new(Process { kind, ..operand }),
-        };
-        operand = Process { kind: ProcessKind::Prefix(actions, inner), span };
-    }
-    let mut operators = Vec::new();
-    while let Some((rest, postfix)) = postfix(input)? {
-        operators.push(postfix);
-        input = rest;
-    }
-    if !operators.is_empty() {
-        let span = input.span_from(start);
-        let inner = match operand.kind {
-            ProcessKind::Postfix(inner, mut earlier) => {
-                earlier.append(&mut operators);
-                operators = earlier;
-                inner
-            }
-            kind => Box::new(Process { kind, ..operand }),
-        };
-        operand = Process { kind: ProcessKind::Postfix(inner, operators), span };
-    }
-    level.sequence.push(operand);
-    Ok((input, ()))
+/// `a.b.P`. Prefixes are merged: `a.(b.P)` is `a.b.P`.
+fn prefixed(mut actions: Vec<Action>, operand: Process, span: Span) -> Process {
+    let inner = match operand.kind {
+        ProcessKind::Prefix(more, inner) => {
+            actions.extend(more);
+            inner
+        }
+        kind => Box::new(Process { kind, ..operand }),
+    };
+    Process { kind: ProcessKind::Prefix(actions, inner), span }
+}
+
+/// `operand` with one more postfix operator.
+fn postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
+    let (inner, mut operators) = match operand.kind {
+        ProcessKind::Postfix(inner, earlier) => (inner, earlier),
+        kind => (Box::new(Process { kind, ..operand }), Vec::new()),
+    };
+    operators.push(operator);
+    Process { kind: ProcessKind::Postfix(inner, operators), span }
 }
 
 /// The next token names an action as if it were one of the `things` that have capital letters.
 fn capital_action(input: Input<'_>, things: &str) -> Diagnostic {
     let message = format!("the action {} begins with a capital letter", input.found());
     let label = format!("capital letters begin {things}");
-    Diagnostic::new(&codes::WRONG_CASE, message, input.peek().span, label)
+    input.diagnose(&codes::WRONG_CASE, message, label)
 }
 
-/// The actions and the constant, `0`, action or opening parenthesis that begin an operand; `None` for a
-/// parenthesis.
-fn operand_of<'a>(mut input: Input<'a>, level: &mut Level) -> ParseResult<'a, Option<Process>> {
-    loop {
-        let span = input.peek().span;
-        // A reserved word before a dot can only stand for an action.
-        let is_misnamed = matches!(input.kind(), TokenKind::Keyword(_))
-            && input.is_ahead(1, Symbol::Dot)
-            && !input.is_chor();
-        let is_action = input.at_action_name()
-            || input.at(Symbol::Quote)
-            || input.at_keyword(Keyword::Tau)
-            || is_misnamed;
-        if is_action && input.is_chor() {
+/// Whether an action comes next.
+fn at_action(input: Input<'_>) -> bool {
+    // A reserved word before a dot can only stand for an action.
+    let is_misnamed =
+        matches!(input.kind(), TokenKind::Keyword(_)) && input.is_ahead(1, Symbol::Dot) && !input.is_chor();
+    input.at_action_name() || input.at(Symbol::Quote) || input.at_keyword(Keyword::Tau) || is_misnamed
+}
+
+/// Reads `a.b.`. An action without its dot is reported, and read as if `.0` followed.
+fn prefix(mut input: Input<'_>) -> ParseResult<'_, Start<'static, Process>> {
+    let first = input.peek().span;
+    let mut actions = Vec::new();
+    while at_action(input) {
+        let (rest, action) = action(input)?;
+        if !rest.at(Symbol::Dot) {
+            rest.report(bare_action(input, &action, rest));
+            actions.push(action);
+            let nil = Process { kind: ProcessKind::Nil, span: rest.gap() };
+            return Ok((rest, Start::Operand(prefixed(actions, nil, rest.span_from(first)))));
+        }
+        actions.push(action);
+        input = rest.advance();
+    }
+    Ok((input, Start::Prefix(Box::new(|operand, span| prefixed(actions, operand, span)))))
+}
+
+/// Reads a prefix, a constant, `0`, an action of a choreography, `(` or `*(`.
+fn start<'a>(
+    input: Input<'a>,
+    pending: &Pending<'static, Process>,
+) -> ParseResult<'a, Start<'static, Process>> {
+    let operand = |rest: Input<'a>, kind| {
+        Ok((rest, Start::Operand(Process { kind, span: rest.span_from(input.peek().span) })))
+    };
+    let open = |at: Input<'a>, kind: fn(Process) -> ProcessKind| {
+        if pending.parentheses() >= MAX_DEPTH {
+            let help = "give inner parts names of their own";
+            return at.advance().fail(at.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(help));
+        }
+        let close = move |inner, span| Process { kind: kind(inner), span };
+        Ok((at.advance(), Start::Open(Unclosed::Fail, Box::new(close))))
+    };
+    let foreign = |message, help| input.fail(input.diagnose(&codes::OTHER_LANGUAGE, message, "").help(help));
+    match input.kind() {
+        _ if at_action(input) && input.is_chor() => {
             let (rest, action) = chor_action(input)?;
-            let span = action.span;
-            return Ok((rest, Some(Process { kind: ProcessKind::Action(action), span })));
+            operand(rest, ProcessKind::Action(action))
         }
-        if is_action {
-            let (rest, action) = action(input)?;
-            if !rest.at(Symbol::Dot) {
-                rest.report(bare_action(input, &action, rest));
-                level.prefix.push(action);
-                return Ok((rest, Some(Process { kind: ProcessKind::Nil, span: rest.gap() })));
-            }
-            level.prefix.push(action);
-            input = rest.advance();
-            continue;
+        _ if at_action(input) => prefix(input),
+        TokenKind::Name if !input.is_chor() && input.is_ahead(1, Symbol::Dot) => input.fail(
+            capital_action(input, "processes")
+                .help("actions begin with a small letter; one process after the other is written `P; Q`"),
+        ),
+        TokenKind::Name if input.is_ahead(1, Symbol::At) => {
+            input.fail(capital_action(input, "choreographies").help("actions begin with a small letter"))
         }
-        return match input.kind() {
-            TokenKind::Name if !input.is_chor() && input.is_ahead(1, Symbol::Dot) => input.fail(
-                capital_action(input, "processes")
-                    .help("actions begin with a small letter; one process after the other is written `P; Q`"),
-            ),
-            TokenKind::Name if input.is_ahead(1, Symbol::At) => input.fail(
-                capital_action(input, "choreographies").help("actions begin with a small letter"),
-            ),
-            TokenKind::Name => {
-                let kind = ProcessKind::Constant(input.word().to_owned());
-                Ok((input.advance(), Some(Process { kind, span })))
+        TokenKind::Name => operand(input.advance(), ProcessKind::Constant(input.word().to_owned())),
+        TokenKind::Number if input.is_chor() => foreign(
+            "choreographies have no `0`",
+            "write `tau`, which does nothing visible; at the end write nothing: a choreography ends by itself",
+        ),
+        TokenKind::Number if input.word() == "0" => operand(input.advance(), ProcessKind::Nil),
+        TokenKind::Symbol(Symbol::Star) if input.is_chor() => {
+            let inside = input.advance();
+            if inside.at(Symbol::LeftParen) {
+                return open(inside, |inner| ProcessKind::Loop(Box::new(inner)));
             }
-            TokenKind::Number if input.word() == "0" && !input.is_chor() => {
-                Ok((input.advance(), Some(Process { kind: ProcessKind::Nil, span })))
-            }
-            TokenKind::Number if input.is_chor() => input.fail(
-                Diagnostic::new(&codes::OTHER_LANGUAGE, "choreographies have no `0`", span, "")
-                    .help("write `tau`, which does nothing visible; at the end write nothing: a choreography ends by itself"),
-            ),
-            TokenKind::Symbol(Symbol::Star) if input.is_chor() => {
-                let inside = input.advance();
-                if inside.at(Symbol::LeftParen) {
-                    return Ok((inside.advance(), None));
-                }
-                inside.fail(
-                    Diagnostic::new(
-                        &codes::UNEXPECTED,
-                        format!("expected `(` after `*`, found {}", inside.found()),
-                        inside.peek().span,
-                        "expected `(`",
-                    )
-                    .help("a loop is written `*(P)`"),
-                )
-            }
-            TokenKind::Symbol(Symbol::Star) => input.fail(
-                Diagnostic::new(&codes::OTHER_LANGUAGE, "CCS has no loop", span, "")
-                    .help("let a constant go on with itself: `P = a.P;`"),
-            ),
-            TokenKind::Symbol(Symbol::LeftParen) => Ok((input.advance(), None)),
-            _ if input.is_chor() => input.expected("an action, a choreography or `(`"),
-            _ => input.expected("a process"),
-        };
+            let message = format!("expected `(` after `*`, found {}", inside.found());
+            let diagnostic = inside.diagnose(&codes::UNEXPECTED, message, "expected `(`");
+            inside.fail(diagnostic.help("a loop is written `*(P)`"))
+        }
+        TokenKind::Symbol(Symbol::Star) => {
+            foreign("CCS has no loop", "let a constant go on with itself: `P = a.P;`")
+        }
+        TokenKind::Symbol(Symbol::LeftParen) => open(input, |inner| inner.kind),
+        _ if input.is_chor() => input.expected("an action, a choreography or `(`"),
+        _ => input.expected("a process"),
     }
 }
 
@@ -297,19 +204,13 @@ fn is_choice_of_csp(input: Input<'_>) -> bool {
             || behind.at(Symbol::LeftParen))
 }
 
-/// A postfix operator, if one is next.
-fn postfix(input: Input<'_>) -> Result<Option<(Input<'_>, Postfix)>, nom::Err<SyntaxError<'_>>> {
+/// Reads the postfix operator that comes next.
+fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
     let start = input.peek().span;
-    let is_postfix = input.at(Symbol::Backslash) || input.at(Symbol::LeftBracket) || input.at(Symbol::Caret);
-    if !is_postfix || is_choice_of_csp(input) {
-        return Ok(None);
-    }
     if input.is_chor() {
         let what = format!("choreographies have no {}", input.found());
         let diagnostic = Diagnostic::new(&codes::OTHER_LANGUAGE, what, start, "");
-        return input
-            .fail(diagnostic.help("restriction, relabelling and copies are in CCS only"))
-            .map(|(_, never)| never);
+        return input.fail(diagnostic.help("restriction, relabelling and copies are in CCS only"));
     }
     let (input, kind) = match input.kind() {
         TokenKind::Symbol(Symbol::Backslash) => restriction(input.advance())?,
@@ -320,7 +221,8 @@ fn postfix(input: Input<'_>) -> Result<Option<(Input<'_>, Postfix)>, nom::Err<Sy
         }
         _ => copies(input.advance())?,
     };
-    Ok(Some((input, Postfix { kind, span: input.span_from(start) })))
+    let operator = Postfix { kind, span: input.span_from(start) };
+    Ok((input, Next::Postfix(Box::new(|operand, span| postfixed(operand, operator, span)))))
 }
 
 /// `{a, b}` behind the backslash.
@@ -349,15 +251,7 @@ fn renaming(input: Input<'_>) -> ParseResult<'_, Renaming> {
     const WHY: &str = "a relabelling changes co-actions along with actions";
     let (input, new) = small_name(without_quote(input, WHY), "an action")?;
     if !input.at(Symbol::Slash) {
-        return input.fail(
-            Diagnostic::new(
-                &codes::UNEXPECTED,
-                format!("expected `/`, found {}", input.found()),
-                input.peek().span,
-                "expected `/`",
-            )
-            .help("`P[b/a]`: `a` becomes `b`"),
-        );
+        return input.fail(input.mismatch(&codes::UNEXPECTED, "`/`").help("`P[b/a]`: `a` becomes `b`"));
     }
     let (input, old) = small_name(without_quote(input.advance(), WHY), "an action")?;
     Ok((input, Renaming { new, old }))
@@ -397,9 +291,17 @@ fn copies(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
     Ok((input.advance(), PostfixKind::Power(count.unwrap_or(1))))
 }
 
-/// The operator behind an operand: ends what binds tighter and returns the input behind it; `None` where
-/// the process ends.
-fn operator<'a>(input: Input<'a>, level: &mut Level) -> Result<Option<Input<'a>>, nom::Err<SyntaxError<'a>>> {
+/// An infix operator whose repetitions form one process.
+fn joining(level: u8, kind: impl FnOnce(Vec<Process>) -> ProcessKind + 'static) -> Next<'static, Process> {
+    Next::List(level, Box::new(|operands, span| Process { kind: kind(operands), span }))
+}
+
+/// Reads the operator after an operand. `parallel` maps the span of each parallel operator that was read to it.
+fn operator<'a>(
+    input: Input<'a>,
+    pending: &Pending<'static, Process>,
+    parallel: &mut BTreeMap<Span, ParallelOperator>,
+) -> ParseResult<'a, Next<'static, Process>> {
     match input.kind() {
         TokenKind::Symbol(Symbol::Semicolon) => {
             let rest = input.advance();
@@ -408,34 +310,29 @@ fn operator<'a>(input: Input<'a>, level: &mut Level) -> Result<Option<Input<'a>>
                 .iter()
                 .any(|keyword| rest.at_keyword(*keyword));
             let is_end = rest.is_at_end() || rest.begins_item() || is_check;
-            Ok((!is_end).then_some(rest))
+            Ok(if is_end { (input, Next::End) } else { (rest, joining(SEQUENCE, ProcessKind::Sequence)) })
         }
-        TokenKind::Symbol(Symbol::Plus) => {
-            level.end_sequence();
-            Ok(Some(input.advance()))
-        }
+        TokenKind::Symbol(Symbol::Plus) => Ok((input.advance(), joining(CHOICE, ProcessKind::Choice))),
         TokenKind::Symbol(Symbol::LeftBracket) if is_choice_of_csp(input) => {
-            level.end_sequence();
             let rest = input.advance().advance();
             let span = rest.span_from(input.peek().span);
             let message = "choice is written `+` here";
             input.report(Diagnostic::new(&codes::WRONG_OPERATOR, message, span, "expected `+`"));
-            Ok(Some(rest))
+            Ok((rest, joining(CHOICE, ProcessKind::Choice)))
         }
+        TokenKind::Symbol(Symbol::Backslash | Symbol::LeftBracket | Symbol::Caret) => postfix(input),
         TokenKind::Symbol(Symbol::Bar | Symbol::DoubleBar) => {
-            level.end_choice();
             let (rest, found) = parallel_operator(input)?;
             let span = rest.span_from(input.peek().span);
-            match &level.operator {
-                None => level.operator = Some((found, span)),
-                Some((operator, first)) if !is_same(operator, &found) => {
-                    input.report(mixed(*first, span));
-                }
-                Some(_) => {}
+            if let Some(first) = pending.infix(PARALLEL)
+                && !is_same(&parallel[&first.sign], &found)
+            {
+                input.report(mixed(first.sign, span));
             }
-            Ok(Some(rest))
+            parallel.insert(span, found.clone());
+            Ok((rest, joining(PARALLEL, |operands| ProcessKind::Parallel(operands, found))))
         }
-        _ => Ok(None),
+        _ => Ok((input, Next::End)),
     }
 }
 
@@ -514,15 +411,4 @@ fn is_same(one: &ParallelOperator, other: &ParallelOperator) -> bool {
         names
     };
     key(one) == key(other)
-}
-
-/// The diagnostic for one level too many; `help` explains how to do with fewer.
-pub(crate) fn too_deep(span: Span, help: &str) -> Diagnostic {
-    Diagnostic::new(
-        &codes::NESTED_TOO_DEEP,
-        format!("nested deeper than {MAX_DEPTH} levels"),
-        span,
-        "one level too many",
-    )
-    .help(help)
 }

@@ -15,9 +15,6 @@ pub(crate) type Input<'a> = reading::Input<'a, Language>;
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Language, T>;
 
-/// Why a construct could not be read.
-pub(crate) type SyntaxError<'a> = reading::SyntaxError<'a, Language>;
-
 /// How the parsers of process files read the next tokens.
 pub(crate) trait ProcessInput: Copy {
     /// Whether this is a choreography.
@@ -28,8 +25,6 @@ pub(crate) trait ProcessInput: Copy {
     fn at_action_name(self) -> bool;
     /// Whether an item begins with the next token: what a `;` in front of it ends.
     fn begins_item(self) -> bool;
-    /// The next token as a name.
-    fn ident(self) -> Ident;
 }
 
 impl ProcessInput for Input<'_> {
@@ -52,10 +47,6 @@ impl ProcessInput for Input<'_> {
             _ => false,
         }
     }
-
-    fn ident(self) -> Ident {
-        Ident { text: self.word().to_owned(), span: self.peek().span }
-    }
 }
 
 /// The name of an action, a peer: small letter first. A reserved word or a capital letter is reported
@@ -64,23 +55,19 @@ pub(crate) fn small_name<'a>(input: Input<'a>, what: &'static str) -> ParseResul
     match input.kind() {
         _ if input.at_action_name() => {}
         TokenKind::Keyword(Keyword::Tau) => input.report(
-            Diagnostic::new(
-                &codes::MISPLACED_ACTION,
-                "`tau` has no name that could stand here",
-                input.peek().span,
-                format!("expected {what}"),
-            )
-            .help("the invisible action can't be restricted, relabelled or synchronised"),
+            input
+                .diagnose(
+                    &codes::MISPLACED_ACTION,
+                    "`tau` has no name that could stand here",
+                    format!("expected {what}"),
+                )
+                .help("the invisible action can't be restricted, relabelled or synchronised"),
         ),
         TokenKind::Keyword(_) => input.report_reserved_word(what),
         TokenKind::Name => input.report(
-            Diagnostic::new(
-                &codes::WRONG_CASE,
-                format!("{what} begins with a small letter"),
-                input.peek().span,
-                "",
-            )
-            .help("capital letters begin the names of processes"),
+            input
+                .diagnose(&codes::WRONG_CASE, format!("{what} begins with a small letter"), "")
+                .help("capital letters begin the names of processes"),
         ),
         _ => return input.expected(what),
     }
@@ -121,13 +108,13 @@ pub(crate) fn action<'a>(input: Input<'a>) -> ParseResult<'a, Action> {
 fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     if !input.is_chor() {
         return input.fail(
-            Diagnostic::new(
-                &codes::OTHER_LANGUAGE,
-                "actions of CCS have no place",
-                input.peek().span,
-                "expected `.` and what follows",
-            )
-            .help("choreographies (`a@x`, `a@[x, y]`) stand in files that end in .chor"),
+            input
+                .diagnose(
+                    &codes::OTHER_LANGUAGE,
+                    "actions of CCS have no place",
+                    "expected `.` and what follows",
+                )
+                .help("choreographies (`a@x`, `a@[x, y]`) stand in files that end in .chor"),
         );
     }
     let input = input.advance();
@@ -139,13 +126,13 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     let (input, first) = small_name(input.advance(), "a peer")?;
     if !input.at(Symbol::Comma) {
         return input.fail(
-            Diagnostic::new(
-                &codes::UNEXPECTED,
-                format!("expected `,` and the second peer, found {}", input.found()),
-                input.peek().span,
-                "expected `,`",
-            )
-            .help("a communication has two peers, `a@[x, y]`; a local action one, `a@x`"),
+            input
+                .diagnose(
+                    &codes::UNEXPECTED,
+                    format!("expected `,` and the second peer, found {}", input.found()),
+                    "expected `,`",
+                )
+                .help("a communication has two peers, `a@[x, y]`; a local action one, `a@x`"),
         );
     }
     let (input, second) = small_name(input.advance(), "a peer")?;

@@ -31,42 +31,22 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     match input.kind() {
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightParen | Symbol::RightBrace | Symbol::RightBracket) => {
-            input.report(Diagnostic::new(
-                &codes::UNMATCHED_BRACKET,
-                format!("{} without its partner", input.found()),
-                input.peek().span,
-                "no bracket is open here",
-            ));
+            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, format!("{} without its partner", input.found()), "no bracket is open here"));
             Ok((input.advance(), None))
         }
         TokenKind::Keyword(Keyword::Always | Keyword::Eventually | Keyword::Ltl | Keyword::Deadlock) => input.fail(
-            Diagnostic::new(
-                &codes::MALFORMED_CHECK,
-                format!("a check begins with `check`, not with {}", input.found()),
-                input.peek().span,
-                "expected `check`",
-            )
+            input.diagnose(&codes::MALFORMED_CHECK, format!("a check begins with `check`, not with {}", input.found()), "expected `check`")
             .help("write `check NAME = always …;`, `check NAME = eventually …;`, `check NAME = ltl …;` or `check deadlock;`"),
         ),
         TokenKind::Name if is_misspelt(input) => {
             let near = if input.word().to_lowercase().starts_with('c') { "check" } else { "system" };
             input.fail(
-                Diagnostic::new(
-                    &codes::UNEXPECTED,
-                    format!("expected a definition, `system` or `check`, found {}", input.found()),
-                    input.peek().span,
-                    "",
-                )
+                input.diagnose(&codes::UNEXPECTED, format!("expected a definition, `system` or `check`, found {}", input.found()), "")
                 .help(format!("did you mean `{near}`?")),
             )
         }
         TokenKind::Name if input.word() == "agent" => input.fail(
-            Diagnostic::new(
-                &codes::UNEXPECTED,
-                "expected a definition, `system` or `check`, found `agent`",
-                input.peek().span,
-                "",
-            )
+            input.diagnose(&codes::UNEXPECTED, "expected a definition, `system` or `check`, found `agent`", "")
             .help("a definition has no word in front, and ends with `;`: `P = a.P;`"),
         ),
         _ => input.expected("a definition `NAME = …;`, `system` or `check`"),
@@ -110,13 +90,13 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
     let is_quoted = input.at(Symbol::Quote);
     if is_quoted {
         input.report(
-            Diagnostic::new(
-                &codes::MALFORMED_CHECK,
-                "the name of a check stands without quotes",
-                input.peek().span,
-                "not needed here",
-            )
-            .help("`'` stands before co-actions only"),
+            input
+                .diagnose(
+                    &codes::MALFORMED_CHECK,
+                    "the name of a check stands without quotes",
+                    "not needed here",
+                )
+                .help("`'` stands before co-actions only"),
         );
     }
     let input = if is_quoted { input.advance() } else { input };
@@ -135,13 +115,8 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             let (input, goal) = goal(input)?;
             if goal != Goal::Deadlock {
                 at.report(
-                    Diagnostic::new(
-                        &codes::MALFORMED_CHECK,
-                        "a check without a name",
-                        at.peek().span,
-                        "expected a name and `=`",
-                    )
-                    .help("only `deadlock` needs none: `check safe = always …;`"),
+                    at.diagnose(&codes::MALFORMED_CHECK, "a check without a name", "expected a name and `=`")
+                        .help("only `deadlock` needs none: `check safe = always …;`"),
                 );
             }
             (input, goal)
@@ -149,13 +124,9 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
         TokenKind::Name => {
             let after = input.advance();
             return after.fail(
-                Diagnostic::new(
-                    &codes::MALFORMED_CHECK,
-                    format!("expected `=`, found {}", after.found()),
-                    after.peek().span,
-                    "expected `=`",
-                )
-                .help("a check is written `check NAME = always …;`"),
+                after
+                    .mismatch(&codes::MALFORMED_CHECK, "`=`")
+                    .help("a check is written `check NAME = always …;`"),
             );
         }
         _ => return input.expected("a name for the check, or `deadlock`"),
@@ -174,13 +145,13 @@ fn name(input: Input<'_>) -> Ident {
             format!("choose another name, such as `{}_`", input.word())
         };
         input.report(
-            Diagnostic::new(
-                &codes::RESERVED_WORD,
-                format!("a check can't be called {}", input.found()),
-                input.peek().span,
-                "expected a name",
-            )
-            .help(help),
+            input
+                .diagnose(
+                    &codes::RESERVED_WORD,
+                    format!("a check can't be called {}", input.found()),
+                    "expected a name",
+                )
+                .help(help),
         );
     }
     input.ident()
@@ -208,13 +179,9 @@ fn goal(input: Input<'_>) -> ParseResult<'_, Goal> {
                 "`always φ`: in every state; `eventually φ`: at some time in every run; `ltl φ`: of every run, with `X F G U R W`"
             };
             input.fail(
-                Diagnostic::new(
-                    &codes::MALFORMED_CHECK,
-                    format!("expected `always`, `eventually`, `ltl` or `deadlock`, found {}", input.found()),
-                    input.peek().span,
-                    "expected `always`, `eventually`, `ltl` or `deadlock`",
-                )
-                .help(help),
+                input
+                    .mismatch(&codes::MALFORMED_CHECK, "`always`, `eventually`, `ltl` or `deadlock`")
+                    .help(help),
             )
         }
     }

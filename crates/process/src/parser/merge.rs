@@ -25,7 +25,7 @@ pub(super) fn merged(text: &str, language: Language, diagnostics: Vec<Diagnostic
     }
     let communications = if language == Language::Chor { communications(text) } else { Vec::new() };
     let is_of_communication = |diagnostic: &Diagnostic| {
-        let start = diagnostic.labels.first().map_or(0, |label| label.span.start);
+        let start = diagnostic.span().start;
         communications.iter().any(|one| one.span.start <= start && start < one.span.end)
     };
     let small: BTreeSet<&str> = diagnostics

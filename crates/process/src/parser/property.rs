@@ -1,7 +1,6 @@
 //! Formulas of checks: `did a`, `can a`, `terminated`, with `!` before `&` before `|`.
 
 use super::MAX_DEPTH;
-use super::expression::too_deep;
 use super::input::{Input, ParseResult, ProcessInput, action};
 use crate::Language;
 use crate::ast::{Action, ActionKind, Atom, Formula, Place};
@@ -9,130 +8,55 @@ use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_temporal::formula::parser::Notation;
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
-use paramcheck_text::join::joined;
-use paramcheck_text::reading::Spelt;
-use paramcheck_text::source::Span;
+use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 
 /// What helps where a formula is nested too deep: parts of formulas have no names.
 const FLATTER: &str = "leave out `!!` and parentheses that change nothing: `!` binds before `&` before `|`";
 
-/// What is read of a formula between two parentheses, or of the whole.
-#[derive(Default)]
-struct Level {
-    open: Span,
-    disjuncts: Vec<Formula>,
-    conjuncts: Vec<Formula>,
-    /// How many negations stand before the next operand.
-    negations: usize,
+/// A formula.
+pub(crate) fn formula(input: Input<'_>) -> ParseResult<'_, Formula> {
+    operators(input, start, |input, _, _| connective(input))
 }
 
-impl Level {
-    /// The whole; there is at least one operand.
-    fn finish(mut self) -> Formula {
-        self.disjuncts.push(joined(self.conjuncts, Formula::And));
-        joined(self.disjuncts, Formula::Or)
-    }
-
-    /// Takes an operand with the negations before it.
-    fn operand(&mut self, mut operand: Formula) {
-        for _ in 0..std::mem::take(&mut self.negations) {
-            operand = Formula::Not(Box::new(operand));
+/// Reads a negation, a `(` or an atom.
+fn start<'a>(
+    input: Input<'a>,
+    pending: &Pending<'static, Formula>,
+) -> ParseResult<'a, Start<'static, Formula>> {
+    let found = match input.word() {
+        "!" => Start::Prefix(Box::new(|inner, _| Formula::Not(Box::new(inner)))),
+        "(" => Start::Open(Unclosed::Fail, Box::new(|inner, _| inner)),
+        _ => {
+            let (rest, atom) = atom(input, "`did`, `can`, `terminated`, `!` or `(`")?;
+            return Ok((rest, Start::Operand(atom)));
         }
-        self.conjuncts.push(operand);
+    };
+    if pending.nesting() >= MAX_DEPTH {
+        return input.fail(input.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(FLATTER));
     }
+    Ok((input.advance(), found))
 }
 
-/// A formula. Without recursion: the stack may be small.
-pub(crate) fn formula(mut input: Input<'_>) -> ParseResult<'_, Formula> {
-    let mut outer: Vec<Level> = Vec::new();
-    let mut level = Level::default();
-    let mut depth = 0;
-    loop {
-        // An operand, or what stands before it.
-        if input.at(Symbol::Not) || input.at(Symbol::LeftParen) {
-            depth += 1;
-            if depth > MAX_DEPTH {
-                return input.fail(too_deep(input.peek().span, FLATTER));
-            }
-            if input.at(Symbol::Not) {
-                level.negations += 1;
-            } else {
-                let fresh = Level { open: input.peek().span, ..Level::default() };
-                outer.push(std::mem::replace(&mut level, fresh));
-            }
-            input = input.advance();
-            continue;
+/// Reads a connective. Another spelling is reported.
+fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
+    let reject = |message: String, help: &str| {
+        input.fail(input.diagnose(&codes::WRONG_OPERATOR, message, "expected `&`, `|` or `;`").help(help))
+    };
+    let (right, next) = match input.word() {
+        "|" | "||" | "or" => ("|", Next::list(0, Formula::Or)),
+        "&" | "&&" | "and" => ("&", Next::list(1, Formula::And)),
+        "->" | "<->" => {
+            let help =
+                "`φ -> ψ` is written `!φ | ψ`; it stands as it is in formulas about runs: `ltl G (φ -> F ψ)`";
+            return reject(format!("formulas of one moment have no {}", input.found()), help);
         }
-        let (rest, atom) = atom(input, "`did`, `can`, `terminated`, `!` or `(`")?;
-        depth -= level.negations;
-        level.operand(atom);
-        input = rest;
-        // What stands behind it.
-        loop {
-            if input.at(Symbol::RightParen)
-                && let Some(around) = outer.pop()
-            {
-                let inner = std::mem::replace(&mut level, around);
-                depth -= 1 + level.negations;
-                level.operand(inner.finish());
-                input = input.advance();
-                continue;
-            }
-            break;
-        }
-        if let Some(rest) = connective(input, Symbol::Ampersand, Symbol::DoubleAmpersand, "and") {
-            input = rest;
-        } else if let Some(rest) = connective(input, Symbol::Bar, Symbol::DoubleBar, "or") {
-            let conjuncts = std::mem::take(&mut level.conjuncts);
-            level.disjuncts.push(joined(conjuncts, Formula::And));
-            input = rest;
-        } else if input.at(Symbol::Arrow) || input.at(Symbol::DoubleArrow) {
-            let message = format!("formulas of one moment have no {}", input.found());
-            return input.fail(
-                Diagnostic::new(
-                    &codes::WRONG_OPERATOR,
-                    message,
-                    input.peek().span,
-                    "expected `&`, `|` or `;`",
-                )
-                .help("`φ -> ψ` is written `!φ | ψ`; it stands as it is in formulas about runs: `ltl G (φ -> F ψ)`"),
-            );
-        } else if input.at(Symbol::Equal) {
-            let message = "formulas have no `=`";
-            return input.fail(
-                Diagnostic::new(
-                    &codes::WRONG_OPERATOR,
-                    message,
-                    input.peek().span,
-                    "expected `&`, `|` or `;`",
-                )
-                .help("`φ => ψ` is written `!φ | ψ`"),
-            );
-        } else if outer.is_empty() {
-            return Ok((input, level.finish()));
-        } else {
-            return input.fail(input.unclosed(level.open, Symbol::RightParen));
-        }
+        "=" => return reject("formulas have no `=`".to_owned(), "`φ => ψ` is written `!φ | ψ`"),
+        _ => return Ok((input, Next::End)),
+    };
+    if input.word() != right {
+        input.report(input.misspelled(&codes::WRONG_OPERATOR, right));
     }
-}
-
-/// Skips a connective, reporting another spelling of it; `None` where there is none.
-fn connective<'a>(input: Input<'a>, right: Symbol, doubled: Symbol, word: &str) -> Option<Input<'a>> {
-    if input.at(right) {
-        return Some(input.advance());
-    }
-    let is_word = input.at_action_name() && input.word() == word;
-    if !input.at(doubled) && !is_word {
-        return None;
-    }
-    let right = right.spelling();
-    input.report(Diagnostic::new(
-        &codes::WRONG_OPERATOR,
-        format!("{} is written `{right}`", input.found()),
-        input.peek().span,
-        format!("expected `{right}`"),
-    ));
-    Some(input.advance())
+    Ok((input.advance(), next))
 }
 
 /// An atom; where there is none, `expected` says what might stand there.
@@ -212,13 +136,13 @@ impl Notation for Temporal {
         if is_query && input.advance().kind() == TokenKind::Name {
             let word = input.word();
             return input.fail(
-                Diagnostic::new(
-                    &codes::MALFORMED_CHECK,
-                    "what stands in these brackets is the step that is taken",
-                    input.peek().span,
-                    "expected an action",
-                )
-                .help(format!("leave out `{word}`: `<<a>> φ`, `[[a]] φ`")),
+                input
+                    .diagnose(
+                        &codes::MALFORMED_CHECK,
+                        "what stands in these brackets is the step that is taken",
+                        "expected an action",
+                    )
+                    .help(format!("leave out `{word}`: `<<a>> φ`, `[[a]] φ`")),
             );
         }
         let (rest, action) = queried(input)?;
@@ -233,21 +157,7 @@ fn queried(input: Input<'_>) -> ParseResult<'_, Action> {
     let is_word = matches!(input.kind(), TokenKind::Keyword(word) if word != Keyword::Tau);
     let is_whole = rest.is_at_end()
         || rest.begins_item()
-        || ["U", "R", "W"].contains(&rest.word())
-        || [
-            Symbol::Arrow,
-            Symbol::DoubleArrow,
-            Symbol::RightAngles,
-            Symbol::RightBracket,
-            Symbol::Semicolon,
-            Symbol::RightParen,
-            Symbol::Ampersand,
-            Symbol::DoubleAmpersand,
-            Symbol::Bar,
-            Symbol::DoubleBar,
-        ]
-        .iter()
-        .any(|symbol| rest.at(*symbol));
+        || ["U", "R", "W", "->", "<->", ">>", "]", ";", ")", "&", "&&", "|", "||"].contains(&rest.word());
     if !(input.is_chor() && is_word && is_whole) {
         return action(input);
     }

@@ -16,19 +16,6 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// An agent that does nothing.
-pub(super) fn empty(name: String, locals: Vec<Variable>) -> Agent {
-    Agent {
-        name,
-        locals,
-        init: Term::Constant(1),
-        receive_guard: Term::Constant(1),
-        relabels: Vec::new(),
-        locations: 1,
-        commands: Vec::new(),
-    }
-}
-
 /// Looks at the bodies of all guards, used or not, with values of the right types for the parameters.
 pub(super) fn guards(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     for (position, guard) in names.guards.iter().enumerate() {

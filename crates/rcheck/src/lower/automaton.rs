@@ -46,7 +46,9 @@ impl<'f> Automaton<'f> {
     fn between(&mut self, context: &mut Context<'_>, process: &'f Process, source: usize, target: usize) {
         match &process.kind {
             ProcessKind::Choice(all) => {
-                all.iter().for_each(|one| self.between(context, one, source, target));
+                for one in all {
+                    self.between(context, one, source, target);
+                }
             }
             ProcessKind::Sequence(all) => self.sequence(context, all, source, target),
             ProcessKind::Rep(inner) => self.between(context, inner, source, source),

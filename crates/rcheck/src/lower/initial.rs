@@ -57,8 +57,8 @@ pub(super) fn bounds(context: &mut Context<'_>, names: &Names<'_>, system: &mut 
 fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: InstanceId, local: usize) {
     let instance = &system.instances[id];
     let agent = &names.agents[instance.agent];
-    let declared = agent.places.get(local).copied().unwrap_or_default();
-    let name = system.agents[instance.agent].locals.get(local).map_or("", |local| local.name.as_str());
+    let declared = agent.places[local];
+    let name = &system.agents[instance.agent].locals[local].name;
     let init = agent.tree.parts.iter().find_map(|part| match &part.kind {
         PartKind::Init(init) => Some(init.span),
         _ => None,
@@ -97,7 +97,9 @@ fn narrow(term: &Expr, wanted: bool, myself: i64, bounds: &mut [Interval]) {
     match (term, wanted) {
         (Term::Not(inner), _) => narrow(inner, !wanted, myself, bounds),
         (Term::All(all), true) | (Term::Any(all), false) => {
-            all.iter().for_each(|one| narrow(one, wanted, myself, bounds));
+            for one in all {
+                narrow(one, wanted, myself, bounds);
+            }
         }
         (Term::Any(all), true) | (Term::All(all), false) => {
             let ways = all.iter().map(|one| {

@@ -11,7 +11,9 @@ pub(super) fn report(file: &File, context: &mut Context<'_>) {
         match &item.kind {
             ItemKind::Guard(guard) => look(&guard.body, context),
             ItemKind::System(instances) => {
-                instances.iter().for_each(|instance| look(&instance.init, context));
+                for instance in instances {
+                    look(&instance.init, context);
+                }
             }
             ItemKind::Agent(agent) => {
                 for part in &agent.parts {
@@ -31,7 +33,9 @@ pub(super) fn report(file: &File, context: &mut Context<'_>) {
 fn look_into(process: &Process, context: &mut Context<'_>) {
     match &process.kind {
         ProcessKind::Choice(all) | ProcessKind::Sequence(all) => {
-            all.iter().for_each(|one| look_into(one, context));
+            for one in all {
+                look_into(one, context);
+            }
         }
         ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => look_into(inner, context),
         ProcessKind::Command(command) => {
@@ -41,7 +45,9 @@ fn look_into(process: &Process, context: &mut Context<'_>) {
                 Action::Receive(_) | Action::Supply { .. } => {}
             }
             let values = command.data.iter().chain(&command.update);
-            values.for_each(|Assignment { value, .. }| look(value, context));
+            for Assignment { value, .. } in values {
+                look(value, context);
+            }
         }
     }
 }

@@ -177,7 +177,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
     }
     bound_variables(context, file, &names);
     for (agent, locals) in names.agents.iter().zip(variables.iter()) {
-        system.agents.push(super::agent::empty(agent.tree.name.text.clone(), locals.clone()));
+        system.agents.push(empty_agent(agent.tree.name.text.clone(), locals.clone()));
     }
     (system, names)
 }
@@ -362,8 +362,7 @@ fn locals<'f>(
         if let Some((global, span)) = globals.get(name.text.as_str()) {
             context.report(taken(name, "it is", global.what(), *span));
         } else if let Some(first) = agent.locals.get(name.text.as_str()) {
-            let first = agent.places.get(*first).copied().unwrap_or_default();
-            context.report(taken(name, "it is", "a local variable", first));
+            context.report(taken(name, "it is", "a local variable", agent.places[*first]));
         } else if let Some(ty) = ty {
             agent.locals.insert(&name.text, variables.len());
             agent.places.push(name.span);
@@ -383,7 +382,9 @@ fn labels<'f>(
         _ => None,
     });
     let mut found = Vec::new();
-    parts.for_each(|process| labels_of(process, &mut found));
+    for process in parts {
+        labels_of(process, &mut found);
+    }
     for label in found {
         let local = agent.locals.get(label.text.as_str()).and_then(|local| agent.places.get(*local));
         if let Some((global, span)) = globals.get(label.text.as_str()) {
@@ -401,7 +402,9 @@ fn labels<'f>(
 fn labels_of<'f>(process: &'f Process, found: &mut Vec<&'f Ident>) {
     match &process.kind {
         ProcessKind::Choice(all) | ProcessKind::Sequence(all) => {
-            all.iter().for_each(|one| labels_of(one, found));
+            for one in all {
+                labels_of(one, found);
+            }
         }
         ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => labels_of(inner, found),
         ProcessKind::Command(command) => found.extend(&command.label),
@@ -434,5 +437,18 @@ fn bound_in<'f>(
     expr.children(&mut |child| bound_in(context, names, child, around));
     if matches!(expr.kind, ast::ExprKind::Quantified { .. }) {
         around.pop();
+    }
+}
+
+/// An agent that does nothing.
+fn empty_agent(name: String, locals: Vec<Variable>) -> Agent {
+    Agent {
+        name,
+        locals,
+        init: Term::Constant(1),
+        receive_guard: Term::Constant(1),
+        relabels: Vec::new(),
+        locations: 1,
+        commands: Vec::new(),
     }
 }

@@ -49,7 +49,9 @@ impl Reader<'_> {
         match &process.kind {
             ProcessKind::Choice(all) => {
                 self.repetition(all);
-                all.iter().for_each(|one| self.process(one));
+                for one in all {
+                    self.process(one);
+                }
             }
             ProcessKind::Sequence(all) => all.iter().for_each(|one| self.process(one)),
             ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => self.process(inner),
@@ -60,7 +62,9 @@ impl Reader<'_> {
                     Action::Receive(_) | Action::Supply { .. } => {}
                 }
                 let values = command.data.iter().chain(&command.update);
-                values.for_each(|Assignment { value, .. }| self.expr(value, false));
+                for Assignment { value, .. } in values {
+                    self.expr(value, false);
+                }
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Agents and their parts.
 
 use super::expression::{Names, Place, Scope, expression};
-use super::input::{Input, ParseResult, RcheckInput, SyntaxError, name, sign};
+use super::input::{Input, ParseResult, RcheckInput, name, sign};
 use super::item::section;
 use super::process::process;
 use crate::ast::{Agent, Expr, Part, PartKind};
@@ -29,16 +29,11 @@ pub(crate) fn agent<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, A
             }
             Err(error) => {
                 is_whole = false;
-                if let Some(error) = SyntaxError::of(error) {
-                    rest = error.at;
-                    error.report();
-                }
+                rest = rest.recover(error);
                 if rest.peek().span == start {
                     rest = rest.advance();
                 }
-                while !rest.is_at_end() && !rest.begins_part() && !rest.begins_item() {
-                    rest = rest.advance();
-                }
+                rest = rest.skip_to(|input| input.begins_part() || input.begins_item());
             }
         }
     }
@@ -64,7 +59,8 @@ fn is_same(one: &PartKind, other: &PartKind) -> bool {
 fn report_twice(input: Input<'_>, first: Span) {
     let message = "this part of the agent is there already";
     input.report(
-        Diagnostic::new(&codes::PART_TWICE, message, input.peek().span, "again")
+        input
+            .diagnose(&codes::PART_TWICE, message, "again")
             .label(first, "here it is first")
             .help("join the two, conditions by `&`"),
     );
@@ -72,7 +68,8 @@ fn report_twice(input: Input<'_>, first: Span) {
 
 fn unknown_part(input: Input<'_>) -> Diagnostic {
     let message = format!("expected a part of an agent, or of the file, found {}", input.found());
-    Diagnostic::new(&codes::UNKNOWN_PART, message, input.peek().span, "no part begins here")
+    input
+        .diagnose(&codes::UNKNOWN_PART, message, "no part begins here")
         .help("an agent has `local:`, `init:`, `relabel:`, `receive-guard:` and `repeat:`")
 }
 
@@ -101,7 +98,7 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
                 let (behind, ()) = sign(behind, Symbol::ToLeft, &[Symbol::Assign, Symbol::Equal])?;
                 let (behind, value) = condition(behind)?;
                 relabels.push((variable, value));
-                rest = if behind.at(Symbol::Comma) { behind.advance() } else { behind };
+                rest = behind.skip(Symbol::Comma);
                 let goes_on = rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::ToLeft);
                 if behind.at(Symbol::Comma) {
                     let message = "relabels are not separated by `,`";

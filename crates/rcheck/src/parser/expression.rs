@@ -6,15 +6,13 @@
 
 use rustc_hash::FxHashSet;
 
-use super::input::{
-    Input, MAX_DEPTH, ParseResult, RcheckInput, SyntaxError, list, name, open, sign, too_deep,
-};
-use super::item::number;
+use super::input::{Input, MAX_DEPTH, ParseResult, RcheckInput, name, open, sign, too_deep};
 use crate::ast::{Expr, ExprKind, Level, Operator, Temporal, Word};
-use crate::vocabulary::{Keyword, Symbol, TokenKind};
+use crate::vocabulary::{Keyword, Rcheck, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
-use paramcheck_text::reading::Ident;
+use paramcheck_text::reading::operators::{Next, Start, operators};
+use paramcheck_text::reading::{Failure, Ident};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: how many operators that nest may follow one another.
@@ -81,9 +79,9 @@ impl<'s> Scope<'s> {
     }
 
     /// One level deeper, for what begins at `input`.
-    fn deeper<'a>(self, input: Input<'a>) -> Result<Scope<'s>, nom::Err<SyntaxError<'a>>> {
+    fn deeper<'a>(self, input: Input<'a>) -> Result<Scope<'s>, Failure<'a, Rcheck>> {
         if self.depth >= MAX_DEPTH {
-            return input.fail(too_deep(input.peek().span)).map(|(_, never)| never);
+            return Err(input.error(too_deep(input.peek().span)));
         }
         Ok(Scope { depth: self.depth + 1, ..self })
     }
@@ -135,29 +133,24 @@ fn strength(operator: Operator, as_rcheck: bool) -> u8 {
 /// Operands joined by operators that bind at least so tightly.
 fn binary<'a>(input: Input<'a>, scope: Scope<'_>, least: u8) -> ParseResult<'a, Tall> {
     let as_rcheck = input.language().as_rcheck;
-    let (mut input, mut left) = operand(input, scope)?;
-    let mut compared: Option<Span> = None;
-    while let Some((operator, rest)) = operator(input, scope.place) {
-        let strength = strength(operator, as_rcheck);
-        if strength < least {
-            break;
-        }
-        if operator.level() == Level::Comparison {
-            if let Some(first) = compared {
-                return input.fail(chained(input.peek().span, first));
+    operators(
+        input,
+        |input, _| operand(input, scope).map(|(rest, tall)| (rest, Start::Operand(tall))),
+        |input, pending, _| {
+            let found =
+                operator(input, scope.place).filter(|(found, _)| strength(*found, as_rcheck) >= least);
+            let Some((operator, rest)) = found else { return Ok((input, Next::End)) };
+            let (level, sign) = (strength(operator, as_rcheck), input.peek().span);
+            if let Some(first) = pending.infix(level).filter(|_| operator.level() == Level::Comparison) {
+                return input.fail(chained(sign, first.sign));
             }
-            compared = Some(input.peek().span);
-        } else {
-            compared = None;
-        }
-        let (rest, right) = binary(rest, scope, strength + 1)?;
-        left = joined(left, operator, right, as_rcheck);
-        if left.height > MAX_HEIGHT {
-            return input.fail(too_high(input.peek().span));
-        }
-        input = rest;
-    }
-    Ok((input, left))
+            let join = move |left, right, _| match joined(left, operator, right, as_rcheck) {
+                tall if tall.height > MAX_HEIGHT => Err(too_high(sign)),
+                tall => Ok(tall),
+            };
+            Ok((rest, Next::Left(level, Box::new(join))))
+        },
+    )
 }
 
 /// `left operator right`, where the operands stand in parentheses that our reading needs. What is joined
@@ -243,7 +236,7 @@ fn operator(input: Input<'_>, place: Place) -> Option<(Operator, Input<'_>)> {
         }
         TokenKind::Symbol(Symbol::DoubleBar) => {
             let message = "`||` is written `|` in conditions";
-            input.report(Diagnostic::new(&codes::WRONG_SIGN, message, input.peek().span, "expected `|`"));
+            input.report(input.diagnose(&codes::WRONG_SIGN, message, "expected `|`"));
         }
         _ => {}
     }
@@ -275,7 +268,7 @@ fn operand<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
         TokenKind::Symbol(symbol) => operand_of_sign(input, scope, symbol),
         TokenKind::Keyword(keyword) => operand_of_word(input, scope, keyword),
         TokenKind::Number => {
-            let (rest, number) = number(input);
+            let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
             Ok((rest, Tall::atom(input.peek().span, ExprKind::Number(number))))
         }
         TokenKind::Name => named(input, scope),
@@ -421,17 +414,11 @@ fn quantified<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> Par
 fn binder(input: Input<'_>) -> ParseResult<'_, (Ident, Vec<Ident>)> {
     let (rest, variable) = name(input, "the variable of a quantifier")?;
     let (rest, ()) = sign(rest, Symbol::Colon, &[Symbol::Assign, Symbol::Equal])?;
-    let (mut rest, first) = name(rest, "an agent")?;
-    let mut kinds = vec![first];
-    while rest.at(Symbol::Bar) {
-        let (behind, kind) = name(rest.advance(), "an agent")?;
-        kinds.push(kind);
-        rest = behind;
-    }
+    let (rest, kinds) = rest.list(Symbol::Bar, |input| name(input, "an agent"))?;
     if !rest.at(Symbol::Dot) {
         let message = format!("expected `.` behind the agents of a quantifier, found {}", rest.found());
         return rest.fail(
-            Diagnostic::new(&codes::MALFORMED_QUANTIFIER, message, rest.peek().span, "expected `.`")
+            rest.diagnose(&codes::MALFORMED_QUANTIFIER, message, "expected `.`")
                 .help("write `forall k : Client | Manager . F k-done`"),
         );
     }
@@ -498,7 +485,7 @@ fn call<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
     let (rest, paren) = open(input.advance(), Symbol::LeftParen, "")?;
     let (rest, arguments) = match rest.at(Symbol::RightParen) {
         true => (rest, Vec::new()),
-        false => list(rest, |input| binary(input, inner, 0))?,
+        false => rest.list(Symbol::Comma, |input| binary(input, inner, 0))?,
     };
     let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
     let height = arguments.iter().map(|one| one.height).max().unwrap_or(0) + 1;

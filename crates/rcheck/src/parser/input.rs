@@ -12,9 +12,6 @@ pub(crate) type Input<'a> = reading::Input<'a, Rcheck>;
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Rcheck, T>;
 
-/// Why a construct could not be read.
-pub(crate) type SyntaxError<'a> = reading::SyntaxError<'a, Rcheck>;
-
 /// How deep parentheses, signs, quantifiers and `rep` may be nested.
 pub const MAX_DEPTH: usize = 100;
 
@@ -22,8 +19,6 @@ pub const MAX_DEPTH: usize = 100;
 pub(crate) trait RcheckInput<'a>: Copy {
     /// Whether the file is in the article's syntax.
     fn is_article(self) -> bool;
-    /// Whether the next token is this name.
-    fn at_word(self, word: &str) -> bool;
     /// Whether the next three tokens are two words with a hyphen between.
     fn at_hyphenated(self, first: &str, second: &str) -> bool;
     /// Whether a part of a file begins here, beyond doubt.
@@ -34,8 +29,6 @@ pub(crate) trait RcheckInput<'a>: Copy {
     fn at_empty_section(self) -> bool {
         self.is_article() && (self.begins_item() || self.begins_part())
     }
-    /// The next token as a name.
-    fn ident(self) -> Ident;
     /// Reports a construct of the other syntax at `span`.
     fn report_other_syntax(self, span: Span, right: &str);
 }
@@ -43,10 +36,6 @@ pub(crate) trait RcheckInput<'a>: Copy {
 impl<'a> RcheckInput<'a> for Input<'a> {
     fn is_article(self) -> bool {
         self.language().syntax == Syntax::Article
-    }
-
-    fn at_word(self, word: &str) -> bool {
-        self.kind() == TokenKind::Name && self.word() == word
     }
 
     fn at_hyphenated(self, first: &str, second: &str) -> bool {
@@ -76,10 +65,6 @@ impl<'a> RcheckInput<'a> for Input<'a> {
             TokenKind::Name => self.at_hyphenated("receive", "guard"),
             _ => false,
         }
-    }
-
-    fn ident(self) -> Ident {
-        Ident { text: self.word().to_owned(), span: self.peek().span }
     }
 
     fn report_other_syntax(self, span: Span, right: &str) {
@@ -114,36 +99,17 @@ pub(crate) fn name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, 
     Ok((input.advance(), input.ident()))
 }
 
-/// Elements separated by commas, at least one.
-pub(crate) fn list<'a, T>(
-    mut input: Input<'a>,
-    element: impl Fn(Input<'a>) -> ParseResult<'a, T>,
-) -> ParseResult<'a, Vec<T>> {
-    let mut elements = Vec::new();
-    loop {
-        let (rest, next) = element(input)?;
-        elements.push(next);
-        if !rest.at(Symbol::Comma) {
-            return Ok((rest, elements));
-        }
-        input = rest.advance();
-    }
-}
-
 /// Skips a sign that is next. Another one that is next in its place is reported, and taken for it.
 pub(crate) fn sign<'a>(input: Input<'a>, right: Symbol, wrong: &[Symbol]) -> ParseResult<'a, ()> {
     if input.at(right) {
         return Ok((input.advance(), ()));
     }
-    let sign = right.spelling();
-    let message = format!("expected `{sign}`, found {}", input.found());
-    let label = format!("expected `{sign}`");
-    let span = input.peek().span;
+    let mismatch = |code| input.mismatch(code, &format!("`{}`", right.spelling()));
     if wrong.iter().any(|wrong| input.at(*wrong)) {
-        input.report(Diagnostic::new(&codes::WRONG_SIGN, message, span, label));
+        input.report(mismatch(&codes::WRONG_SIGN));
         return Ok((input.advance(), ()));
     }
-    input.fail(Diagnostic::new(&codes::UNEXPECTED, message, span, label))
+    input.fail(mismatch(&codes::UNEXPECTED))
 }
 
 /// Skips an opening bracket that is next, and returns its place.

@@ -2,21 +2,13 @@
 
 use super::agent::agent;
 use super::expression::{Names, Place, Scope, expression};
-use super::input::{Input, ParseResult, RcheckInput, list, name, open, sign};
+use super::input::{Input, ParseResult, RcheckInput, name, open, sign};
 use crate::ast::{Declaration, Guard, Instance, Item, ItemKind, TypeName};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
-
-/// Where to go on after an error.
-pub(crate) fn next_item(mut input: Input<'_>) -> Input<'_> {
-    while !input.is_at_end() && !input.begins_item() {
-        input = input.advance();
-    }
-    input
-}
 
 /// One part of a file; `None` for what is reported and skipped.
 pub(crate) fn item<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Option<Item>> {
@@ -40,7 +32,7 @@ pub(crate) fn item<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Op
 fn unknown(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     const WORDS: [&str; 6] = ["enum", "guard", "agent", "system", "SPEC", "channels"];
     let message = format!("expected a part of a file, found {}", input.found());
-    let diagnostic = Diagnostic::new(&codes::UNKNOWN_PART, message, input.peek().span, "no part begins here");
+    let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "no part begins here");
     if input.begins_part() {
         return input.fail(diagnostic.help("what belongs to an agent stands behind `agent NAME`"));
     }
@@ -60,10 +52,10 @@ fn enumeration(input: Input<'_>) -> ParseResult<'_, ItemKind> {
         input.report_other_syntax(enumeration.span, "`channels: a, b`");
     }
     let (rest, brace) = open(rest, Symbol::LeftBrace, "and the values of the enum")?;
-    let (rest, cases) = list(rest, |input| name(input, "a value"))?;
+    let (rest, cases) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
     if rest.kind() == TokenKind::Name {
         rest.report_missing_comma("values are separated by commas");
-        let (rest, _) = list(rest, |input| name(input, "a value"))?;
+        let (rest, _) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
         let (rest, ()) = rest.close(brace, Symbol::RightBrace)?;
         return Ok((rest, ItemKind::Enum(enumeration, cases)));
     }
@@ -74,7 +66,8 @@ fn enumeration(input: Input<'_>) -> ParseResult<'_, ItemKind> {
 /// What begins with a word and a colon.
 fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     if input.at_word("channels") {
-        let (rest, names) = list(input.advance().advance(), |input| name(input, "a channel"))?;
+        let (rest, names) =
+            input.advance().advance().list(Symbol::Comma, |input| name(input, "a channel"))?;
         return Ok((rest, ItemKind::Channels(names)));
     }
     let words = [input.peek().span, input.peek_at(2).span];
@@ -102,10 +95,10 @@ pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
 
 /// `x : T, …`
 fn declarations(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
-    let (rest, declarations) = list(input, declaration)?;
+    let (rest, declarations) = input.list(Symbol::Comma, declaration)?;
     if rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::Colon) && !rest.begins_item() {
         rest.report_missing_comma("declarations are separated by commas");
-        let (rest, more) = list(rest, declaration)?;
+        let (rest, more) = rest.list(Symbol::Comma, declaration)?;
         return Ok((rest, declarations.into_iter().chain(more).collect()));
     }
     Ok((rest, declarations))
@@ -143,21 +136,8 @@ fn bound(input: Input<'_>) -> ParseResult<'_, i64> {
     if rest.kind() != TokenKind::Number {
         return rest.expected("a number");
     }
-    let (rest, number) = number(rest);
+    let (rest, number) = rest.integer(&codes::NUMBER_TOO_LARGE);
     Ok((rest, if is_negative { -number } else { number }))
-}
-
-/// The number that is next.
-pub(crate) fn number(input: Input<'_>) -> (Input<'_>, i64) {
-    let number = input.word().parse::<i64>().ok();
-    if number.is_none() {
-        let message = format!("{} is too large", input.found());
-        input.report(
-            Diagnostic::new(&codes::NUMBER_TOO_LARGE, message, input.peek().span, "")
-                .help(format!("the largest that can be read is {}", i64::MAX)),
-        );
-    }
-    (input.advance(), number.unwrap_or(0))
 }
 
 /// `NAME(x : T, …) := …;`
@@ -201,7 +181,7 @@ fn system<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
             let (behind, ()) = sign(rest, right, &[Symbol::Comma])?;
             rest = behind;
         } else {
-            let rest = if rest.at(Symbol::Semicolon) { rest.advance() } else { rest };
+            let rest = rest.skip(Symbol::Semicolon);
             return Ok((rest, ItemKind::System(instances)));
         }
     }
@@ -213,9 +193,8 @@ fn instance<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Instance>
     let (rest, paren) = open(rest, Symbol::LeftParen, "behind an agent")?;
     let (rest, name): (_, Ident) = name(rest, "the name of an instance")?;
     if !rest.at(Symbol::Comma) {
-        let message = format!("missing `,` before {}", rest.found());
         return rest.fail(
-            Diagnostic::new(&codes::MISSING_COMMA, message, rest.gap(), "expected `,`").help(
+            rest.missing(&codes::MISSING_COMMA, ",").help(
                 "behind its name stands what holds of the instance in the beginning: `Client(c1, true)`",
             ),
         );
@@ -231,6 +210,6 @@ fn spec<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
         input.report_other_syntax(input.peek().span, "`SPEC`");
     }
     let (rest, formula) = expression(input.advance(), Scope::new(Place::Spec, names))?;
-    let rest = if rest.at(Symbol::Semicolon) { rest.advance() } else { rest };
+    let rest = rest.skip(Symbol::Semicolon);
     Ok((rest, ItemKind::Spec(formula)))
 }

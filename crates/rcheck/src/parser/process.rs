@@ -1,12 +1,12 @@
 //! What agents do: choices, sequences, `rep`, commands.
 
 use super::expression::{Names, Place, Scope, expression};
-use super::input::{Input, MAX_DEPTH, ParseResult, RcheckInput, list, name, open, sign, too_deep};
+use super::input::{Input, MAX_DEPTH, ParseResult, RcheckInput, name, open, sign, too_deep};
 use crate::ast::{Action, Assignment, Channel, Command, Expr, Process, ProcessKind};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
-use paramcheck_text::source::Span;
+use paramcheck_text::reading::operators::{Next, Start, operators};
 
 /// A process, as far as it goes.
 pub(crate) fn process<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Process> {
@@ -14,38 +14,21 @@ pub(crate) fn process<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a,
 }
 
 fn choice<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a, Process> {
-    let start = input.peek().span;
-    let (mut rest, first) = sequence(input, names, depth)?;
-    let mut all = vec![first];
-    while rest.at(Symbol::Plus) {
-        let (behind, next) = sequence(rest.advance(), names, depth)?;
-        all.push(next);
-        rest = behind;
-    }
-    Ok((rest, joined(all, rest.span_from(start), ProcessKind::Choice)))
-}
-
-fn sequence<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a, Process> {
-    let start = input.peek().span;
-    let (mut rest, first) = base(input, names, depth)?;
-    let mut all = vec![first];
-    while rest.at(Symbol::Semicolon) {
-        let (behind, next) = base(rest.advance(), names, depth)?;
-        all.push(next);
-        rest = behind;
-    }
-    Ok((rest, joined(all, rest.span_from(start), ProcessKind::Sequence)))
-}
-
-/// Several processes as one; of one, itself.
-fn joined(mut all: Vec<Process>, span: Span, kind: fn(Vec<Process>) -> ProcessKind) -> Process {
-    match (all.len(), all.pop()) {
-        (1, Some(only)) => only,
-        (_, last) => {
-            all.extend(last);
-            Process { span, kind: kind(all) }
-        }
-    }
+    operators(
+        input,
+        |input, _| base(input, names, depth).map(|(rest, operand)| (rest, Start::Operand(operand))),
+        |input, _, _| {
+            let (level, kind): (u8, fn(Vec<Process>) -> ProcessKind) = match input.word() {
+                "+" => (0, ProcessKind::Choice),
+                ";" => (1, ProcessKind::Sequence),
+                _ => return Ok((input, Next::End)),
+            };
+            Ok((
+                input.advance(),
+                Next::List(level, Box::new(move |all, span| Process { span, kind: kind(all) })),
+            ))
+        },
+    )
 }
 
 fn base<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a, Process> {
@@ -72,12 +55,11 @@ fn repetition<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResu
         false => base(input.advance(), names, depth)?,
         true => {
             let (rest, inner) = choice(input.advance(), names, depth)?;
-            let is_one = !matches!(inner.kind, ProcessKind::Choice(_) | ProcessKind::Sequence(_));
-            let span = inner.span;
-            let kind = ProcessKind::Parenthesised(Box::new(inner));
-            match (is_one, kind) {
-                (true, ProcessKind::Parenthesised(inner)) => (rest, *inner),
-                (_, kind) => (rest, Process { span, kind }),
+            match inner.kind {
+                ProcessKind::Choice(_) | ProcessKind::Sequence(_) => {
+                    (rest, Process { span: inner.span, kind: ProcessKind::Parenthesised(Box::new(inner)) })
+                }
+                _ => (rest, inner),
             }
         }
     };
@@ -210,7 +192,7 @@ fn data<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignmen
     if !input.at(Symbol::LeftParen) {
         let message = format!("expected the data of the message in parentheses, found {}", input.found());
         return input.fail(
-            Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "expected `(`").help(
+            input.diagnose(&codes::UNEXPECTED, message, "expected `(`").help(
                 "behind the send guard stand the data, `()` if there are none: `c! (true)(MSG := m)[]`",
             ),
         );
@@ -223,7 +205,8 @@ fn update<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignm
     if !input.at(Symbol::LeftBracket) {
         let message = format!("expected the assignments of the command in brackets, found {}", input.found());
         return input.fail(
-            Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "expected `[`")
+            input
+                .diagnose(&codes::UNEXPECTED, message, "expected `[`")
                 .help("a command ends with its assignments, `[]` if there are none"),
         );
     }
@@ -236,7 +219,7 @@ fn assignments<'a>(input: Input<'a>, closing: Symbol, names: Names<'_>) -> Parse
     if rest.at(closing) {
         return Ok((rest.advance(), Vec::new()));
     }
-    let (rest, all) = list(rest, |input| {
+    let (rest, all) = rest.list(Symbol::Comma, |input| {
         let (rest, name) = name(input, "a variable")?;
         let (rest, ()) = sign(rest, Symbol::Assign, &[Symbol::Equal, Symbol::ToLeft, Symbol::DoubleEqual])?;
         let (rest, value) = expression(rest, Scope::new(Place::Plain, names))?;

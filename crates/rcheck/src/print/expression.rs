@@ -4,7 +4,7 @@
 use super::Printer;
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
 use crate::vocabulary::Syntax;
-use paramcheck_text::document::Doc;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -32,7 +32,7 @@ impl Printer<'_> {
         if self.needs_parentheses(expr, within) {
             let inner = self.bare(expr, Within::alone());
             return self.group(
-                vec![self.plain("("), Doc::Indented(vec![inner]), self.plain(")")],
+                vec![Doc::plain("("), Doc::Indented(vec![inner]), Doc::plain(")")],
                 expr.span,
                 false,
             );
@@ -74,7 +74,7 @@ impl Printer<'_> {
                 let written = self.source.text.get(of.span.end..expr.span.end).unwrap_or_default();
                 let is_short = self.is_article() && !written.contains("automaton");
                 let state = if is_short { "-state" } else { "-automaton-state" };
-                vec![self.name(of), self.plain(state)]
+                vec![self.name(of), Doc::plain(state)]
             }
             ExprKind::Call(guard, arguments) => return self.call(expr.span, guard, arguments),
             ExprKind::Not(inner) => vec![self.text("!", start), operand(inner)],
@@ -130,8 +130,12 @@ impl Printer<'_> {
 
     fn call(self, span: Span, guard: &Ident, arguments: &[Expr]) -> Doc {
         let all = arguments.iter().map(|one| (self.expr(one, Within::alone()), one.span)).collect();
-        let parts =
-            vec![self.name(guard), self.behind("(", guard.span.end), self.list(all), self.last(")", span)];
+        let parts = vec![
+            self.name(guard),
+            self.behind("(", guard.span.end),
+            self.separated(all, ","),
+            self.last(")", span),
+        ];
         self.group(parts, span, false)
     }
 
@@ -178,7 +182,7 @@ impl Printer<'_> {
         let gap = if self.is_article() && begins_with_sign(observation, open) {
             Doc::Blank
         } else {
-            self.plain("")
+            Doc::plain("")
         };
         let parts = vec![
             self.text(open, span.start),

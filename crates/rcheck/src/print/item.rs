@@ -3,7 +3,7 @@
 use super::Printer;
 use super::expression::Within;
 use crate::ast::{Agent, Declaration, Expr, File, Guard, Instance, Item, ItemKind, Part, PartKind, TypeName};
-use paramcheck_text::document::Doc;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -81,7 +81,7 @@ impl Printer<'_> {
     }
 
     fn names(self, names: &[Ident]) -> Doc {
-        self.list(names.iter().map(|name| (self.name(name), name.span)).collect())
+        self.separated(names.iter().map(|name| (self.name(name), name.span)).collect(), ",")
     }
 
     fn declarations(self, all: &[Declaration]) -> Doc {
@@ -104,7 +104,7 @@ impl Printer<'_> {
             let whole = name.span.to(*span);
             (self.group(parts, whole, false), whole)
         });
-        self.list(all.collect())
+        self.separated(all.collect(), ",")
     }
 
     fn abbreviation(self, span: Span, guard: &Guard) -> Doc {
@@ -174,17 +174,8 @@ impl Printer<'_> {
 
     fn system(self, span: Span, instances: &[Instance]) -> Doc {
         let sign = if self.is_article() { "|" } else { "||" };
-        let mut inside = Vec::new();
-        let mut is_broken = false;
-        let mut last: Option<Span> = None;
-        for instance in instances {
-            if let Some(last) = last {
-                is_broken |= self.ends_line(last.end, instance.span.start);
-                inside.extend([Doc::Line, self.behind(sign, last.end), Doc::Blank]);
-            }
-            inside.push(self.instance(instance));
-            last = Some(instance.span);
-        }
+        let instances = instances.iter().map(|instance| (self.instance(instance), instance.span)).collect();
+        let (inside, is_broken) = self.interspersed(instances, sign, |sign| [Doc::Line, sign, Doc::Blank]);
         let parts = vec![
             self.text("system", span.start),
             Doc::Blank,

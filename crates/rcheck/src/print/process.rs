@@ -3,7 +3,7 @@
 use super::Printer;
 use super::expression::{Within, begins_with_sign};
 use crate::ast::{Action, Assignment, Channel, Command, Expr, ExprKind, Process, ProcessKind};
-use paramcheck_text::document::Doc;
+use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
 /// How tightly a process binds.
@@ -29,7 +29,7 @@ impl Printer<'_> {
 
     fn within(self, process: &Process, least: Strength) -> Doc {
         if strength(process) < least {
-            return self.parenthesised(process.span, self.plain("("), process, self.plain(")"));
+            return self.parenthesised(process.span, Doc::plain("("), process, Doc::plain(")"));
         }
         match &process.kind {
             ProcessKind::Choice(all) => self.joined(process.span, all, "+", Strength::Sequence),
@@ -59,21 +59,11 @@ impl Printer<'_> {
 
     /// `a; b` and `a + b`: the sign ends a line, or begins one.
     fn joined(self, span: Span, all: &[Process], sign: &str, least: Strength) -> Doc {
-        let mut parts = Vec::new();
-        let mut is_broken = false;
-        let mut last: Option<Span> = None;
-        for process in all {
-            if let Some(last) = last {
-                is_broken |= self.ends_line(last.end, process.span.start);
-                let sign = self.behind(sign, last.end);
-                match least {
-                    Strength::Base => parts.extend([sign, Doc::Line]),
-                    _ => parts.extend([Doc::Line, sign, Doc::Blank]),
-                }
-            }
-            parts.push(self.within(process, least));
-            last = Some(process.span);
-        }
+        let parts = all.iter().map(|process| (self.within(process, least), process.span)).collect();
+        let (parts, is_broken) = match least {
+            Strength::Base => self.interspersed(parts, sign, |sign| [sign, Doc::Line]),
+            _ => self.interspersed(parts, sign, |sign| [Doc::Line, sign, Doc::Blank]),
+        };
         self.group(parts, span, is_broken)
     }
 
@@ -89,7 +79,7 @@ impl Printer<'_> {
         let (update, at) =
             self.assignments("[", self.last("]", span), &command.update, span.end.saturating_sub(1));
         let data = |parts: &mut Vec<Doc>| {
-            let (close, at) = self.before(")", at);
+            let (close, at) = self.bracket_before(")", at);
             let (data, at) = self.assignments("(", close, &command.data, at);
             parts.extend(data);
             at
@@ -107,19 +97,19 @@ impl Printer<'_> {
                 parts.extend([self.channel(channel), self.behind("?", channel.span.end), Doc::Blank]);
             }
             Action::Get(whom) => {
-                parts.extend([self.behind("GET", end), self.plain("@("), self.expr(whom, Within::alone())]);
+                parts.extend([self.behind("GET", end), Doc::plain("@("), self.expr(whom, Within::alone())]);
                 let mut behind = Vec::new();
                 let at = data(&mut behind);
-                parts.push(self.before(")", at).0);
+                parts.push(self.before(")", at));
                 parts.append(&mut behind);
             }
             Action::Supply { is_myself, span } if self.is_article() => {
-                parts.extend([self.behind("SUPPLY", end), self.plain("@")]);
+                parts.extend([self.behind("SUPPLY", end), Doc::plain("@")]);
                 parts.push(self.text(if *is_myself { "SELF" } else { "TRUE" }, span.start));
                 data(&mut parts);
             }
             Action::Supply { is_myself, span } => {
-                parts.extend([self.behind("SUPPLY", end), self.plain("@(")]);
+                parts.extend([self.behind("SUPPLY", end), Doc::plain("@(")]);
                 parts.push(self.text(if *is_myself { "myself" } else { "any" }, span.start));
                 parts.push(self.behind(")", span.end));
                 data(&mut parts);
@@ -133,11 +123,16 @@ impl Printer<'_> {
     fn guard(self, parts: &mut Vec<Doc>, guard: &Expr) {
         let inside = self.expr(guard, Within::alone());
         let (open, close) = if self.is_article() { ("<", ">") } else { ("{", "}") };
-        parts.push(self.before(open, guard.span.start).0);
+        parts.push(self.before(open, guard.span.start));
         if self.is_article() && begins_with_sign(guard, open) {
             parts.push(Doc::Blank);
         }
         parts.extend([inside, self.behind(close, guard.span.end)]);
+    }
+
+    /// The bracket that precedes offset `end` in the source, and its offset.
+    fn bracket_before(self, bracket: &str, end: usize) -> (Doc, usize) {
+        (self.before(bracket, end), self.source.word_before(bracket, end).unwrap_or(end))
     }
 
     fn channel(self, channel: &Channel) -> Doc {
@@ -147,7 +142,7 @@ impl Printer<'_> {
     /// Assignments in brackets, the closing one of which stands at `end`, and where the opening one stands.
     fn assignments(self, open: &str, close: Doc, all: &[Assignment], end: usize) -> (Vec<Doc>, usize) {
         let start = all.first().map_or(end, |first| first.name.span.start);
-        let (open, at) = self.before(open, start);
+        let (open, at) = self.bracket_before(open, start);
         let all = all.iter().map(|Assignment { name, value }| {
             let span = name.span.to(value.span);
             let parts = vec![
@@ -159,6 +154,6 @@ impl Printer<'_> {
             ];
             (self.group(parts, span, false), span)
         });
-        (vec![open, self.list(all.collect()), close], at)
+        (vec![open, self.separated(all.collect(), ","), close], at)
     }
 }

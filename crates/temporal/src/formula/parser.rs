@@ -5,10 +5,12 @@
 //! possible. `a -> b -> c` and `a -> b <-> c` are rejected: Spin groups them to the left, NuSMV to the right.
 //!
 //! A language is a [`Vocabulary`] whose tokens include these signs; `X F G U R W true false` may be names or
-//! reserved words of it. It reads its own atoms by [`Notation::atom`]. Reading is total and needs no stack:
-//! operators and operands wait in lists (Dijkstra's shunting yard).
+//! reserved words of it. It reads its own atoms by [`Notation::atom`]. Reading is total and does not recurse.
+
+use std::cell::Cell;
 
 use paramcheck_text::diagnostic::{Code, Diagnostic};
+use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{Input, ParseResult, TokenKind, Vocabulary};
 use paramcheck_text::source::Span;
 
@@ -83,7 +85,7 @@ enum Infix {
 
 impl Infix {
     /// How tightly it binds.
-    fn level(self) -> usize {
+    fn level(self) -> u8 {
         match self {
             Infix::Implies => 0,
             Infix::Iff => 1,
@@ -92,21 +94,6 @@ impl Infix {
             Infix::Temporal(_) => 4,
         }
     }
-}
-
-/// An operator before its operand.
-enum Prefix<A> {
-    Not,
-    Unary(Unary),
-    Observation(Modality, A),
-    Quantifier(Binder<A>),
-}
-
-/// What waits for the operand to its right.
-enum Waiting<A> {
-    Open(Span),
-    Prefix(Span, Prefix<A>),
-    Infix(Infix),
 }
 
 /// A formula that was read.
@@ -120,119 +107,117 @@ struct Operand<A> {
     before_arrows: Option<Span>,
 }
 
-impl<A> Operand<A> {
-    fn new(formula: Formula<A>, span: Span, depth: usize) -> Self {
-        Operand { formula, span, depth, bare: None, before_arrows: None }
-    }
+/// Facts about the operands that have been read.
+#[derive(Default)]
+struct Seen {
+    /// The depth of the deepest operand.
+    deepest: Cell<usize>,
+    /// The first `a -> b -> c` or `a -> b <-> c`: the spans of `a`, of `b`, and of everything after the first arrow.
+    ambiguous: Cell<Option<[Span; 3]>>,
 }
 
-/// What was read so far.
-struct Stack<A> {
-    waiting: Vec<Waiting<A>>,
-    operands: Vec<Operand<A>>,
-    /// The depth of the deepest operand.
-    deepest: usize,
-    /// The first `a -> b -> c` or `a -> b <-> c`: the spans of `a`, of `b`, and of everything after the first arrow.
-    ambiguous: Option<[Span; 3]>,
+impl Seen {
+    fn operand<A>(&self, formula: Formula<A>, span: Span, depth: usize) -> Operand<A> {
+        self.deepest.set(self.deepest.get().max(depth));
+        Operand { formula, span, depth, bare: None, before_arrows: None }
+    }
+
+    /// A prefix operator whose formula `build` creates from the operand.
+    fn prefix<'f, A>(&'f self, build: impl FnOnce(Formula<A>) -> Formula<A> + 'f) -> Start<'f, Operand<A>> {
+        Start::Prefix(Box::new(|inner, span| self.operand(build(inner.formula), span, inner.depth + 1)))
+    }
+
+    /// Applies a binary operator.
+    fn join<A>(&self, left: Operand<A>, infix: Infix, right: Operand<A>, span: Span) -> Operand<A> {
+        if let (Infix::Implies, Some(second), None) = (infix, right.before_arrows, self.ambiguous.get()) {
+            self.ambiguous.set(Some([left.span, second, right.span]));
+        }
+        let is_arrow = matches!(infix, Infix::Implies | Infix::Iff);
+        let before_arrows = is_arrow.then(|| left.before_arrows.unwrap_or(left.span));
+        // A list that is continued does not become deeper.
+        let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
+        let depth = (right.depth + 1).max(left.depth + usize::from(!is_continued));
+        let (left, right) = (left.formula, right.formula);
+        let formula = match infix {
+            Infix::And => Formula::And(listed(left, right, is_continued)),
+            Infix::Or => Formula::Or(listed(left, right, is_continued)),
+            Infix::Implies => Formula::Implies(Box::new(left), Box::new(right)),
+            Infix::Iff => Formula::Iff(Box::new(left), Box::new(right)),
+            Infix::Temporal(binary) => Formula::Binary(binary, Box::new(left), Box::new(right)),
+        };
+        Operand { bare: Some(infix), before_arrows, ..self.operand(formula, span, depth) }
+    }
 }
 
 /// Reads a formula, up to where none goes on.
 ///
 /// # Errors
 /// What was expected, that the formula is nested too deep, or that arrows need parentheses.
-pub fn formula<N: Notation>(
-    mut input: Input<'_, N::Language>,
-) -> ParseResult<'_, N::Language, Formula<N::Atom>> {
-    let start = input;
-    let mut stack = Stack { waiting: Vec::new(), operands: Vec::new(), deepest: 0, ambiguous: None };
-    loop {
-        if stack.waiting.len().max(stack.deepest) > MAX_DEPTH {
-            return input.fail(
-                Diagnostic::new(N::TOO_DEEP, "a formula is nested too deep", input.peek().span, "")
-                    .help(format!("at most {MAX_DEPTH} operators may wait for what they apply to")),
-            );
-        }
-        // An operand, or what stands before it.
-        let span = input.peek().span;
-        let prefix = |prefix| Waiting::Prefix(span, prefix);
-        if let (rest, Some(binder)) = N::quantifier(input)? {
-            stack.waiting.push(prefix(Prefix::Quantifier(binder)));
-            input = rest;
-            continue;
-        }
-        match input.word() {
-            "(" if !N::begins_atom(input) => stack.waiting.push(Waiting::Open(span)),
-            "!" => stack.waiting.push(prefix(Prefix::Not)),
-            "X" => stack.waiting.push(prefix(Prefix::Unary(Unary::Next))),
-            "F" => stack.waiting.push(prefix(Prefix::Unary(Unary::Finally))),
-            "G" => stack.waiting.push(prefix(Prefix::Unary(Unary::Globally))),
-            "<<" | "<" | "[[" | "[" if opening(input).is_some() => {
-                let Some((modality, inside)) = opening(input) else { return input.expected("a formula") };
-                let (rest, observation) = N::observation(inside)?;
-                let [_, close] = modality.brackets();
-                let Some(last) = twice(rest, close) else {
-                    return rest.fail(
-                        Diagnostic::new(
-                            <N::Language as Vocabulary>::CODES.unclosed_bracket,
-                            format!("missing `{close}` before {}", rest.found()),
-                            rest.gap(),
-                            format!("expected `{close}`"),
-                        )
-                        .label(span, "to close this"),
-                    );
-                };
-                stack.waiting.push(prefix(Prefix::Observation(modality, observation)));
-                input = last;
-            }
-            word => {
-                let (rest, formula) = match word {
-                    "true" => (input.advance(), Formula::True),
-                    "false" => (input.advance(), Formula::False),
-                    _ if is_run_together(input) => {
-                        let apart = word.chars().map(String::from).collect::<Vec<_>>().join(" ");
-                        return input.fail(Diagnostic::new(
-                            N::WRONG_OPERATOR,
-                            format!("`{word}` is written `{apart}`"),
-                            span,
-                            format!("expected `{apart}`"),
-                        ));
-                    }
-                    _ => {
-                        let (rest, atom) = N::atom(input)?;
-                        (rest, Formula::Atom(atom))
-                    }
-                };
-                stack.operands.push(Operand::new(formula, rest.span_from(span), 0));
-                stack.apply_unary();
-                input = rest;
-                while input.word() == ")" && stack.close(input.peek().span) {
-                    input = input.advance();
-                }
-                let Some((rest, infix)) = infix::<N>(input) else {
-                    return match stack.open() {
-                        None => match (stack.finish(), stack.ambiguous) {
-                            (_, Some(spans)) => input.fail(ambiguous_arrows::<N>(start, spans)),
-                            (Some(formula), None) => Ok((input, formula)),
-                            (None, None) => input.expected("a formula"),
-                        },
-                        Some(open) => input.fail(
-                            Diagnostic::new(
-                                <N::Language as Vocabulary>::CODES.unclosed_bracket,
-                                format!("missing `)` before {}", input.found()),
-                                input.gap(),
-                                "expected `)`",
-                            )
-                            .label(open, "to close this"),
-                        ),
-                    };
-                };
-                stack.infix(infix);
-                input = rest;
-                continue;
-            }
-        }
-        input = input.advance();
+pub fn formula<N: Notation>(input: Input<'_, N::Language>) -> ParseResult<'_, N::Language, Formula<N::Atom>> {
+    let seen = &Seen::default();
+    let (rest, whole) = operators(
+        input,
+        |input, pending| start::<N>(input, pending.depth(), seen),
+        |input, _, _| {
+            let Some((rest, infix)) = infix::<N>(input) else { return Ok((input, Next::End)) };
+            let associate = if infix == Infix::Implies { Next::Right } else { Next::Left };
+            let join = move |left, right, span| Ok(seen.join(left, infix, right, span));
+            Ok((rest, associate(infix.level(), Box::new(join))))
+        },
+    )?;
+    match seen.ambiguous.get() {
+        Some(spans) => rest.fail(ambiguous_arrows::<N>(input, spans)),
+        None => Ok((rest, whole.formula)),
     }
+}
+
+/// Reads an atom, a prefix operator or a `(`, inside `depth` operators and parentheses.
+fn start<'a, 'f, N: Notation<Atom: 'f>>(
+    input: Input<'a, N::Language>,
+    depth: usize,
+    seen: &'f Seen,
+) -> ParseResult<'a, N::Language, Start<'f, Operand<N::Atom>>> {
+    if depth.max(seen.deepest.get()) > MAX_DEPTH {
+        let help = format!("at most {MAX_DEPTH} operators may wait for what they apply to");
+        return input.fail(input.diagnose(N::TOO_DEEP, "a formula is nested too deep", "").help(help));
+    }
+    if let (rest, Some(binder)) = N::quantifier(input)? {
+        let bind = move |body: Operand<N::Atom>, span| {
+            seen.operand(Formula::Atom(binder(body.formula, body.span)), span, body.depth + 1)
+        };
+        return Ok((rest, Start::Binder(Box::new(bind))));
+    }
+    let first = input.peek().span;
+    if let Some((modality, inside)) = opening(input) {
+        let (rest, observation) = N::observation(inside)?;
+        let [_, close] = modality.brackets();
+        let last = twice(rest, close).ok_or_else(|| rest.error(rest.unclosed_by(first, close)))?;
+        let observe = move |inner| Formula::Observation(modality, observation, Box::new(inner));
+        return Ok((last.advance(), seen.prefix(observe)));
+    }
+    let unary = |unary| seen.prefix(move |inner| Formula::Unary(unary, Box::new(inner)));
+    let found = match input.word() {
+        "(" if !N::begins_atom(input) => Start::Open(
+            Unclosed::Fail,
+            Box::new(|inner: Operand<N::Atom>, span| seen.operand(inner.formula, span, inner.depth)),
+        ),
+        "!" => seen.prefix(Formula::negated),
+        "X" => unary(Unary::Next),
+        "F" => unary(Unary::Finally),
+        "G" => unary(Unary::Globally),
+        "true" => Start::Operand(seen.operand(Formula::True, first, 0)),
+        "false" => Start::Operand(seen.operand(Formula::False, first, 0)),
+        word if is_run_together(input) => {
+            let apart = word.chars().map(String::from).collect::<Vec<_>>().join(" ");
+            let message = format!("`{word}` is written `{apart}`");
+            return input.fail(input.diagnose(N::WRONG_OPERATOR, message, format!("expected `{apart}`")));
+        }
+        _ => {
+            let (rest, atom) = N::atom(input)?;
+            return Ok((rest, Start::Operand(seen.operand(Formula::Atom(atom), rest.span_from(first), 0))));
+        }
+    };
+    Ok((input.advance(), found))
 }
 
 /// The tokens within `span` on one line, without comments. `input` must not be past the start of `span`.
@@ -329,110 +314,9 @@ fn infix<N: Notation>(input: Input<'_, N::Language>) -> Option<(Input<'_, N::Lan
         _ => return None,
     };
     if let Some(right) = right {
-        input.report(Diagnostic::new(
-            N::WRONG_OPERATOR,
-            format!("{} is written `{right}`", input.found()),
-            input.peek().span,
-            format!("expected `{right}`"),
-        ));
+        input.report(input.misspelled(N::WRONG_OPERATOR, right));
     }
     Some((input.advance(), found))
-}
-
-impl<A> Stack<A> {
-    fn push(&mut self, operand: Operand<A>) {
-        self.deepest = self.deepest.max(operand.depth);
-        self.operands.push(operand);
-    }
-
-    /// Applies the unary operators directly before the last operand. A quantifier keeps waiting.
-    fn apply_unary(&mut self) {
-        while let Some(Waiting::Prefix(_, Prefix::Not | Prefix::Unary(_) | Prefix::Observation(..))) =
-            self.waiting.last()
-        {
-            self.reduce();
-        }
-    }
-
-    /// An operator stands behind the last operand: those before it that bind tighter get it.
-    fn infix(&mut self, infix: Infix) {
-        while let Some(Waiting::Infix(before)) = self.waiting.last() {
-            if before.level() < infix.level() || *before == Infix::Implies {
-                break;
-            }
-            self.reduce();
-        }
-        self.waiting.push(Waiting::Infix(infix));
-    }
-
-    /// Handles the `)` at `span`. Returns whether it has a partner.
-    fn close(&mut self, span: Span) -> bool {
-        let Some(open) = self.open() else { return false };
-        while !matches!(self.waiting.last(), Some(Waiting::Open(_))) {
-            self.reduce();
-        }
-        self.waiting.pop();
-        if let Some(Operand { formula, depth, .. }) = self.operands.pop() {
-            self.push(Operand::new(formula, open.to(span), depth));
-        }
-        self.apply_unary();
-        true
-    }
-
-    /// The innermost `(` that is not closed yet.
-    fn open(&self) -> Option<Span> {
-        self.waiting.iter().rev().find_map(|waiting| match waiting {
-            Waiting::Open(span) => Some(*span),
-            _ => None,
-        })
-    }
-
-    fn finish(&mut self) -> Option<Formula<A>> {
-        while !self.waiting.is_empty() {
-            self.reduce();
-        }
-        self.operands.pop().map(|operand| operand.formula)
-    }
-
-    /// Applies the last operator that waits. There are as many operands as it takes.
-    fn reduce(&mut self) {
-        let (Some(operator), Some(right)) = (self.waiting.pop(), self.operands.pop()) else { return };
-        let depth = right.depth + 1;
-        let infix = match operator {
-            Waiting::Open(_) => return self.push(right),
-            Waiting::Prefix(start, prefix) => {
-                let formula = match prefix {
-                    Prefix::Not => right.formula.negated(),
-                    Prefix::Unary(unary) => Formula::Unary(unary, Box::new(right.formula)),
-                    Prefix::Observation(modality, observation) => {
-                        Formula::Observation(modality, observation, Box::new(right.formula))
-                    }
-                    Prefix::Quantifier(binder) => Formula::Atom(binder(right.formula, right.span)),
-                };
-                return self.push(Operand::new(formula, start.to(right.span), depth));
-            }
-            Waiting::Infix(infix) => infix,
-        };
-        let Some(left) = self.operands.pop() else { return self.push(right) };
-        if let (Infix::Implies, Some(second)) = (infix, right.before_arrows) {
-            self.ambiguous.get_or_insert([left.span, second, right.span]);
-        }
-        let is_arrow = matches!(infix, Infix::Implies | Infix::Iff);
-        let before_arrows = is_arrow.then(|| left.before_arrows.unwrap_or(left.span));
-        let span = left.span.to(right.span);
-        // A list that is continued does not become deeper.
-        let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
-        let depth = depth.max(left.depth + usize::from(!is_continued));
-        let (left, right) = (left.formula, right.formula);
-        let formula = match infix {
-            Infix::And => Formula::And(listed(left, right, is_continued)),
-            Infix::Or => Formula::Or(listed(left, right, is_continued)),
-            Infix::Implies => Formula::Implies(Box::new(left), Box::new(right)),
-            Infix::Iff => Formula::Iff(Box::new(left), Box::new(right)),
-            Infix::Temporal(binary) => Formula::Binary(binary, Box::new(left), Box::new(right)),
-        };
-        self.push(Operand { formula, span, depth, bare: Some(infix), before_arrows });
-    }
 }
 
 /// The operands of a conjunction or disjunction: those of the left one, if it is continued, and one more.

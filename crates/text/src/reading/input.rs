@@ -14,8 +14,8 @@ use nom::IResult;
 use nom::error::{ErrorKind, ParseError};
 
 use super::token::{Spelt, Token, TokenKind};
-use super::{MAX_DIAGNOSTICS, Vocabulary};
-use crate::diagnostic::Diagnostic;
+use super::{Ident, MAX_DIAGNOSTICS, Vocabulary};
+use crate::diagnostic::{Code, Diagnostic};
 use crate::source::Span;
 
 /// Collects the parser's diagnostics.
@@ -55,11 +55,14 @@ pub struct Input<'a, V: Vocabulary> {
 /// repaired.
 pub type ParseResult<'a, V, T> = IResult<Input<'a, V>, T, SyntaxError<'a, V>>;
 
+/// The error of a [`ParseResult`].
+pub type Failure<'a, V> = nom::Err<SyntaxError<'a, V>>;
+
 /// Why a construct could not be read, and where reading stopped.
 #[derive(Clone)]
 pub struct SyntaxError<'a, V: Vocabulary> {
     /// Where reading stopped; recovery goes on from there.
-    pub at: Input<'a, V>,
+    at: Input<'a, V>,
     what: Problem,
 }
 
@@ -76,31 +79,6 @@ impl<'a, V: Vocabulary> ParseError<Input<'a, V>> for SyntaxError<'a, V> {
 
     fn append(_: Input<'a, V>, _: ErrorKind, other: Self) -> Self {
         other
-    }
-}
-
-impl<V: Vocabulary> SyntaxError<'_, V> {
-    /// The error itself; no parser here is ever short of input.
-    pub fn of(error: nom::Err<Self>) -> Option<Self> {
-        match error {
-            nom::Err::Error(error) | nom::Err::Failure(error) => Some(error),
-            nom::Err::Incomplete(_) => None,
-        }
-    }
-
-    /// Reports to the sink.
-    pub fn report(self) {
-        let token = self.at.peek();
-        let diagnostic = match self.what {
-            Problem::Diagnosed(diagnostic) => *diagnostic,
-            Problem::Expected(what) => Diagnostic::new(
-                V::CODES.unexpected,
-                format!("expected {what}, found {}", self.at.found()),
-                token.span,
-                format!("expected {what}"),
-            ),
-        };
-        self.at.report(diagnostic);
     }
 }
 
@@ -150,6 +128,11 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         self.kind() == TokenKind::Keyword(keyword)
     }
 
+    /// Whether the next token is this name.
+    pub fn at_word(self, word: &str) -> bool {
+        self.kind() == TokenKind::Name && self.word() == word
+    }
+
     /// Whether all is read.
     pub fn is_at_end(self) -> bool {
         self.kind() == TokenKind::End
@@ -164,6 +147,24 @@ impl<'a, V: Vocabulary> Input<'a, V> {
     /// The input after the next token.
     pub fn advance(self) -> Self {
         Input { position: (self.position + 1).min(self.tokens.len()), ..self }
+    }
+
+    /// The input after the next token if that is `symbol`, and otherwise the same input.
+    pub fn skip(self, symbol: V::Symbol) -> Self {
+        if self.at(symbol) { self.advance() } else { self }
+    }
+
+    /// The input at the first token where `is_stop` holds, or at the end.
+    pub fn skip_to(mut self, is_stop: impl Fn(Self) -> bool) -> Self {
+        while !self.is_at_end() && !is_stop(self) {
+            self = self.advance();
+        }
+        self
+    }
+
+    /// The input at an earlier [`position`](Self::position).
+    pub(super) fn rewound(self, position: usize) -> Self {
+        Input { position, ..self }
     }
 
     /// How many tokens are read.
@@ -198,6 +199,11 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         self.text_of(self.peek())
     }
 
+    /// The next token as a name.
+    pub fn ident(self) -> Ident {
+        Ident { text: self.word().to_owned(), span: self.peek().span }
+    }
+
     /// The text in a place.
     pub fn slice(self, span: Span) -> &'a str {
         self.text.get(span.start..span.end).unwrap_or("")
@@ -208,22 +214,56 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         self.peek().describe(self.text)
     }
 
+    /// A diagnostic about the next token.
+    pub fn diagnose(self, code: Code, message: impl Into<String>, label: impl Into<String>) -> Diagnostic {
+        Diagnostic::new(code, message, self.peek().span, label)
+    }
+
+    /// The diagnostic for a next token that is not `what` was expected.
+    pub fn mismatch(self, code: Code, what: &str) -> Diagnostic {
+        self.diagnose(code, format!("expected {what}, found {}", self.found()), format!("expected {what}"))
+    }
+
+    /// The diagnostic for a next token that this language spells `right`.
+    pub fn misspelled(self, code: Code, right: &str) -> Diagnostic {
+        self.diagnose(code, format!("{} is written `{right}`", self.found()), format!("expected `{right}`"))
+    }
+
+    /// The diagnostic for a `sign` that is missing before the next token.
+    pub fn missing(self, code: Code, sign: &str) -> Diagnostic {
+        let message = format!("missing `{sign}` before {}", self.found());
+        Diagnostic::new(code, message, self.gap(), format!("expected `{sign}`"))
+    }
+
+    /// The diagnostic for a next token that opens one level more than `max`.
+    pub fn too_deep(self, code: Code, max: usize) -> Diagnostic {
+        self.diagnose(code, format!("nested deeper than {max} levels"), "one level too many")
+    }
+
     /// Reports that a `,` is missing before the next token; `help` states where commas stand.
     pub fn report_missing_comma(self, help: &str) {
-        let message = format!("missing `,` before {}", self.found());
-        let place = self.gap();
-        self.report(Diagnostic::new(V::CODES.missing_comma, message, place, "expected `,`").help(help));
+        self.report(self.missing(V::CODES.missing_comma, ",").help(help));
     }
 
     /// Reports that the next token is a reserved word where `what` was expected.
     pub fn report_reserved_word(self, what: &str) {
         let word = self.word();
         let message = format!("`{word}` is a reserved word");
-        let label = format!("expected {what}");
-        self.report(
-            Diagnostic::new(V::CODES.reserved_word, message, self.peek().span, label)
-                .help(format!("choose another name, such as `{word}_`")),
-        );
+        let diagnostic = self.diagnose(V::CODES.reserved_word, message, format!("expected {what}"));
+        self.report(diagnostic.help(format!("choose another name, such as `{word}_`")));
+    }
+
+    /// Reports the error of a parser that started here. Returns the input where that parser stopped.
+    pub fn recover(self, error: Failure<'a, V>) -> Self {
+        let (nom::Err::Error(SyntaxError { at, what }) | nom::Err::Failure(SyntaxError { at, what })) = error
+        else {
+            unreachable!("parsers have the whole text, so none asks for more input")
+        };
+        match what {
+            Problem::Diagnosed(diagnostic) => at.report(*diagnostic),
+            Problem::Expected(what) => at.report_expected(what),
+        }
+        at
     }
 
     /// Reports a problem at the next token without ending the construct. Silent about what the lexer
@@ -246,7 +286,7 @@ impl<'a, V: Vocabulary> Input<'a, V> {
 
     /// Reports that something else was expected, without ending the construct.
     pub fn report_expected(self, what: &'static str) {
-        SyntaxError { at: self, what: Problem::Expected(what) }.report();
+        self.report(self.mismatch(V::CODES.unexpected, what));
     }
 
     /// Fails: something else was expected here.
@@ -262,7 +302,42 @@ impl<'a, V: Vocabulary> Input<'a, V> {
     /// # Errors
     /// Always; no other parser is tried.
     pub fn fail<T>(self, diagnostic: Diagnostic) -> ParseResult<'a, V, T> {
-        Err(nom::Err::Failure(SyntaxError { at: self, what: Problem::Diagnosed(Box::new(diagnostic)) }))
+        Err(self.error(diagnostic))
+    }
+
+    /// The error with which [`fail`](Self::fail) fails.
+    pub fn error(self, diagnostic: Diagnostic) -> Failure<'a, V> {
+        nom::Err::Failure(SyntaxError { at: self, what: Problem::Diagnosed(Box::new(diagnostic)) })
+    }
+
+    /// Reads one or more elements with `separator` between them.
+    ///
+    /// # Errors
+    /// Those of `element`.
+    pub fn list<T>(
+        mut self,
+        separator: V::Symbol,
+        mut element: impl FnMut(Self) -> ParseResult<'a, V, T>,
+    ) -> ParseResult<'a, V, Vec<T>> {
+        let mut elements = Vec::new();
+        loop {
+            let (rest, next) = element(self)?;
+            elements.push(next);
+            if !rest.at(separator) {
+                return Ok((rest, elements));
+            }
+            self = rest.advance();
+        }
+    }
+
+    /// Reads the next token, which is a number. One that is too large is reported with `code`, and read as 0.
+    pub fn integer(self, code: Code) -> (Self, i64) {
+        let number = self.word().parse().unwrap_or_else(|_| {
+            let diagnostic = self.diagnose(code, format!("{} is too large", self.found()), "");
+            self.report(diagnostic.help(format!("the largest that can be read is {}", i64::MAX)));
+            0
+        });
+        (self.advance(), number)
     }
 
     /// The partner of the bracket at `open`. A missing one is reported and taken as written.
@@ -279,14 +354,12 @@ impl<'a, V: Vocabulary> Input<'a, V> {
 
     /// The diagnostic for the bracket at `open` whose partner is not where the input stands.
     pub fn unclosed(self, open: Span, partner: V::Symbol) -> Diagnostic {
-        let closing = partner.spelling();
-        Diagnostic::new(
-            V::CODES.unclosed_bracket,
-            format!("missing `{closing}` before {}", self.found()),
-            self.gap(),
-            format!("expected `{closing}`"),
-        )
-        .label(open, "to close this")
+        self.unclosed_by(open, partner.spelling())
+    }
+
+    /// Like [`unclosed`](Self::unclosed), given the spelling of the partner.
+    pub fn unclosed_by(self, open: Span, partner: &str) -> Diagnostic {
+        self.missing(V::CODES.unclosed_bracket, partner).label(open, "to close this")
     }
 }
 
@@ -306,10 +379,7 @@ pub fn items<'a, V: Vocabulary, T>(
                 input = rest;
             }
             Err(error) => {
-                if let Some(error) = SyntaxError::of(error) {
-                    input = error.at;
-                    error.report();
-                }
+                input = input.recover(error);
                 if input.position() == start.position() {
                     input = input.advance();
                 }

@@ -295,8 +295,8 @@ fn symbol<V: Vocabulary>(input: &str) -> IResult<&str, V::Symbol> {
 }
 
 fn foreign<V: Vocabulary>(input: &str) -> IResult<&str, &str> {
-    let found = V::FOREIGN.iter().find(|spelling| input.starts_with(**spelling));
-    tag(*found.ok_or_else(|| nothing(input))?)(input)
+    let found = V::FOREIGN.iter().find(|(spelling, _)| input.starts_with(spelling));
+    tag(found.ok_or_else(|| nothing(input))?.0)(input)
 }
 
 fn nothing(input: &str) -> nom::Err<nom::error::Error<&str>> {
@@ -379,7 +379,8 @@ fn unreadable<V: Vocabulary>(span: Span, source: &str) -> Diagnostic {
         _ => format!("unreadable text `{}`", shortened(source)),
     };
     let diagnostic = Diagnostic::new(V::CODES.unreadable, message, span, "");
-    match V::hint(source).or_else(|| hint(first?)) {
+    let foreign = V::FOREIGN.iter().find(|(sign, _)| *sign == source).map(|(_, hint)| *hint);
+    match foreign.or_else(|| V::hint(source)).or_else(|| hint(first?)) {
         Some(help) => diagnostic.help(help),
         None => diagnostic,
     }

@@ -25,6 +25,35 @@ pub trait Spelt: Copy + Eq + Debug + 'static {
     }
 }
 
+/// Declares an enum that implements [`Spelt`], from lines such as `New = "new" | "ν",`. The lexer tries
+/// the spellings of symbols in this order.
+#[macro_export]
+macro_rules! define_spellings {
+    ($(#[$meta:meta])* pub enum $name:ident {
+        $($(#[$remark:meta])* $variant:ident = $canonical:literal $(| $other:literal)*,)*
+    }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+        pub enum $name {
+            $(#[doc = concat!("`", $canonical, "`")] $(#[$remark])* $variant,)*
+        }
+
+        impl $name {
+            /// The canonical spelling.
+            pub fn spelling(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $canonical,)*
+                }
+            }
+        }
+
+        impl $crate::reading::Spelt for $name {
+            const SPELLINGS: &'static [(&'static str, Self)] =
+                &[$(($canonical, Self::$variant), $(($other, Self::$variant),)*)*];
+        }
+    };
+}
+
 /// A token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token<V: Vocabulary> {

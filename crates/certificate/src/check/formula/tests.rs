@@ -213,7 +213,7 @@ fn unsupported_formulas() {
         name: "T".to_owned(),
         states,
         initial: Vec::new(),
-        transitions: IndexVec::new(),
+        transitions: Default::default(),
     }]);
     let large = ErrorFormula::Components(Arc::new(builder.finish(whole, &types, |_| true)));
     let hidden = not(ErrorFormula::And(vec![ErrorFormula::Deadlock, large]));

@@ -202,7 +202,7 @@ impl Diagram {
             colour -= 1;
             row = row.chunks(values).map(|children| self.node(colour, children)).collect();
         }
-        row.first().copied().unwrap_or(0)
+        row[0]
     }
 
     fn node(&mut self, colour: usize, children: &[DiagramNode]) -> DiagramNode {
@@ -235,7 +235,7 @@ impl Diagram {
             let mut ways = Vec::new();
             let mut from = 0;
             while let Some(&child) = children.get(from) {
-                let rest = children.get(from..).unwrap_or_default();
+                let rest = &children[from..];
                 let run = rest.iter().take_while(|&&next| next == child).count();
                 let to = from + run;
                 if child != 0 {

@@ -8,7 +8,8 @@ use super::item::{begins_item, qualified, state_set};
 use super::{collective, while_at};
 use crate::syntax::ast::{Atom, Body, Forbid, Interaction, PortAtom};
 use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
@@ -91,7 +92,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
 }
 
 fn no_atoms(span: Span, label: &str) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::NO_ATOMS, "a rule needs at least one atom", span, label)
+    Diagnostic::new(&codes::NO_ATOMS, "a rule needs at least one atom", span, label)
         .help("say which component is created (`Node(x)`) or which predicate goes on (`Chain(x, y)`)")
 }
 
@@ -106,7 +107,7 @@ fn out_of_order(input: Input<'_>, found: Stage, stage: Stage) -> Diagnostic {
         }
         Stage::Forbids | Stage::Atoms => ("`forbid` out of order", "`forbid` comes before the atoms"),
     };
-    Diagnostic::new(&codes::syntax::BODY_ORDER, message, input.peek().span, "").help(help)
+    input.diagnose(&codes::BODY_ORDER, message, "").help(help)
 }
 
 /// Whether the next token is `νy`, written for `ν y`.
@@ -123,13 +124,13 @@ fn is_foreign_binder(input: Input<'_>) -> bool {
 
 fn foreign_binder(input: Input<'_>) -> Diagnostic {
     let variable = input.advance().word();
-    Diagnostic::new(
-        &codes::syntax::UNEXPECTED,
-        format!("variables are bound with `new`, not {}", input.found()),
-        input.peek().span,
-        "expected `new`",
-    )
-    .help(format!("write `new {} . …`", shortened(variable)))
+    input
+        .diagnose(
+            &codes::UNEXPECTED,
+            format!("variables are bound with `new`, not {}", input.found()),
+            "expected `new`",
+        )
+        .help(format!("write `new {} . …`", shortened(variable)))
 }
 
 /// `new x, y .`, or several binders in a row (`ν x ν y .`).
@@ -147,7 +148,7 @@ fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             let text = input.text_of(token).strip_prefix('ν').unwrap_or_default();
             input.report(
                 Diagnostic::new(
-                    &codes::syntax::UNEXPECTED,
+                    &codes::UNEXPECTED,
                     format!("`ν{text}` is one name"),
                     token.span,
                     format!("expected `ν {text}`"),
@@ -162,14 +163,10 @@ fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
         return Ok((input.advance(), fresh));
     }
     input.report(
-        Diagnostic::new(
-            &codes::syntax::MISSING_DOT,
-            format!("missing `.` before {}", input.found()),
-            input.gap(),
-            "expected `.`",
-        )
-        .label(start, "to end this list of variables")
-        .help("write `new x, y .` before the interactions"),
+        input
+            .missing(&codes::MISSING_DOT, ".")
+            .label(start, "to end this list of variables")
+            .help("write `new x, y .` before the interactions"),
     );
     Ok((input, fresh))
 }
@@ -201,7 +198,8 @@ pub(crate) fn group(input: Input<'_>) -> ParseResult<'_, Vec<Interaction>> {
 }
 
 fn wrong_separator(input: Input<'_>, message: &str) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::WRONG_SEPARATOR, message, input.peek().span, "")
+    input
+        .diagnose(&codes::WRONG_SEPARATOR, message, "")
         .help("ports of one interaction stand side by side, `out(x) in(y)`; `+` begins another interaction")
 }
 
@@ -287,12 +285,7 @@ fn atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
                 break;
             }
         } else if input.kind() == TokenKind::Name && !begins_item(input) {
-            input.report(Diagnostic::new(
-                &codes::syntax::MISSING_COMMA,
-                format!("missing `,` before {}", input.found()),
-                input.gap(),
-                "expected `,`",
-            ));
+            input.report(input.missing(&codes::MISSING_COMMA, ","));
         } else {
             break;
         }
@@ -307,13 +300,9 @@ fn bare_atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
     while input.at(Symbol::Comma) {
         if atoms.len() == 1 {
             input.report(
-                Diagnostic::new(
-                    &codes::syntax::BARE_ATOMS,
-                    "several atoms need parentheses",
-                    input.peek().span,
-                    "",
-                )
-                .help("write `(A(x), B(y))`"),
+                input
+                    .diagnose(&codes::BARE_ATOMS, "several atoms need parentheses", "")
+                    .help("write `(A(x), B(y))`"),
             );
         }
         let (rest, next) = cut(atom).parse(input.advance())?;

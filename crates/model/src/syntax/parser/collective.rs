@@ -10,7 +10,8 @@ use super::item::state_set;
 use crate::syntax::ast::collective::{Quantifier, Side};
 use crate::syntax::ast::{Guard, Quantified, Region};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::{Ident, shortened};
 
 /// Whether `word` comes next, and is not the name of a port atom.
@@ -42,7 +43,7 @@ pub(super) fn quantified(quantifier: Quantifier, input: Input<'_>) -> ParseResul
 }
 
 fn malformed(input: Input<'_>, message: String) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::MALFORMED_QUANTIFIED, message, input.peek().span, "")
+    input.diagnose(&codes::MALFORMED_QUANTIFIED, message, "")
 }
 
 fn region(input: Input<'_>) -> ParseResult<'_, Region> {
@@ -97,7 +98,8 @@ pub(super) fn guard(input: Input<'_>) -> ParseResult<'_, Guard> {
     if !input.at(Symbol::Colon) {
         let message = format!("expected `:` behind the port of a guard, found {}", input.found());
         return input.fail(
-            Diagnostic::new(&codes::syntax::MALFORMED_TRANSITION, message, input.peek().span, "expected `:`")
+            input
+                .diagnose(&codes::MALFORMED_TRANSITION, message, "expected `:`")
                 .help("a guard names a port and the states in which it holds: `guard free: idle, done;`"),
         );
     }

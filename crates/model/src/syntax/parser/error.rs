@@ -9,11 +9,10 @@ use super::input::{Input, ParseResult, SyntaxError, keyword, name, semicolon};
 use super::item::{begins_item, equals, qualified};
 use super::{structure, wsks};
 use crate::syntax::ast::{Comparison, Count, CountTerm, ErrorDefinition, ErrorExpression};
-use crate::syntax::vocabulary::{Keyword, Symbol, Token, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
-use paramcheck_text::join::joined;
-use paramcheck_text::reading::Ident;
-use paramcheck_text::reading::Spelt;
+use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
+use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
@@ -34,19 +33,19 @@ pub(crate) fn single_definition(input: Input<'_>) -> ParseResult<'_, ErrorDefini
     let (input, _) = opt(keyword(Keyword::Error)).parse(input)?;
     let is_nameless = !matches!(input.kind(), TokenKind::Name | TokenKind::Keyword(_) | TokenKind::End);
     if is_nameless && !input.at(Symbol::Equal) {
-        let formula = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
-        let message = format!("expected a name for the error, found {}", input.found());
-        let diagnostic = Diagnostic::new(
-            &codes::syntax::UNEXPECTED,
-            message,
-            input.peek().span,
-            "expected a name and `=`",
-        );
-        return input.fail(diagnostic.help(format!("name it: 'NAME = {}'", shortened(formula.trim_end()))));
+        return input.fail(nameless(input, "error"));
     }
     let (input, definition) = named_body(start).parse(input)?;
-    let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
+    let input = input.skip(Symbol::Semicolon);
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
+}
+
+/// The diagnostic for a definition of `what`, given on its own, that does not start with a name.
+pub(super) fn nameless(input: Input<'_>, what: &str) -> Diagnostic {
+    let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
+    let message = format!("expected a name for the {what}, found {}", input.found());
+    let help = format!("name it: 'NAME = {}'", shortened(text.trim_end()));
+    input.diagnose(&codes::UNEXPECTED, message, "expected a name and `=`").help(help)
 }
 
 fn named_body<'a>(start: Span) -> impl Parser<Input<'a>, Output = ErrorDefinition, Error = SyntaxError<'a>> {
@@ -60,107 +59,55 @@ fn named_body<'a>(start: Span) -> impl Parser<Input<'a>, Output = ErrorDefinitio
 
 /// A connective in another spelling, and the right one.
 pub(super) fn wrong_connective(input: Input<'_>, right: &str) -> Diagnostic {
-    Diagnostic::new(
-        &codes::syntax::WRONG_CONNECTIVE,
-        format!("{} is written `{right}`", input.found()),
-        input.peek().span,
-        format!("expected `{right}`"),
-    )
+    input.misspelled(&codes::WRONG_CONNECTIVE, right)
 }
 
-/// Skips a connective, reporting another spelling of it; `None` where there is none.
-pub(super) fn connective<'a>(
+/// The precedence levels of `|` and `&`. The arrows of `wsks` are below them.
+const OR: u8 = 2;
+const AND: u8 = 3;
+
+/// Reads `&` or `|`, whose nodes `and` and `or` build. Another spelling is reported.
+pub(super) fn connective<T: 'static>(
+    input: Input<'_>,
+    and: fn(Vec<T>) -> T,
+    or: fn(Vec<T>) -> T,
+) -> ParseResult<'_, Next<'static, T>> {
+    let (right, next) = match input.word().to_ascii_lowercase().as_str() {
+        "&" | "&&" | "and" => ("&", Next::list(AND, and)),
+        "|" | "||" | "or" => ("|", Next::list(OR, or)),
+        _ => return Ok((input, Next::End)),
+    };
+    if input.word() != right {
+        input.report(wrong_connective(input, right));
+    }
+    Ok((input.advance(), next))
+}
+
+fn formula(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
+    operators(input, start, |input, _, _| connective(input, ErrorExpression::And, ErrorExpression::Or))
+}
+
+/// Reads a negation, a `(` or an operand.
+fn start<'a>(
     input: Input<'a>,
-    right: Symbol,
-    doubled: Symbol,
-    word: &str,
-) -> Option<Input<'a>> {
-    let token = input.peek();
-    if token.kind == TokenKind::Symbol(right) {
-        return Some(input.advance());
+    pending: &Pending<'static, ErrorExpression>,
+) -> ParseResult<'a, Start<'static, ErrorExpression>> {
+    let found = if input.at(Symbol::Not) || input.at(Symbol::Tilde) || is_word_not(input) {
+        Start::Prefix(Box::new(|inner, span| ErrorExpression::Not(Box::new(inner), span)))
+    } else if input.at(Symbol::LeftParen) {
+        Start::Open(Unclosed::Report, Box::new(|inner, _| inner))
+    } else {
+        return operand.map(Start::Operand).parse(input);
+    };
+    if pending.nesting() >= MAX_DEPTH {
+        let message = format!("more than {MAX_DEPTH} parentheses and negations within one another");
+        let help = "give the inner part a name: `error inner = …;`";
+        return input.fail(input.diagnose(&codes::NESTED_TOO_DEEP, message, "").help(help));
     }
-    let is_word = token.kind == TokenKind::Name && input.text_of(token).eq_ignore_ascii_case(word);
-    if token.kind == TokenKind::Symbol(doubled) || is_word {
-        input.report(wrong_connective(input, right.spelling()));
-        return Some(input.advance());
+    if is_word_not(input) {
+        input.report(wrong_connective(input, "!"));
     }
-    None
-}
-
-/// What is read of a formula between two parentheses, or of the whole.
-#[derive(Default)]
-struct Level {
-    /// The opening parenthesis.
-    open: Span,
-    /// The disjuncts that are complete.
-    disjuncts: Vec<ErrorExpression>,
-    /// The conjuncts of the disjunct being read.
-    conjuncts: Vec<ErrorExpression>,
-    /// The negations before the next operand.
-    negations: Vec<Span>,
-}
-
-/// A formula. Without recursion: a frame of nom parsers is large, and the stack may be small.
-fn formula(start: Input<'_>) -> ParseResult<'_, ErrorExpression> {
-    let mut input = start;
-    let mut outer: Vec<Level> = Vec::new();
-    let mut level = Level::default();
-    let mut depth = 0;
-    loop {
-        let token = input.peek();
-        let is_sign = input.at(Symbol::Not) || input.at(Symbol::Tilde);
-        let is_negation = is_sign || is_word_not(input);
-        if is_negation || input.at(Symbol::LeftParen) {
-            depth += 1;
-            if depth > MAX_DEPTH {
-                return input.fail(too_deep(token.span));
-            }
-            if is_negation {
-                if !is_sign {
-                    input.report(wrong_connective(input, "!"));
-                }
-                level.negations.push(token.span);
-            } else {
-                outer.push(std::mem::replace(&mut level, Level { open: token.span, ..Level::default() }));
-            }
-            input = input.advance();
-            continue;
-        }
-        let (rest, mut operand) = operand(input)?;
-        input = rest;
-        // Now close whatever the operand completes, until another operand is due.
-        loop {
-            while let Some(start) = level.negations.pop() {
-                operand = ErrorExpression::Not(Box::new(operand), input.span_from(start));
-                depth -= 1;
-            }
-            level.conjuncts.push(operand);
-            if let Some(after) = connective(input, Symbol::Ampersand, Symbol::DoubleAmpersand, "and") {
-                input = after;
-                break;
-            }
-            level.disjuncts.push(joined(std::mem::take(&mut level.conjuncts), ErrorExpression::And));
-            if let Some(after) = connective(input, Symbol::Bar, Symbol::DoubleBar, "or") {
-                input = after;
-                break;
-            }
-            operand = joined(level.disjuncts, ErrorExpression::Or);
-            let Some(next) = outer.pop() else { return Ok((input, operand)) };
-            input = input.close(level.open, Symbol::RightParen)?.0;
-            depth -= 1;
-            level = next;
-        }
-    }
-}
-
-fn too_deep(span: Span) -> Diagnostic {
-    Diagnostic::new(
-        &codes::syntax::NESTED_TOO_DEEP,
-        format!("more than {MAX_DEPTH} parentheses and negations within one another"),
-        span,
-        "",
-    )
-    .help("give the inner part a name: `error inner = …;`")
+    Ok((input.advance(), found))
 }
 
 /// Whether the word `not` stands for `!` here.
@@ -194,7 +141,7 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
         },
         TokenKind::Number => input.fail(
             Diagnostic::new(
-                &codes::syntax::WRONG_COMPARISON,
+                &codes::WRONG_COMPARISON,
                 "a comparison begins with a count",
                 token.span,
                 "expected a count such as `#busy`",
@@ -203,8 +150,7 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
         ),
         // `critical s;` defines the error of that name, so here the word is no keyword.
         TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => {
-            let text = input.text_of(token).to_owned();
-            Ok((input.advance(), ErrorExpression::Name(Ident { text, span: token.span })))
+            Ok((input.advance(), ErrorExpression::Name(input.ident())))
         }
         TokenKind::Keyword(_) => named(input),
         TokenKind::Symbol(Symbol::LeftAngle | Symbol::LeftBracket) if is_temporal_sign(input) => {
@@ -249,8 +195,7 @@ fn temporal(input: Input<'_>) -> Diagnostic {
             "what is to happen some day is a live property: `live NAME = eventually some busy;` (docs/liveness.md)"
         }
     };
-    Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected what must never be reached")
-        .help(help)
+    Diagnostic::new(&codes::UNEXPECTED, message, span, "expected what must never be reached").help(help)
 }
 
 /// A state without its `#`, `deadlock`, or the name of an error.
@@ -287,13 +232,7 @@ fn is_uncounted(input: Input<'_>) -> bool {
 /// `#a + #T.b >= 2`
 fn count(input: Input<'_>) -> ParseResult<'_, Count> {
     let start = input.peek().span;
-    let (mut input, first) = term(input)?;
-    let mut terms = vec![first];
-    while input.at(Symbol::Plus) {
-        let (rest, next) = cut(term).parse(input.advance())?;
-        terms.push(next);
-        input = rest;
-    }
+    let (input, terms) = input.list(Symbol::Plus, term)?;
     let (input, comparison) = comparison(input)?;
     let (input, bound) = bound(input)?;
     Ok((input, Count { terms, comparison, bound, span: input.span_from(start) }))
@@ -322,7 +261,7 @@ fn term(input: Input<'_>) -> ParseResult<'_, CountTerm> {
             let text = input.slice(span);
             input.report(
                 Diagnostic::new(
-                    &codes::syntax::UNCOUNTED_STATE,
+                    &codes::UNCOUNTED_STATE,
                     format!("missing `#` before `{}`", shortened(text)),
                     span,
                     "expected a count",
@@ -340,42 +279,33 @@ fn term(input: Input<'_>) -> ParseResult<'_, CountTerm> {
 fn wrong_comparison(input: Input<'_>, message: impl Into<String>, span: Span) -> Diagnostic {
     let text = input.slice(span);
     let label = if text.is_empty() || input.is_at_end() { "expected a comparison" } else { "" };
-    Diagnostic::new(&codes::syntax::WRONG_COMPARISON, message, span, label)
+    Diagnostic::new(&codes::WRONG_COMPARISON, message, span, label)
 }
 
 fn comparison(input: Input<'_>) -> ParseResult<'_, Comparison> {
-    let token: Token = input.peek();
-    let both = token.span.to(input.peek_at(1).span);
-    let slip = |skipped: Input<'_>, span: Span, right: Comparison| {
-        input.report(
-            wrong_comparison(input, format!("`{}` is not a comparison", input.slice(span)), span)
-                .help(format!("write `{}`", right.symbol())),
-        );
-        (skipped.position(), right)
-    };
-    let TokenKind::Symbol(found) = token.kind else {
-        return no_comparison(input);
-    };
-    let comparison = match found {
-        Symbol::AtLeast => Comparison::AtLeast,
-        Symbol::AtMost => Comparison::AtMost,
-        Symbol::DoubleEqual => Comparison::Equal,
-        Symbol::NotEqual => Comparison::NotEqual,
-        Symbol::RightAngle => Comparison::Greater,
-        Symbol::LeftAngle if input.is_ahead(1, Symbol::RightAngle) => {
-            let (_, right) = slip(input, both, Comparison::NotEqual);
-            return Ok((input.advance().advance(), right));
-        }
-        Symbol::LeftAngle => Comparison::Less,
-        Symbol::FatArrow => slip(input, token.span, Comparison::AtLeast).1,
-        Symbol::Equal if input.is_ahead(1, Symbol::LeftAngle) => {
-            let (_, right) = slip(input, both, Comparison::AtMost);
-            return Ok((input.advance().advance(), right));
-        }
-        Symbol::Equal => slip(input, token.span, Comparison::Equal).1,
+    let second = input.advance();
+    let (last, comparison, is_slip) = match input.kind() {
+        TokenKind::Symbol(symbol) => match symbol {
+            Symbol::AtLeast => (input, Comparison::AtLeast, false),
+            Symbol::AtMost => (input, Comparison::AtMost, false),
+            Symbol::DoubleEqual => (input, Comparison::Equal, false),
+            Symbol::NotEqual => (input, Comparison::NotEqual, false),
+            Symbol::RightAngle => (input, Comparison::Greater, false),
+            Symbol::LeftAngle if second.at(Symbol::RightAngle) => (second, Comparison::NotEqual, true),
+            Symbol::LeftAngle => (input, Comparison::Less, false),
+            Symbol::FatArrow => (input, Comparison::AtLeast, true),
+            Symbol::Equal if second.at(Symbol::LeftAngle) => (second, Comparison::AtMost, true),
+            Symbol::Equal => (input, Comparison::Equal, true),
+            _ => return no_comparison(input),
+        },
         _ => return no_comparison(input),
     };
-    Ok((input.advance(), comparison))
+    if is_slip {
+        let span = input.peek().span.to(last.peek().span);
+        let message = format!("`{}` is not a comparison", input.slice(span));
+        input.report(wrong_comparison(input, message, span).help(format!("write `{}`", comparison.symbol())));
+    }
+    Ok((last.advance(), comparison))
 }
 
 fn no_comparison<T>(input: Input<'_>) -> ParseResult<'_, T> {
@@ -398,13 +328,8 @@ fn bound(input: Input<'_>) -> ParseResult<'_, u64> {
             let parsed = input.text_of(token).parse();
             if parsed.is_err() {
                 input.report(
-                    Diagnostic::new(
-                        &codes::syntax::NUMBER_TOO_LARGE,
-                        "the number is too large",
-                        token.span,
-                        "",
-                    )
-                    .help(format!("the largest bound is {}", u64::MAX)),
+                    Diagnostic::new(&codes::NUMBER_TOO_LARGE, "the number is too large", token.span, "")
+                        .help(format!("the largest bound is {}", u64::MAX)),
                 );
             }
             Ok((input.advance(), parsed.unwrap_or(u64::MAX)))

@@ -3,7 +3,7 @@
 use nom::Parser;
 
 use crate::syntax::vocabulary::{Keyword, Rewriting, Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -47,13 +47,31 @@ pub(crate) fn name<'a>(
 ) -> impl Parser<Input<'a>, Output = Ident, Error = SyntaxError<'a>> {
     move |input: Input<'a>| {
         let token = input.peek();
-        let text = input.text_of(token);
         match token.kind {
             TokenKind::Name => {}
             TokenKind::Keyword(_) if !token.starts_line => input.report_reserved_word(what),
             _ => return input.expected(what),
         }
-        Ok((input.advance(), Ident { text: text.to_owned(), span: token.span }))
+        Ok((input.advance(), input.ident()))
+    }
+}
+
+/// At least one, with commas between; a comma at the end is harmless.
+pub(crate) fn list<'a, T>(
+    mut input: Input<'a>,
+    one: fn(Input<'a>) -> ParseResult<'a, T>,
+) -> ParseResult<'a, Vec<T>> {
+    let mut all = Vec::new();
+    loop {
+        let (rest, next) = one(input)?;
+        all.push(next);
+        if !rest.at(Symbol::Comma) {
+            return Ok((rest, all));
+        }
+        input = rest.advance();
+        if input.at(Symbol::Semicolon) {
+            return Ok((input, all));
+        }
     }
 }
 
@@ -134,13 +152,8 @@ pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
         return Ok((input.advance(), ()));
     }
     let token = input.peek();
-    let diagnostic = Diagnostic::new(
-        &codes::syntax::MISSING_SEMICOLON,
-        format!("missing `;` before {}", input.found()),
-        input.gap(),
-        "expected `;`",
-    )
-    .help("items end with `;`, and so does each line of a component");
+    let (code, help) =
+        (&codes::MISSING_SEMICOLON, "items end with `;`, and so does each line of a component");
     let begins_anew = match token.kind {
         TokenKind::End | TokenKind::Symbol(Symbol::RightBrace) => true,
         TokenKind::Keyword(keyword) => !matches!(keyword, Keyword::New | Keyword::Forbid),
@@ -148,15 +161,8 @@ pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
         _ => false,
     };
     if begins_anew {
-        input.report(diagnostic);
+        input.report(input.missing(code, ";").help(help));
         return Ok((input, ()));
     }
-    input.fail(Diagnostic {
-        message: format!("expected `;`, found {}", input.found()),
-        labels: vec![paramcheck_text::diagnostic::Label {
-            span: token.span,
-            text: "expected `;`".to_owned(),
-        }],
-        ..diagnostic
-    })
+    input.fail(input.mismatch(code, "`;`").help(help))
 }

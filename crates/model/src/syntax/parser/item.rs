@@ -6,13 +6,16 @@ use nom::combinator::cut;
 use super::body::{body, forbids, group};
 use super::collective::{begins_guard, guard};
 use super::error::definition;
-use super::input::{Input, ParseResult, SyntaxError, arguments, keyword, name, names, semicolon, symbol};
+use super::input::{
+    Input, ParseResult, SyntaxError, arguments, keyword, list, name, names, semicolon, symbol,
+};
 use super::live;
 use crate::syntax::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };
 use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
@@ -36,21 +39,11 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
-            input.report(Diagnostic::new(
-                &codes::syntax::UNMATCHED_BRACKET,
-                "`}` without its partner",
-                input.peek().span,
-                "no brace is open here",
-            ));
+            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, "`}` without its partner", "no brace is open here"));
             Ok((input.advance(), None))
         }
         TokenKind::Keyword(Keyword::States | Keyword::Init | Keyword::Final) => input.fail(
-            Diagnostic::new(
-                &codes::syntax::UNKNOWN_ITEM,
-                format!("{} outside of a component", input.found()),
-                input.peek().span,
-                "",
-            )
+            input.diagnose(&codes::UNKNOWN_ITEM, format!("{} outside of a component", input.found()), "")
             .help("write it between the braces of a component: `component Node { states idle; init idle; }`"),
         ),
         TokenKind::Symbol(Symbol::Hash) => comment(input),
@@ -63,14 +56,11 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
 fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     let message = format!("{} where an item should begin", input.found());
     input.report(
-        Diagnostic::new(&codes::syntax::UNEXPECTED, message, input.peek().span, "")
+        input
+            .diagnose(&codes::UNEXPECTED, message, "")
             .help("comments begin with `//`, or stand between `/*` and `*/`"),
     );
-    let mut input = input.advance();
-    while !input.is_at_end() && !input.peek().starts_line {
-        input = input.advance();
-    }
-    Ok((input, None))
+    Ok((input.advance().skip_to(|input| input.peek().starts_line), None))
 }
 
 /// Whether the next tokens can only begin an item.
@@ -155,11 +145,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
 /// Reports an error in the statement that begins at `start` and finds the next statement, the end of
 /// the component, or the next item: at least one token later.
 fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> Input<'a> {
-    let mut input = start;
-    if let Some(error) = SyntaxError::of(error) {
-        input = error.at;
-        error.report();
-    }
+    let mut input = start.recover(error);
     // What stands in braces belongs to the statement, with the `;` in it.
     let mut depth = 0usize;
     if input.position() == start.position() {
@@ -238,7 +224,7 @@ fn listed<'a>(
         let message = format!("`{word}` is followed by names, not by `{}`", begin.slice(span));
         let example = if word == "states" { "idle, busy" } else { "idle" };
         begin.report(
-            Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected a state")
+            Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a state")
                 .help(format!("names stand alone, with commas between: `{word} {example};`")),
         );
     }
@@ -263,7 +249,7 @@ pub(crate) fn state_set(input: Input<'_>) -> ParseResult<'_, StateSet> {
 }
 
 fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::MALFORMED_TRANSITION, message, span, label)
+    Diagnostic::new(&codes::MALFORMED_TRANSITION, message, span, label)
         .help("a transition is written `from -port-> to`, or `from -> to` without a port")
 }
 
@@ -272,13 +258,7 @@ fn sources(input: Input<'_>) -> ParseResult<'_, StateSet> {
     if input.at(Symbol::Star) {
         return state_set(input);
     }
-    let (mut input, first) = name("a state").parse(input)?;
-    let mut states = vec![first];
-    while input.at(Symbol::Comma) {
-        let (rest, next) = cut(name("a state")).parse(input.advance())?;
-        states.push(next);
-        input = rest;
-    }
+    let (input, states) = input.list(Symbol::Comma, |input| name("a state").parse(input))?;
     Ok((input, StateSet::Names(states)))
 }
 
@@ -366,7 +346,7 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         .map(|(_, candidate)| candidate)
         .or(synonym.filter(|word| candidates.contains(word)));
     let diagnostic = Diagnostic::new(
-        &codes::syntax::UNKNOWN_ITEM,
+        &codes::UNKNOWN_ITEM,
         format!("no {what} begins with {}", start.found()),
         token.span,
         "",
@@ -392,7 +372,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
     } else if input.at(Symbol::LeftArrow) {
         input.report(
             Diagnostic::new(
-                &codes::syntax::UNEXPECTED,
+                &codes::UNEXPECTED,
                 format!("missing parentheses after the predicate `{}`", head.text),
                 head.span,
                 "expected `(` and the parameters behind it",
@@ -410,13 +390,13 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
     while input.at(Symbol::Bar) || input.at(Symbol::DoubleBar) {
         if input.at(Symbol::DoubleBar) {
             input.report(
-                Diagnostic::new(
-                    &codes::syntax::WRONG_CONNECTIVE,
-                    "the bodies of a rule are separated by `|`",
-                    input.peek().span,
-                    "expected `|`",
-                )
-                .help("write a single `|`"),
+                input
+                    .diagnose(
+                        &codes::WRONG_CONNECTIVE,
+                        "the bodies of a rule are separated by `|`",
+                        "expected `|`",
+                    )
+                    .help("write a single `|`"),
             );
         }
         let (rest, next) = cut(body).parse(input.advance())?;
@@ -432,7 +412,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
 fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
     let token = input.peek();
     let wrong = |span, message: String| {
-        Diagnostic::new(&codes::syntax::WRONG_ARROW, message, span, "expected `<-`")
+        Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected `<-`")
             .help("head and body of a rule are joined by `<-`")
     };
     match token.kind {
@@ -469,10 +449,9 @@ pub(crate) fn equals<'a>(what: &'static str) -> impl Parser<Input<'a>, Output = 
         TokenKind::Symbol(
             Symbol::LeftArrow | Symbol::RightArrow | Symbol::DoubleEqual | Symbol::FatArrow,
         ) => {
-            input.report(Diagnostic::new(
-                &codes::syntax::UNEXPECTED,
+            input.report(input.diagnose(
+                &codes::UNEXPECTED,
                 format!("{what} is defined with `=`, not {}", input.found()),
-                input.peek().span,
                 "expected `=`",
             ));
             Ok((input.advance(), ()))
@@ -496,17 +475,7 @@ fn link(input: Input<'_>) -> ParseResult<'_, Link> {
 
 fn critical(input: Input<'_>) -> ParseResult<'_, Critical> {
     let (input, start) = keyword(Keyword::Critical).parse(input)?;
-    let (mut input, first) = cut(critical_state).parse(input)?;
-    let mut states = vec![first];
-    while input.at(Symbol::Comma) {
-        input = input.advance();
-        if input.at(Symbol::Semicolon) {
-            break;
-        }
-        let (rest, next) = cut(critical_state).parse(input)?;
-        states.push(next);
-        input = rest;
-    }
+    let (input, states) = list(input, critical_state)?;
     let span = input.span_from(start);
     let (input, ()) = semicolon(input)?;
     Ok((input, Critical { states, span }))
@@ -518,7 +487,7 @@ fn critical_state(input: Input<'_>) -> ParseResult<'_, CountTerm> {
     let input = if input.at(Symbol::Hash) {
         input.report(
             Diagnostic::new(
-                &codes::syntax::UNEXPECTED,
+                &codes::UNEXPECTED,
                 "critical states are named without `#`",
                 start,
                 "expected a state",
@@ -555,7 +524,7 @@ fn system(input: Input<'_>) -> ParseResult<'_, SystemDeclaration> {
         let open = input.peek().span;
         input.report(
             Diagnostic::new(
-                &codes::syntax::UNEXPECTED,
+                &codes::UNEXPECTED,
                 "`system` names a predicate, without parentheses",
                 open,
                 "expected `;`",

@@ -5,12 +5,13 @@
 use nom::Parser;
 use nom::combinator::cut;
 
-use super::input::{Input, ParseResult, name, semicolon};
+use super::input::{Input, ParseResult, list, name, semicolon};
 use super::item::{equals, qualified};
 use crate::syntax::ast::Item;
 use crate::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Strength, Transitions};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
@@ -52,7 +53,7 @@ pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LiveDefinit
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
     let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
-    let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
+    let input = input.skip(Symbol::Semicolon);
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
@@ -61,8 +62,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LiveDefinition> 
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
         let (message, span) = ("the live property has no name", input.peek().span);
-        let diagnostic =
-            Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected a name and `=`");
+        let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a name and `=`");
         return input.fail(diagnostic.help("name it, as in `served = waits ~> holds`"));
     }
     let (input, name) = name("a name for the live property").parse(input)?;
@@ -101,7 +101,7 @@ fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
         rest.report(super::error::wrong_connective(rest, "~>"));
     } else if !rest.at(Symbol::LeadsTo) {
         let message = format!("expected `~>`, found {}", rest.found());
-        let diagnostic = Diagnostic::new(&codes::syntax::MALFORMED_LIVE, message, rest.peek().span, "");
+        let diagnostic = rest.diagnose(&codes::MALFORMED_LIVE, message, "");
         return rest.fail(diagnostic.help(FORMS));
     }
     Ok((rest.advance(), from))
@@ -109,7 +109,7 @@ fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
 
 fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
     let message = format!("no form of a live property has {} here", input.found());
-    Diagnostic::new(&codes::syntax::MALFORMED_LIVE, message, input.peek().span, "unknown form").help(help)
+    input.diagnose(&codes::MALFORMED_LIVE, message, "unknown form").help(help)
 }
 
 /// What to say if a word or sign of another logic, or of another form, stands in place of a state.
@@ -152,22 +152,6 @@ fn states(input: Input<'_>) -> ParseResult<'_, States> {
     Ok((rest, states))
 }
 
-/// At least one, with commas between; a comma at the end is harmless.
-fn list<'a, T>(mut input: Input<'a>, one: fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, Vec<T>> {
-    let mut all = Vec::new();
-    loop {
-        let (rest, next) = one(input)?;
-        all.push(next);
-        if !rest.at(Symbol::Comma) {
-            return Ok((rest, all));
-        }
-        input = rest.advance();
-        if input.at(Symbol::Semicolon) {
-            return Ok((input, all));
-        }
-    }
-}
-
 fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
     let input = start.advance();
     let (input, strength) = match (start.word(), input.word()) {
@@ -186,7 +170,7 @@ fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
 }
 
 fn malformed_fairness(message: impl Into<String>, span: Span) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::MALFORMED_FAIRNESS, message, span, "")
+    Diagnostic::new(&codes::MALFORMED_FAIRNESS, message, span, "")
 }
 
 /// `*`, `Type.port`, `Type ->` or `Type.from -> to`

@@ -1,8 +1,8 @@
 //! Properties of runs: formulas of linear temporal logic whose atoms are about markings and transitions.
 
 use paramcheck_temporal::formula::parser::{self, Notation};
-use paramcheck_text::diagnostic::{Code, Diagnostic, codes};
-use paramcheck_text::reading::shortened;
+use paramcheck_text::diagnostic::Code;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 
 use super::error;
 use super::input::{Input, ParseResult, name};
@@ -19,21 +19,14 @@ const ATOMS: &str =
 pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefinition> {
     let is_nameless = input.kind() != TokenKind::End && !input.is_ahead(1, Symbol::Equal);
     if is_nameless {
-        let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
-        let diagnostic = Diagnostic::new(
-            &codes::syntax::UNEXPECTED,
-            format!("expected a name for the property, found {}", input.found()),
-            input.peek().span,
-            "expected a name and `=`",
-        );
-        return input.fail(diagnostic.help(format!("name it: 'NAME = {}'", shortened(text.trim_end()))));
+        return input.fail(error::nameless(input, "property"));
     }
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
     let (input, written) = parser::formula::<Temporal>(input)?;
     let text = written.map(|(_, text)| text.clone()).to_string();
     let formula = written.map(|(atom, _)| atom.clone());
-    let input = if input.at(Symbol::Semicolon) { input.advance() } else { input };
+    let input = input.skip(Symbol::Semicolon);
     if !input.is_at_end() {
         return input.expected("the end of the property");
     }
@@ -48,9 +41,9 @@ impl Notation for Temporal {
     /// An atom and its text.
     type Atom = (PropertyAtom, String);
 
-    const TOO_DEEP: Code = &codes::syntax::NESTED_TOO_DEEP;
-    const WRONG_OPERATOR: Code = &codes::syntax::WRONG_CONNECTIVE;
-    const AMBIGUOUS_ARROWS: Code = &codes::syntax::MIXED_ARROWS;
+    const TOO_DEEP: Code = &codes::NESTED_TOO_DEEP;
+    const WRONG_OPERATOR: Code = &codes::WRONG_CONNECTIVE;
+    const AMBIGUOUS_ARROWS: Code = &codes::MIXED_ARROWS;
 
     fn atom(input: Input<'_>) -> ParseResult<'_, Self::Atom> {
         with_text(input, atom)

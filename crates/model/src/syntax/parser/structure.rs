@@ -13,7 +13,8 @@ use crate::syntax::ast::WsksName;
 use crate::syntax::ast::collective::Side;
 use crate::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
@@ -29,7 +30,7 @@ pub(super) fn at_word(input: Input<'_>) -> bool {
 }
 
 fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::MALFORMED_RELATION, message, span, label)
+    Diagnostic::new(&codes::MALFORMED_RELATION, message, span, label)
 }
 
 fn set(input: Input<'_>) -> ParseResult<'_, WsksName> {

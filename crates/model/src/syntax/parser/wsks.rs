@@ -6,12 +6,13 @@
 //! false` are words only here; elsewhere they are names like any other, and so they are behind `in`.
 
 use super::error::{connective, is_word_not, wrong_connective};
-use super::input::{Input, ParseResult, SyntaxError};
+use super::input::{Input, ParseResult};
 use super::item::begins_item;
-use crate::syntax::ast::{Quantifier, Wsks, WsksFormula, WsksQuantified};
+use crate::syntax::ast::{Wsks, WsksFormula, WsksQuantified};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
-use paramcheck_text::reading::Ident;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
+use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 use paramcheck_text::source::Span;
 
 mod atom;
@@ -30,7 +31,7 @@ const WORDS: [&str; 9] = ["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "t
 
 /// Whether `wsks {` comes next.
 pub(super) fn begins(input: Input<'_>) -> bool {
-    is_word(input, "wsks") && input.is_ahead(1, Symbol::LeftBrace)
+    input.at_word("wsks") && input.is_ahead(1, Symbol::LeftBrace)
 }
 
 /// `wsks { … }`, where it [`begins`]. What is wrong between the braces is reported, and reading goes on
@@ -39,19 +40,12 @@ pub(super) fn block(input: Input<'_>) -> (Input<'_>, Wsks) {
     let start = input.peek().span;
     let open = input.peek_at(1).span;
     let inside = input.advance().advance();
-    let (rest, formula) = match formula(inside) {
+    let (rest, formula) = match operators(inside, start_operand, next) {
         Ok((rest, formula)) => {
             report_tail(rest);
             (rest, formula)
         }
-        Err(error) => {
-            let mut rest = inside;
-            if let Some(error) = SyntaxError::of(error) {
-                rest = error.at;
-                error.report();
-            }
-            (rest, WsksFormula::Constant(true, open))
-        }
+        Err(error) => (inside.recover(error), WsksFormula::Constant(true, open)),
     };
     let rest = close_block(rest, open);
     (rest, Wsks { formula, span: rest.span_from(start) })
@@ -65,7 +59,7 @@ fn report_tail(input: Input<'_>) {
         TokenKind::Symbol(Symbol::Semicolon) if !input.is_ahead(1, Symbol::RightBrace) => {}
         TokenKind::Symbol(Symbol::Semicolon) => input.report(
             Diagnostic::new(
-                &codes::syntax::UNEXPECTED,
+                &codes::UNEXPECTED,
                 "`;` within the braces of a formula",
                 token.span,
                 "expected `}`",
@@ -73,7 +67,7 @@ fn report_tail(input: Input<'_>) {
             .help("the braces hold one formula; `;` stands behind them"),
         ),
         TokenKind::Symbol(Symbol::RightParen) => input.report(Diagnostic::new(
-            &codes::syntax::UNMATCHED_BRACKET,
+            &codes::UNMATCHED_BRACKET,
             "`)` without its partner",
             token.span,
             "no parenthesis is open here",
@@ -101,7 +95,7 @@ fn close_block(mut input: Input<'_>, open: Span) -> Input<'_> {
         if input.is_at_end() || begins_item(input) || (input.at(Symbol::Semicolon) && !is_stray) {
             input.report(
                 Diagnostic::new(
-                    &codes::syntax::UNTERMINATED_BLOCK,
+                    &codes::UNTERMINATED_BLOCK,
                     "the formula of a `wsks` error is not closed",
                     input.gap(),
                     "expected `}`",
@@ -115,98 +109,71 @@ fn close_block(mut input: Input<'_>, open: Span) -> Input<'_> {
     }
 }
 
-/// What is begun and waits for the formula to its right.
-enum Open {
-    Parenthesis(Span),
-    Not(Span),
-    Quantifier(Quantifier, Vec<Ident>, Span),
-    And(Vec<WsksFormula>),
-    Or(Vec<WsksFormula>),
-    Implies(WsksFormula),
-    Iff(WsksFormula),
-}
+/// The precedence levels of `=>` and `<=>`.
+const IMPLIES: u8 = 0;
+const IFF: u8 = 1;
 
-/// A formula. Without recursion, as those of the other errors.
-fn formula(start: Input<'_>) -> ParseResult<'_, WsksFormula> {
-    let mut input = start;
-    let mut stack: Vec<Open> = Vec::new();
-    loop {
-        let token = input.peek();
-        if let Some(opened) = opens(input)? {
-            input = opened.0;
-            stack.push(opened.1);
-            if stack.len() > MAX_DEPTH {
-                return input.fail(too_deep(token.span));
-            }
-            continue;
-        }
-        let (rest, mut value) = operand(input)?;
-        input = rest;
-        // Now close whatever the operand completes, until another operand is due.
-        loop {
-            while matches!(stack.last(), Some(Open::Not(_))) {
-                value = reduce(&mut stack, value, input);
-            }
-            let Some((after, next)) = next_connective(input) else {
-                while !matches!(stack.last(), None | Some(Open::Parenthesis(_))) {
-                    value = reduce(&mut stack, value, input);
-                }
-                let Some(Open::Parenthesis(open)) = stack.pop() else { return Ok((input, value)) };
-                input = input.close(open, Symbol::RightParen)?.0;
-                continue;
-            };
-            let tighter = |open: &Open| match open {
-                Open::And(_) => next != Connective::And,
-                Open::Or(_) => !matches!(next, Connective::And | Connective::Or),
-                _ => false,
-            };
-            while stack.last().is_some_and(tighter) {
-                value = reduce(&mut stack, value, input);
-            }
-            match (next, stack.last_mut()) {
-                (Connective::And, Some(Open::And(parts))) | (Connective::Or, Some(Open::Or(parts))) => {
-                    parts.push(value);
-                }
-                (Connective::And, _) => stack.push(Open::And(vec![value])),
-                (Connective::Or, _) => stack.push(Open::Or(vec![value])),
-                (Connective::Implies, Some(Open::Iff(_)))
-                | (Connective::Iff, Some(Open::Implies(_) | Open::Iff(_))) => {
-                    return input.fail(mixed(input));
-                }
-                (Connective::Implies, _) => stack.push(Open::Implies(value)),
-                (Connective::Iff, _) => stack.push(Open::Iff(value)),
-            }
-            if stack.len() > MAX_DEPTH {
-                return input.fail(too_deep(input.peek().span));
-            }
-            input = after;
-            break;
-        }
+/// Reads a `(`, a negation, a quantifier with its variables, or an atom.
+fn start_operand<'a>(
+    input: Input<'a>,
+    pending: &Pending<'static, WsksFormula>,
+) -> ParseResult<'a, Start<'static, WsksFormula>> {
+    if pending.depth() > MAX_DEPTH {
+        return input.fail(too_deep(input.previous()));
     }
-}
-
-/// Completes what was begun last, `value` being what it waited for and `input` what comes behind.
-fn reduce(stack: &mut Vec<Open>, value: WsksFormula, input: Input<'_>) -> WsksFormula {
-    let joined = |mut parts: Vec<WsksFormula>, join: fn(Vec<WsksFormula>) -> WsksFormula, value| {
-        parts.push(value);
-        join(parts)
+    let span = input.peek().span;
+    let negation = || Start::Prefix(Box::new(|inner, span| WsksFormula::Not(Box::new(inner), span)));
+    let (rest, found) = if input.at(Symbol::LeftParen) {
+        (input.advance(), Start::Open(Unclosed::Report, Box::new(|inner, _| inner)))
+    } else if input.at(Symbol::Not) || input.at(Symbol::Tilde) {
+        (input.advance(), negation())
+    } else if let Some(quantifier) = quantifier(input) {
+        let (rest, variables) = variables(input.advance())?;
+        let bind = move |body, _| {
+            WsksFormula::Quantified(WsksQuantified { quantifier, variables, body: Box::new(body), span })
+        };
+        (colon(rest, quantifier), Start::Binder(Box::new(bind)))
+    } else if is_word_not(input) && !is_relation(input.advance()) {
+        input.report(wrong_connective(input, "!"));
+        (input.advance(), negation())
+    } else {
+        return operand(input).map(|(rest, atom)| (rest, Start::Operand(atom)));
     };
-    match stack.pop() {
-        None | Some(Open::Parenthesis(_)) => value,
-        Some(Open::Not(start)) => WsksFormula::Not(Box::new(value), input.span_from(start)),
-        Some(Open::Quantifier(quantifier, variables, span)) => {
-            WsksFormula::Quantified(WsksQuantified { quantifier, variables, body: Box::new(value), span })
+    if pending.depth() == MAX_DEPTH { rest.fail(too_deep(span)) } else { Ok((rest, found)) }
+}
+
+/// Reads a connective. Another spelling is reported.
+fn next<'a>(
+    input: Input<'a>,
+    pending: &Pending<'static, WsksFormula>,
+    _: &WsksFormula,
+) -> ParseResult<'a, Next<'static, WsksFormula>> {
+    let (rest, level) = match input.kind() {
+        TokenKind::Symbol(Symbol::FatArrow) => (input.advance(), IMPLIES),
+        TokenKind::Symbol(Symbol::DoubleArrow) => (input.advance(), IFF),
+        TokenKind::Symbol(Symbol::RightArrow) => {
+            input.report(wrong_connective(input, "=>"));
+            (input.advance(), IMPLIES)
         }
-        Some(Open::And(parts)) => joined(parts, WsksFormula::And, value),
-        Some(Open::Or(parts)) => joined(parts, WsksFormula::Or, value),
-        Some(Open::Implies(left)) => WsksFormula::Implies(Box::new(left), Box::new(value)),
-        Some(Open::Iff(left)) => WsksFormula::Iff(Box::new(left), Box::new(value)),
+        // `<->` is `<-` and `>`.
+        TokenKind::Symbol(Symbol::LeftArrow) if input.is_ahead(1, Symbol::RightAngle) => {
+            let span = input.peek().span.to(input.peek_at(1).span);
+            let message = "`<->` is written `<=>`";
+            input.report(Diagnostic::new(&codes::WRONG_CONNECTIVE, message, span, "expected `<=>`"));
+            (input.advance().advance(), IFF)
+        }
+        _ => return connective(input, WsksFormula::And, WsksFormula::Or),
+    };
+    if pending.infix(IFF).is_some() || level == IFF && pending.infix(IMPLIES).is_some() {
+        return input.fail(mixed(input));
     }
+    let arrow = if level == IFF { WsksFormula::Iff } else { WsksFormula::Implies };
+    Ok((rest, Next::Right(level, Box::new(move |left, right, _| Ok(arrow(Box::new(left), Box::new(right)))))))
 }
 
 fn too_deep(span: Span) -> Diagnostic {
     Diagnostic::new(
-        &codes::syntax::NESTED_TOO_DEEP,
+        &codes::NESTED_TOO_DEEP,
         format!("more than {MAX_DEPTH} parentheses and operators within one another"),
         span,
         "",
@@ -215,82 +182,18 @@ fn too_deep(span: Span) -> Diagnostic {
 }
 
 fn mixed(input: Input<'_>) -> Diagnostic {
-    Diagnostic::new(
-        &codes::syntax::MIXED_ARROWS,
-        format!("{} beside another arrow needs parentheses", input.found()),
-        input.peek().span,
-        "what does it join?",
-    )
-    .help("write `(a => b) <=> c` or `a => (b <=> c)`, whichever is meant")
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Connective {
-    And,
-    Or,
-    Implies,
-    Iff,
-}
-
-/// The connective that comes next, and the input behind it. Another spelling is reported.
-fn next_connective(input: Input<'_>) -> Option<(Input<'_>, Connective)> {
-    if let Some(after) = connective(input, Symbol::Ampersand, Symbol::DoubleAmpersand, "and") {
-        return Some((after, Connective::And));
-    }
-    if let Some(after) = connective(input, Symbol::Bar, Symbol::DoubleBar, "or") {
-        return Some((after, Connective::Or));
-    }
-    match input.kind() {
-        TokenKind::Symbol(Symbol::FatArrow) => Some((input.advance(), Connective::Implies)),
-        TokenKind::Symbol(Symbol::DoubleArrow) => Some((input.advance(), Connective::Iff)),
-        TokenKind::Symbol(Symbol::RightArrow) => {
-            input.report(wrong_connective(input, "=>"));
-            Some((input.advance(), Connective::Implies))
-        }
-        // `<->` is `<-` and `>`.
-        TokenKind::Symbol(Symbol::LeftArrow) if input.is_ahead(1, Symbol::RightAngle) => {
-            let span = input.peek().span.to(input.peek_at(1).span);
-            let mut wrong = wrong_connective(input, "<=>");
-            wrong.message = "`<->` is written `<=>`".to_owned();
-            if let Some(label) = wrong.labels.first_mut() {
-                label.span = span;
-            }
-            input.report(wrong);
-            Some((input.advance().advance(), Connective::Iff))
-        }
-        _ => None,
-    }
-}
-
-/// What opens before an operand: a parenthesis, a negation or a quantifier with its variables.
-fn opens(input: Input<'_>) -> Result<Option<(Input<'_>, Open)>, nom::Err<super::SyntaxError<'_>>> {
-    let span = input.peek().span;
-    if input.at(Symbol::LeftParen) {
-        return Ok(Some((input.advance(), Open::Parenthesis(span))));
-    }
-    if input.at(Symbol::Not) || input.at(Symbol::Tilde) {
-        return Ok(Some((input.advance(), Open::Not(span))));
-    }
-    let Some(quantifier) = quantifier(input) else {
-        if is_word_not(input) && !is_relation(input.advance()) {
-            input.report(wrong_connective(input, "!"));
-            return Ok(Some((input.advance(), Open::Not(span))));
-        }
-        return Ok(None);
-    };
-    let (input, variables) = variables(input.advance())?;
-    let input = colon(input, quantifier);
-    Ok(Some((input, Open::Quantifier(quantifier, variables, span))))
-}
-
-fn is_word(input: Input<'_>, word: &str) -> bool {
-    let token = input.peek();
-    token.kind == TokenKind::Name && input.text_of(token) == word
+    input
+        .diagnose(
+            &codes::MIXED_ARROWS,
+            format!("{} beside another arrow needs parentheses", input.found()),
+            "what does it join?",
+        )
+        .help("write `(a => b) <=> c` or `a => (b <=> c)`, whichever is meant")
 }
 
 /// Whether a relation comes next.
 fn is_relation(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Symbol(Symbol::Equal | Symbol::NotEqual | Symbol::DoubleEqual))
-        || ["in", "notin", "sub"].iter().any(|word| is_word(input, word))
+        || ["in", "notin", "sub"].iter().any(|word| input.at_word(word))
         || (super::structure::at_word(input) && input.peek_at(1).kind == TokenKind::Name)
 }

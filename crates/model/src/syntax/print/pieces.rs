@@ -162,7 +162,9 @@ fn set_pieces(set: &StateSet) -> Segment {
 
 fn with_commas(mut pieces: Segment) -> Segment {
     if let Some((_, others)) = pieces.split_last_mut() {
-        others.iter_mut().for_each(|piece| piece.text.push(','));
+        for piece in others.iter_mut() {
+            piece.text.push(',');
+        }
     }
     pieces
 }

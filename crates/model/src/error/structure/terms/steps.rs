@@ -73,15 +73,21 @@ pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
     for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| one.participants.len() > 1) {
         let mut complete = 0;
         for &(port, variable) in &interaction.participants {
-            let (step, position) = first[variable].unwrap_or_default();
+            let Some((step, position)) = first[variable] else {
+                unreachable!("the order has a part for every variable")
+            };
             steps[step].asked.push((position, port, id));
             complete = complete.max(step);
         }
         steps[complete].complete.push((id, Change::Tie(interaction.participants.clone())));
-        interaction.participants.iter().for_each(|&(_, one)| last[one] = last[one].max(complete));
+        for &(_, one) in &interaction.participants {
+            last[one] = last[one].max(complete);
+        }
     }
     let mut hidden = vec![Vec::new(); order.len()];
-    last.enumerate().skip(rule.parameter_count).for_each(|(variable, &step)| hidden[step].push(variable));
+    for (variable, &step) in last.enumerate().skip(rule.parameter_count) {
+        hidden[step].push(variable);
+    }
     for ((step, hidden), run) in steps.iter_mut().zip(hidden).zip(runs(rule.atoms.len(), order)) {
         step.finish.push(Change::Forget { run, hidden });
     }

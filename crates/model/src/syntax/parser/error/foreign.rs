@@ -6,7 +6,8 @@
 use crate::syntax::parser::input::Input;
 use crate::syntax::parser::item::begins_item;
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 
 /// How far the state is looked for behind a quantifier.
@@ -84,7 +85,7 @@ pub(super) fn bracketed(input: Input<'_>) -> Option<(Diagnostic, usize)> {
     let span = input.peek().span.to(input.peek_at(1).span);
     let message = format!("expected a state, found `{}`", input.slice(input.peek_at(1).span));
     let help = format!("a state stands without brackets: `#{state}`; a sum is written `#a + #b`");
-    let diagnostic = Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected `#` and a state");
+    let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected `#` and a state");
     Some((diagnostic.help(help), length))
 }
 
@@ -118,7 +119,7 @@ fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
         _ => format!("errors have no {}: they count components", input.found()),
     };
     Some(
-        Diagnostic::new(&codes::syntax::UNEXPECTED, message, token.span, "expected a count such as `#busy`")
+        Diagnostic::new(&codes::UNEXPECTED, message, token.span, "expected a count such as `#busy`")
             .help(help + "; formulas with variables are written `wsks { … }`"),
     )
 }
@@ -155,7 +156,7 @@ fn predicate(input: Input<'_>) -> Diagnostic {
     let message = format!("`{}(…)` is no count: an error counts components", shortened(word));
     let span = input.peek().span.to(input.peek_at(1).span);
     let help = format!("count them: `#{} >= {bound}`", shortened(state));
-    Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "expected a count such as `#busy`").help(help)
+    Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a count such as `#busy`").help(help)
 }
 
 /// `Node.busy`, `Node.busy(x)`: a state without `#` and without a number. What is compared with one is reported
@@ -185,7 +186,7 @@ fn qualified(input: Input<'_>) -> Option<Diagnostic> {
     let state = input.slice(span);
     let message = format!("`{}` is a state, not an error", shortened(state));
     let help = format!("count the components in it: `#{} >= 1`", shortened(state));
-    Some(Diagnostic::new(&codes::syntax::UNCOUNTED_STATE, message, span, "expected a count").help(help))
+    Some(Diagnostic::new(&codes::UNCOUNTED_STATE, message, span, "expected a count").help(help))
 }
 
 /// A component as it is called in answers, `Node#1`, or elsewhere, `Node[1]`, from the word that stands `ahead`.
@@ -209,5 +210,5 @@ fn single_component(input: Input<'_>, ahead: usize) -> Option<Diagnostic> {
         "count components, as in `#{counted} >= 1`; one that is special gets a component type of its own \
          (docs/modelling.md)"
     );
-    Some(Diagnostic::new(&codes::syntax::UNEXPECTED, message, span, "a single component").help(help))
+    Some(Diagnostic::new(&codes::UNEXPECTED, message, span, "a single component").help(help))
 }

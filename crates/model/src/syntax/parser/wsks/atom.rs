@@ -2,13 +2,14 @@
 
 use nom::Parser;
 
-use super::{QUANTIFIERS, is_relation, is_word};
+use super::{QUANTIFIERS, is_relation};
 use crate::syntax::ast::{WsksAtom, WsksFormula, WsksName, WsksRelation};
 use crate::syntax::parser::input::{Input, ParseResult};
 use crate::syntax::parser::item::qualified;
 use crate::syntax::parser::structure;
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
@@ -56,7 +57,7 @@ fn operand_name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, Wsk
 }
 
 fn malformed(message: impl Into<String>, span: Span) -> Diagnostic {
-    Diagnostic::new(&codes::syntax::MALFORMED_CONDITION, message, span, "expected such as `x in busy`")
+    Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "expected such as `x in busy`")
 }
 
 /// The relation of `left` to what follows. Small slips are reported and repaired.
@@ -80,7 +81,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
     let slip = |span: Span, right: WsksRelation| {
         let message = format!("`{}` is written `{}`", shortened(input.slice(span)), right.spelling());
         input.report(
-            Diagnostic::new(&codes::syntax::MALFORMED_CONDITION, message, span, "")
+            Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "")
                 .help(format!("write `{}`", right.spelling())),
         );
         right
@@ -92,7 +93,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
         TokenKind::Name if matches!(text, "subset" | "subseteq") => {
             Ok((input.advance(), slip(token.span, WsksRelation::Sub)))
         }
-        TokenKind::Name if text == "not" && is_word(input.advance(), "in") => {
+        TokenKind::Name if text == "not" && input.advance().at_word("in") => {
             let both = token.span.to(input.peek_at(1).span);
             Ok((input.advance().advance(), slip(both, WsksRelation::NotIn)))
         }
@@ -128,7 +129,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
             };
             input.fail(
                 Diagnostic::new(
-                    &codes::syntax::MALFORMED_CONDITION,
+                    &codes::MALFORMED_CONDITION,
                     format!("expected `in`, `=` or `sub` behind `{name}`, found {}", input.found()),
                     token.span,
                     "expected a relation",

@@ -6,7 +6,8 @@ use super::{WORDS, is_relation};
 use crate::syntax::ast::{Order, Quantifier};
 use crate::syntax::parser::input::{Input, ParseResult, name};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
-use paramcheck_text::diagnostic::{Diagnostic, codes};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::Ident;
 
 /// The quantifier whose word comes next. Another word for one is reported.
@@ -35,7 +36,7 @@ pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
     let (one, many) = if is_universal { ("all1", "all2") } else { ("ex1", "ex2") };
     input.report(
         Diagnostic::new(
-            &codes::syntax::WRONG_QUANTIFIER,
+            &codes::WRONG_QUANTIFIER,
             format!("`{text}` is no quantifier"),
             token.span,
             format!("expected `{one}` or `{many}`"),
@@ -54,7 +55,7 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
         if token.kind == TokenKind::Name && WORDS.contains(&text) {
             input.report(
                 Diagnostic::new(
-                    &codes::syntax::RESERVED_WORD,
+                    &codes::RESERVED_WORD,
                     format!("`{text}` means something in formulas over components"),
                     token.span,
                     "expected a variable",
@@ -88,7 +89,7 @@ pub(super) fn colon(input: Input<'_>, quantifier: Quantifier) -> Input<'_> {
     let place = if is_dot { input.peek().span } else { input.gap() };
     input.report(
         Diagnostic::new(
-            &codes::syntax::MISSING_COLON,
+            &codes::MISSING_COLON,
             format!("missing `:` behind the variables of `{}`", quantifier.word()),
             place,
             "expected `:`",

@@ -1,7 +1,17 @@
-//! Tests of the comparison: it ignores places and nothing else.
+//! Equality of syntax trees up to spans, and tests that it ignores nothing else.
 
-use super::same_tree;
-use crate::syntax::parse;
+use paramcheck_model::syntax::ast::Model;
+use paramcheck_model::syntax::parse;
+
+/// Whether two trees are equal except for their spans.
+pub(super) fn same_tree(a: &Model, b: &Model) -> bool {
+    let without_spans = |model: &Model| -> String {
+        let text = format!("{model:?}");
+        let mut parts = text.split("Span { start: ");
+        parts.next().into_iter().chain(parts.map(|part| part.split_once('}').unwrap().1)).collect()
+    };
+    without_spans(a) == without_spans(b)
+}
 
 fn is_same(a: &str, b: &str) -> bool {
     let (a, b) = (parse(a), parse(b));
