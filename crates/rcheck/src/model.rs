@@ -115,6 +115,19 @@ pub struct Agent {
 }
 
 impl Agent {
+    /// An agent that does nothing.
+    pub(crate) fn idle(name: String, locals: Vec<Variable>) -> Agent {
+        Agent {
+            name,
+            locals,
+            init: Term::Constant(1),
+            receive_guard: Term::Constant(1),
+            relabels: Vec::new(),
+            locations: 1,
+            commands: Vec::new(),
+        }
+    }
+
     /// What a command is called: its label, or else its number from 1, as in `#3`.
     pub fn command_name(&self, command: usize) -> String {
         self.commands

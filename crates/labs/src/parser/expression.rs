@@ -11,8 +11,8 @@ use crate::ast::{Expr, ExprKind, Operator, Reference, Who};
 use crate::vocabulary::{Keyword, Labs, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
-use paramcheck_text::reading::Failure;
 use paramcheck_text::reading::operators::{Next, Start, operators};
+use paramcheck_text::reading::{Failure, Spelt};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: about how many operators may follow one another.
@@ -231,28 +231,8 @@ fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
 /// The operator that is next and the input behind it. Other spellings are reported; `|` and `||` are `or`
 /// only where a condition `is_whole`, for processes are parallel.
 fn operator(input: Input<'_>, is_whole: bool) -> Option<(Operator, Input<'_>)> {
-    let operator = match input.kind() {
-        TokenKind::Keyword(Keyword::And) => Operator::And,
-        TokenKind::Keyword(Keyword::Or) => Operator::Or,
-        TokenKind::Symbol(symbol) => match symbol {
-            Symbol::Plus => Operator::Add,
-            Symbol::Minus => Operator::Subtract,
-            Symbol::Star => Operator::Multiply,
-            Symbol::Slash => Operator::Divide,
-            Symbol::Colon => Operator::RoundDivide,
-            Symbol::Percent => Operator::Modulo,
-            Symbol::Equal | Symbol::DoubleEqual => Operator::Equal,
-            Symbol::NotEqual => Operator::NotEqual,
-            Symbol::Less => Operator::Less,
-            Symbol::AtMost => Operator::AtMost,
-            Symbol::Greater => Operator::Greater,
-            Symbol::AtLeast => Operator::AtLeast,
-            Symbol::Ampersand | Symbol::DoubleAmpersand => Operator::And,
-            Symbol::Bar | Symbol::DoubleBar if is_whole => Operator::Or,
-            _ => return None,
-        },
-        _ => return None,
-    };
+    let is_bar = matches!(input.word(), "|" | "||");
+    let operator = Operator::find(input.word()).filter(|_| is_whole || !is_bar)?;
     if input.word() != operator.spelling() {
         input.report(input.misspelled(&codes::WRONG_OPERATOR, operator.spelling()));
     }
@@ -442,7 +422,6 @@ fn choice(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
 
 /// Skips a word within `if`.
 fn behind(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
-    use paramcheck_text::reading::Spelt;
     if input.at_keyword(keyword) {
         return Ok((input.advance(), ()));
     }

@@ -201,7 +201,6 @@ pub(crate) fn defining<'a>(
     wrong: &[Symbol],
     help: &str,
 ) -> ParseResult<'a, ()> {
-    use paramcheck_text::reading::Spelt;
     if input.at(right) {
         return Ok((input.advance(), ()));
     }

@@ -5,7 +5,7 @@ use std::collections::hash_map::Entry;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::draft::predicates_by_name;
-use super::names::{Report, with_help};
+use super::names::{Report, defined_twice, with_help};
 use crate::component::{ComponentType, PortId, State, StateId, Transition, Transitions, TypeId};
 use crate::rule::PredicateId;
 use crate::syntax::ast::{self, ComponentItem, StateSet};
@@ -59,15 +59,12 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
         });
         components.declarations.push(declaration);
         match components.type_named.get(declaration.name.text.as_str()) {
-            Some(&first) => report.add(
-                Diagnostic::new(
-                    &errors::DUPLICATE_DEFINITION,
-                    format!("the component type `{}` is defined twice", declaration.name.text),
-                    declaration.name.span,
-                    "defined again here",
-                )
-                .label(components.declarations[first].name.span, "first defined here"),
-            ),
+            Some(&first) => report.add(defined_twice(
+                &errors::DUPLICATE_DEFINITION,
+                &format!("the component type `{}`", declaration.name.text),
+                declaration.name.span,
+                components.declarations[first].name.span,
+            )),
             None => {
                 components.type_named.insert(&declaration.name.text, id);
             }
@@ -105,15 +102,12 @@ impl<'a> Components<'a> {
         let mut first_places: FxHashMap<&str, Span> = FxHashMap::default();
         for state in declaration.items.iter().flat_map(states_of) {
             if let Some(&first) = first_places.get(state.text.as_str()) {
-                report.add(
-                    Diagnostic::new(
-                        &errors::DUPLICATE_DEFINITION,
-                        format!("the state `{}` of `{}` is defined twice", state.text, name.text),
-                        state.span,
-                        "defined again here",
-                    )
-                    .label(first, "first defined here"),
-                );
+                report.add(defined_twice(
+                    &errors::DUPLICATE_DEFINITION,
+                    &format!("the state `{}` of `{}`", state.text, name.text),
+                    state.span,
+                    first,
+                ));
                 continue;
             }
             first_places.insert(&state.text, state.span);

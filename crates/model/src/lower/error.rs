@@ -8,7 +8,7 @@ use super::component::Components;
 use super::draft::{Draft, FORBIDDEN, forbids, group_name};
 use super::exclusion::excluding;
 use super::link::report_cycle;
-use super::names::{Report, listed, with_help};
+use super::names::{Report, defined_twice, listed, with_help};
 use super::resolve::find_places;
 use super::wsks::{lower_arrangement, lower_wsks};
 use crate::component::{StateId, TypeId};
@@ -106,15 +106,12 @@ fn definitions<'a>(
         let group = draft.groups.named.get(name.text.as_str()).map(|&group| draft.groups.groups[group].1);
         let group = group.filter(|_| !is_reserved(&name.text));
         if let Some(first) = first {
-            report.add(
-                Diagnostic::new(
-                    &errors::DUPLICATE_DEFINITION,
-                    format!("the error `{}` is defined twice", name.text),
-                    name.span,
-                    "defined again here",
-                )
-                .label(first, "first defined here"),
-            );
+            report.add(defined_twice(
+                &errors::DUPLICATE_DEFINITION,
+                &format!("the error `{}`", name.text),
+                name.span,
+                first,
+            ));
         } else if let Some(group) = group {
             report.add(
                 Diagnostic::new(

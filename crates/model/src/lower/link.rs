@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
 use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft, RegionDraft, predicates_by_name};
-use super::names::Report;
+use super::names::{Report, defined_twice};
 use super::resolve::{Collector, LinkUse, Resolved, Resolver, Scope};
 use crate::rule::{PredicateId, VariableId};
 use crate::syntax::ast;
@@ -100,15 +100,12 @@ fn collect<'a>(
         let ast::Item::Link(link) = item else { continue };
         let name = &link.name;
         if let Some(&first) = named.get(name.text.as_str()) {
-            report.add(
-                Diagnostic::new(
-                    &errors::DUPLICATE_DEFINITION,
-                    format!("the link `{}` is defined twice", name.text),
-                    name.span,
-                    "defined again here",
-                )
-                .label(declarations[first].name.span, "first defined here"),
-            );
+            report.add(defined_twice(
+                &errors::DUPLICATE_DEFINITION,
+                &format!("the link `{}`", name.text),
+                name.span,
+                declarations[first].name.span,
+            ));
             continue;
         }
         if let Some(&(_, port)) = components.port_named.get(name.text.as_str()) {

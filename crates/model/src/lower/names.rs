@@ -103,6 +103,12 @@ pub(super) fn listed<'n>(one: &str, many: &str, names: impl IntoIterator<Item = 
     }
 }
 
+/// The error for a second definition of `what`, whose name is at `name`.
+pub(super) fn defined_twice(code: Code, what: &str, name: Span, first: Span) -> Diagnostic {
+    Diagnostic::new(code, format!("{what} is defined twice"), name, "defined again here")
+        .label(first, "first defined here")
+}
+
 /// Adds help, if there is any.
 pub(super) fn with_help(diagnostic: Diagnostic, help: Option<String>) -> Diagnostic {
     match help {

@@ -1,6 +1,8 @@
 //! The parts of a tree that are of one kind, in source order.
 
-use super::{Agent, Command, Declaration, File, Instance, ItemKind, PartKind, ProcessKind};
+use super::{
+    Action, Agent, Command, Declaration, Expr, File, Instance, ItemKind, PartKind, Process, ProcessKind,
+};
 use paramcheck_text::source::Span;
 
 impl File {
@@ -10,6 +12,20 @@ impl File {
             ItemKind::Agent(agent) => Some(agent),
             _ => None,
         })
+    }
+
+    /// Its outermost expressions, except for properties. Those of an agent's commands follow its others.
+    pub(crate) fn model_expressions(&self) -> Vec<&Expr> {
+        let mut found = Vec::new();
+        for item in &self.items {
+            match &item.kind {
+                ItemKind::Guard(guard) => found.push(&guard.body),
+                ItemKind::System(instances) => found.extend(instances.iter().map(|instance| &instance.init)),
+                ItemKind::Agent(agent) => agent.expressions(&mut found),
+                _ => {}
+            }
+        }
+        found
     }
 
     /// Its instances.
@@ -30,20 +46,48 @@ impl Agent {
         })
     }
 
-    /// Its commands, with their places.
-    pub fn commands(&self) -> Vec<(Span, &Command)> {
+    /// Its processes, each followed by its operands.
+    pub(crate) fn processes(&self) -> Vec<&Process> {
         let repeated = self.parts.iter().rev().filter_map(|part| match &part.kind {
             PartKind::Repeat(process) => Some(process),
             _ => None,
         });
         let (mut open, mut found) = (repeated.collect::<Vec<_>>(), Vec::new());
         while let Some(process) = open.pop() {
+            found.push(process);
             match &process.kind {
                 ProcessKind::Choice(all) | ProcessKind::Sequence(all) => open.extend(all.iter().rev()),
                 ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => open.push(inner),
-                ProcessKind::Command(command) => found.push((process.span, &**command)),
+                ProcessKind::Command(_) => {}
             }
         }
         found
+    }
+
+    /// Its commands, with their places.
+    pub fn commands(&self) -> Vec<(Span, &Command)> {
+        let commands = self.processes().into_iter().filter_map(|process| match &process.kind {
+            ProcessKind::Command(command) => Some((process.span, &**command)),
+            _ => None,
+        });
+        commands.collect()
+    }
+
+    /// Appends its outermost expressions to `found`.
+    fn expressions<'a>(&'a self, found: &mut Vec<&'a Expr>) {
+        for part in &self.parts {
+            match &part.kind {
+                PartKind::Init(expr) | PartKind::ReceiveGuard(expr) => found.push(expr),
+                PartKind::Relabel(all) => found.extend(all.iter().map(|(_, value)| value)),
+                PartKind::Local(_) | PartKind::Repeat(_) => {}
+            }
+        }
+        for (_, command) in self.commands() {
+            found.push(&command.guard);
+            if let Action::Send(_, expr) | Action::Get(expr) = &command.action {
+                found.push(expr);
+            }
+            found.extend(command.data.iter().chain(&command.update).map(|assignment| &assignment.value));
+        }
     }
 }

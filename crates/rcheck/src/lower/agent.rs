@@ -8,7 +8,7 @@ use super::names::{Global, Names};
 use super::scope::{Messages, ModelScope, constant};
 use super::value::{Maker, Scope, Value};
 use crate::ast::{self, Assignment, Expr, PartKind};
-use crate::model::{Action, Agent, AgentId, Atom, Command, Instance, System, Term, Type, Variable};
+use crate::model::{Action, Agent, AgentId, Atom, Command, Instance, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
@@ -68,7 +68,7 @@ impl AgentMaker<'_, '_> {
 
     fn agent(&self, context: &mut Context<'_>, tree: &ast::Agent) -> Agent {
         let Agent { name, locals, .. } = &self.system.agents[self.id];
-        let mut agent = empty(name.clone(), locals.clone());
+        let mut agent = Agent::idle(name.clone(), locals.clone());
         agent.relabels = vec![None; self.system.properties.len()];
         for part in &tree.parts {
             match &part.kind {

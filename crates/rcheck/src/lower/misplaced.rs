@@ -1,54 +1,14 @@
 //! Temporal operators, observations and quantifiers in the model: they belong to properties.
 
 use super::Context;
-use crate::ast::{Action, Assignment, Expr, ExprKind, File, ItemKind, PartKind, Process, ProcessKind};
+use crate::ast::{Expr, ExprKind, File};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 
 /// Reports each.
 pub(super) fn report(file: &File, context: &mut Context<'_>) {
-    for item in &file.items {
-        match &item.kind {
-            ItemKind::Guard(guard) => look(&guard.body, context),
-            ItemKind::System(instances) => {
-                for instance in instances {
-                    look(&instance.init, context);
-                }
-            }
-            ItemKind::Agent(agent) => {
-                for part in &agent.parts {
-                    match &part.kind {
-                        PartKind::Local(_) => {}
-                        PartKind::Init(expr) | PartKind::ReceiveGuard(expr) => look(expr, context),
-                        PartKind::Relabel(all) => all.iter().for_each(|(_, value)| look(value, context)),
-                        PartKind::Repeat(process) => look_into(process, context),
-                    }
-                }
-            }
-            _ => {}
-        }
-    }
-}
-
-fn look_into(process: &Process, context: &mut Context<'_>) {
-    match &process.kind {
-        ProcessKind::Choice(all) | ProcessKind::Sequence(all) => {
-            for one in all {
-                look_into(one, context);
-            }
-        }
-        ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => look_into(inner, context),
-        ProcessKind::Command(command) => {
-            look(&command.guard, context);
-            match &command.action {
-                Action::Send(_, expr) | Action::Get(expr) => look(expr, context),
-                Action::Receive(_) | Action::Supply { .. } => {}
-            }
-            let values = command.data.iter().chain(&command.update);
-            for Assignment { value, .. } in values {
-                look(value, context);
-            }
-        }
+    for expr in file.model_expressions() {
+        look(expr, context);
     }
 }
 

@@ -6,8 +6,8 @@
 use rustc_hash::FxHashMap;
 
 use super::{Context, MAX_INSTANCES};
-use crate::ast::{self, Declaration, File, ItemKind, PartKind, Process, ProcessKind, TypeName};
-use crate::model::{AgentId, Enum, EnumId, InstanceId, System, Type, Variable};
+use crate::ast::{self, Declaration, File, ItemKind, TypeName};
+use crate::model::{self, AgentId, Enum, EnumId, InstanceId, System, Type, Variable};
 use crate::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
@@ -177,7 +177,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
     }
     bound_variables(context, file, &names);
     for (agent, locals) in names.agents.iter().zip(variables.iter()) {
-        system.agents.push(empty_agent(agent.tree.name.text.clone(), locals.clone()));
+        system.agents.push(model::Agent::idle(agent.tree.name.text.clone(), locals.clone()));
     }
     (system, names)
 }
@@ -352,11 +352,7 @@ fn locals<'f>(
     agent: &mut Agent<'f>,
 ) -> Vec<Variable> {
     let mut variables = Vec::new();
-    let parts = agent.tree.parts.iter().filter_map(|part| match &part.kind {
-        PartKind::Local(all) => Some(all),
-        _ => None,
-    });
-    for declaration in parts.flatten() {
+    for declaration in agent.tree.locals() {
         let name = &declaration.name;
         let ty = types.of(context, declaration);
         if let Some((global, span)) = globals.get(name.text.as_str()) {
@@ -377,15 +373,7 @@ fn labels<'f>(
     globals: &FxHashMap<&'f str, (Global, Span)>,
     agent: &mut Agent<'f>,
 ) {
-    let parts = agent.tree.parts.iter().filter_map(|part| match &part.kind {
-        PartKind::Repeat(process) => Some(process),
-        _ => None,
-    });
-    let mut found = Vec::new();
-    for process in parts {
-        labels_of(process, &mut found);
-    }
-    for label in found {
+    for label in agent.tree.commands().into_iter().filter_map(|(_, command)| command.label.as_ref()) {
         let local = agent.locals.get(label.text.as_str()).and_then(|local| agent.places.get(*local));
         if let Some((global, span)) = globals.get(label.text.as_str()) {
             context.report(taken(label, "it is", global.what(), *span));
@@ -396,18 +384,6 @@ fn labels<'f>(
         } else {
             agent.labels.insert(&label.text, label.span);
         }
-    }
-}
-
-fn labels_of<'f>(process: &'f Process, found: &mut Vec<&'f Ident>) {
-    match &process.kind {
-        ProcessKind::Choice(all) | ProcessKind::Sequence(all) => {
-            for one in all {
-                labels_of(one, found);
-            }
-        }
-        ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => labels_of(inner, found),
-        ProcessKind::Command(command) => found.extend(&command.label),
     }
 }
 
@@ -437,18 +413,5 @@ fn bound_in<'f>(
     expr.children(&mut |child| bound_in(context, names, child, around));
     if matches!(expr.kind, ast::ExprKind::Quantified { .. }) {
         around.pop();
-    }
-}
-
-/// An agent that does nothing.
-fn empty_agent(name: String, locals: Vec<Variable>) -> Agent {
-    Agent {
-        name,
-        locals,
-        init: Term::Constant(1),
-        receive_guard: Term::Constant(1),
-        relabels: Vec::new(),
-        locations: 1,
-        commands: Vec::new(),
     }
 }

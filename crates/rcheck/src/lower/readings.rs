@@ -5,9 +5,7 @@
 //! that differs, unless both readings are true alike. In the article's syntax the tool takes `F a & b` as `F
 //! (a & b)` where both are conditions on states.
 
-use crate::ast::{
-    Action, Assignment, Expr, ExprKind, File, ItemKind, Level, Operator, PartKind, Process, ProcessKind,
-};
+use crate::ast::{Agent, Expr, ExprKind, File, ItemKind, Level, Operator, Process, ProcessKind};
 use crate::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
@@ -18,22 +16,17 @@ const MAX_OPERANDS: usize = 10;
 /// Warns of all.
 pub(super) fn warn(file: &File, text: &str, diagnostics: &mut Vec<Diagnostic>) {
     let mut reader = Reader { syntax: file.syntax, text, diagnostics };
+    for expr in file.model_expressions() {
+        reader.expr(expr, false);
+    }
     for item in &file.items {
-        match &item.kind {
-            ItemKind::Guard(guard) => reader.expr(&guard.body, false),
-            ItemKind::Spec(formula) => reader.expr(formula, false),
-            ItemKind::System(all) => all.iter().for_each(|instance| reader.expr(&instance.init, false)),
-            ItemKind::Agent(agent) => {
-                for part in &agent.parts {
-                    match &part.kind {
-                        PartKind::Local(_) => {}
-                        PartKind::Init(expr) | PartKind::ReceiveGuard(expr) => reader.expr(expr, false),
-                        PartKind::Relabel(all) => all.iter().for_each(|(_, value)| reader.expr(value, false)),
-                        PartKind::Repeat(process) => reader.process(process),
-                    }
-                }
-            }
-            ItemKind::Channels(_) | ItemKind::Enum(..) | ItemKind::Messages(_) | ItemKind::Properties(_) => {}
+        if let ItemKind::Spec(formula) = &item.kind {
+            reader.expr(formula, false);
+        }
+    }
+    for process in file.agents().flat_map(Agent::processes) {
+        if let ProcessKind::Choice(all) = &process.kind {
+            reader.repetition(all);
         }
     }
 }
@@ -45,30 +38,6 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    fn process(&mut self, process: &Process) {
-        match &process.kind {
-            ProcessKind::Choice(all) => {
-                self.repetition(all);
-                for one in all {
-                    self.process(one);
-                }
-            }
-            ProcessKind::Sequence(all) => all.iter().for_each(|one| self.process(one)),
-            ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => self.process(inner),
-            ProcessKind::Command(command) => {
-                self.expr(&command.guard, false);
-                match &command.action {
-                    Action::Send(_, expr) | Action::Get(expr) => self.expr(expr, false),
-                    Action::Receive(_) | Action::Supply { .. } => {}
-                }
-                let values = command.data.iter().chain(&command.update);
-                for Assignment { value, .. } in values {
-                    self.expr(value, false);
-                }
-            }
-        }
-    }
-
     /// Warns of the first `rep` that has alternatives to its right.
     fn repetition(&mut self, all: &[Process]) {
         if self.syntax == Syntax::Article {

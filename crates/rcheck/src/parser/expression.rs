@@ -12,7 +12,7 @@ use crate::vocabulary::{Keyword, Rcheck, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Start, operators};
-use paramcheck_text::reading::{Failure, Ident};
+use paramcheck_text::reading::{Failure, Ident, Spelt};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: how many operators that nest may follow one another.
@@ -205,31 +205,8 @@ fn chained(span: Span, first: Span) -> Diagnostic {
 
 /// The operator that is next, and the input behind it.
 fn operator(input: Input<'_>, place: Place) -> Option<(Operator, Input<'_>)> {
-    let operator = match input.kind() {
-        TokenKind::Keyword(Keyword::Until) => Operator::Until,
-        TokenKind::Keyword(Keyword::Release) => Operator::Release,
-        TokenKind::Keyword(Keyword::WeakUntil) => Operator::WeakUntil,
-        TokenKind::Symbol(symbol) => match symbol {
-            Symbol::Greater if closes(input, place) => return None,
-            Symbol::Iff => Operator::Iff,
-            Symbol::Arrow => Operator::Implies,
-            Symbol::Ampersand | Symbol::DoubleAmpersand => Operator::And,
-            // In `system = A(a, x) | …` the bar stands behind the parenthesis.
-            Symbol::Bar | Symbol::DoubleBar => Operator::Or,
-            Symbol::Equal | Symbol::DoubleEqual => Operator::Equal,
-            Symbol::NotEqual => Operator::NotEqual,
-            Symbol::Less => Operator::Less,
-            Symbol::AtMost => Operator::AtMost,
-            Symbol::Greater => Operator::Greater,
-            Symbol::AtLeast => Operator::AtLeast,
-            Symbol::Plus => Operator::Add,
-            Symbol::Minus => Operator::Subtract,
-            Symbol::Star => Operator::Multiply,
-            Symbol::Slash => Operator::Divide,
-            _ => return None,
-        },
-        _ => return None,
-    };
+    let operator =
+        Operator::find(input.word()).filter(|_| !(input.at(Symbol::Greater) && closes(input, place)))?;
     match input.kind() {
         TokenKind::Symbol(Symbol::DoubleAmpersand) if !input.is_article() => {
             input.report_other_syntax(input.peek().span, "`&`");

@@ -3,7 +3,7 @@
 use crate::vocabulary::{Keyword, Rcheck, Symbol, Syntax, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
-use paramcheck_text::reading::{self, Ident, Spelt};
+use paramcheck_text::reading::{self, Ident};
 use paramcheck_text::source::Span;
 
 /// The tokens still to be read.

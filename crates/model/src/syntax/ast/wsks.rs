@@ -5,6 +5,7 @@
 use std::fmt;
 
 use super::structure::StructuralAtom;
+use paramcheck_text::define_spellings;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -104,31 +105,14 @@ pub struct WsksAtom {
     pub span: Span,
 }
 
-/// The relation that an atom states between its two sides.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WsksRelation {
-    /// `in`
-    In,
-    /// `notin`
-    NotIn,
-    /// `sub`
-    Sub,
-    /// `=`
-    Equal,
-    /// `!=`
-    NotEqual,
-}
-
-impl WsksRelation {
-    /// Its spelling.
-    pub(crate) fn spelling(self) -> &'static str {
-        match self {
-            WsksRelation::In => "in",
-            WsksRelation::NotIn => "notin",
-            WsksRelation::Sub => "sub",
-            WsksRelation::Equal => "=",
-            WsksRelation::NotEqual => "!=",
-        }
+define_spellings! {
+    /// The relation that an atom states between its two sides.
+    pub enum WsksRelation {
+        In = "in",
+        NotIn = "notin",
+        Sub = "sub",
+        Equal = "=",
+        NotEqual = "!=",
     }
 }
 

@@ -13,7 +13,7 @@ use paramcheck_model::tree::{RewritingTree, TreeNode};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_SUCH_TREE;
 use paramcheck_text::nearest;
-use paramcheck_text::reading::{Input, Spelt, read, shortened};
+use paramcheck_text::reading::{Input, read, shortened};
 use paramcheck_text::source::Span;
 
 use super::{MAX_TERM_SIZE, choices};
