@@ -103,9 +103,7 @@ fn parsed(text: &str) -> Result<Formula<String>, String> {
             None
         }
         Err(error) => {
-            if let Some(error) = paramcheck_text::reading::SyntaxError::of(error) {
-                error.report();
-            }
+            input.recover(error);
             None
         }
     });
