@@ -2,8 +2,7 @@
 //! `cargo bench -p paramcheck-bench --bench emulation`.
 //!
 //! The model is Milner's scheduler with a number of cells. What is measured is a whole verdict, from the
-//! resolved model to the recheck of the proof: by the rules; from triples with all transitions; from triples
-//! by the engine.
+//! resolved model to the recheck of the proof: by the rules, and from triples.
 
 #![allow(
     clippy::expect_used,
@@ -47,15 +46,14 @@ fn emulation(criterion: &mut Criterion) {
             assert!(found.checks.iter().all(|checked| matches!(checked.status, Ok(Status::Proved(_)))));
             found.explored.states
         };
-        let with = |max_lts_states, threads| {
+        let with = |threads| {
             let options = Options { threads, ..Options::default() };
-            ProcessChecker { process, schedule: Schedule::Any, options, max_lts_states, budget: &budget }
+            ProcessChecker::new(process, Schedule::Any, &options, &budget)
         };
         let ways = [
-            ("rules", with(usize::MAX, 1), true),
-            ("triples, with transitions", with(usize::MAX, 1), false),
-            ("triples, engine, threads: 1", with(1, 1), false),
-            ("triples, engine, threads: 2", with(1, 2), false),
+            ("rules", with(1), true),
+            ("triples, engine, threads: 1", with(1), false),
+            ("triples, engine, threads: 2", with(2), false),
         ];
         let states = decide(&ways[0].1, true);
         println!("{cells} cells: {states} states");

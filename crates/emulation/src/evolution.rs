@@ -1,11 +1,17 @@
 //! What a triple structure does: the evolution condition of Definition 3.2, start and join triples first.
 
+use std::cmp::Ordering;
 use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
 
+use paramcheck_reference::graph::{Cut, Graph};
+use paramcheck_reference::lts::Transition;
+use paramcheck_reference::{Incomplete, Lts};
 use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Phase};
+use rustc_hash::FxHashSet;
 
 use super::expression::{Expression, Reference};
 use super::triple::{CounterId, Location, LocationId, Structure, Triple, TripleId};
@@ -20,9 +26,9 @@ pub struct State {
 }
 
 impl State {
-    /// Where a counter is; location 0 for one that there is not.
+    /// The location of a counter.
     pub fn location(&self, counter: CounterId) -> LocationId {
-        self.counters.get(counter.index()).copied().unwrap_or(LocationId::new(0))
+        self.counters[counter.index()]
     }
 }
 
@@ -108,11 +114,6 @@ impl<'a> Evolution<'a> {
         Evolution { structure, steps, free, silent }
     }
 
-    /// The structure that is executed.
-    pub(crate) fn structure(&self) -> &'a Structure {
-        self.structure
-    }
-
     /// The initial states, start triples taken: one for every choice of the variables' initial values that
     /// the assumption allows, in lexicographic order.
     pub fn initial(&self) -> Vec<State> {
@@ -184,6 +185,57 @@ impl<'a> Evolution<'a> {
         self.visit(state, usize::MAX, scratch, each)
     }
 
+    /// The labeled transition system of at most `max_states` states from the first initial one, numbered breadth
+    /// first, and the steps that occur in it.
+    pub fn lts(&self, max_states: usize, budget: &Budget) -> (Lts, FxHashSet<TripleId>) {
+        budget.progress.enter(Phase::Exploring);
+        let (mut pace, mut expanded) = (budget.pace(), 0);
+        let (graph, cut) = Graph::explore_partly(self.each_initial().take(1), max_states, |state, each| {
+            expanded += 1;
+            budget.progress.set(expanded);
+            let mut outcomes = (None, 0);
+            let flow = self.each_successor(state, |id, next| {
+                // The outcomes of one step all differ, and may be too many to list.
+                outcomes = (Some(id), if outcomes.0 == Some(id) { outcomes.1 + 1 } else { 1 });
+                if outcomes.1 > max_states {
+                    return ControlFlow::Break(Incomplete::States(max_states));
+                }
+                each(id, next);
+                pace().map_or_else(|stop| ControlFlow::Break(stop.into()), ControlFlow::Continue)
+            });
+            flow.break_value().map_or(Ok(()), Err)
+        });
+        let structure = self.structure;
+        let mut lts = Lts::new(
+            structure.labels.clone(),
+            structure.agents.iter().map(|agent| agent.name.clone()).collect(),
+        );
+        let mut taken = FxHashSet::default();
+        for (number, (state, steps)) in graph.states.iter().zip(graph.transitions).enumerate() {
+            lts.add_state(structure.is_terminated(state));
+            let transitions = steps.into_iter().filter_map(|(id, target)| {
+                taken.insert(id);
+                let triple = &structure.triples[id];
+                Some(Transition {
+                    label: triple.label()?,
+                    target: target as u32,
+                    agents: lts.agent_set(&triple.agents),
+                })
+            });
+            let transitions = transitions.collect();
+            match number.cmp(&graph.expanded) {
+                Ordering::Less => lts.expand(transitions),
+                Ordering::Equal => lts.expand_partly(transitions),
+                Ordering::Greater => {}
+            }
+        }
+        lts.incomplete = cut.map(|cut| match cut {
+            Cut::States => Incomplete::States(max_states),
+            Cut::Failed(reason) => reason,
+        });
+        (lts, taken)
+    }
+
     /// The steps that are enabled, each with its first outcome.
     pub(crate) fn first_outcomes(&self, state: &State) -> Vec<(TripleId, State)> {
         let mut found = Vec::new();
@@ -246,18 +298,7 @@ impl<'a> Evolution<'a> {
         candidates.sort_unstable();
     }
 
-    /// Where one of these leads that has no cases; `None` where a value is none or beyond its bounds.
-    pub(crate) fn after<'s>(
-        &self,
-        state: &State,
-        id: TripleId,
-        scratch: &'s mut Scratch,
-    ) -> Option<&'s State> {
-        let Scratch { changed, next, .. } = scratch;
-        self.step(state, &self.structure.triples[id], next, changed).then_some(next)
-    }
-
-    /// Makes `next` that state; false where there is none.
+    /// Sets `next` to the state after an enabled step without cases. Returns false if a value is undefined or out of bounds.
     #[inline]
     fn step(&self, state: &State, triple: &Triple, next: &mut State, changed: &mut Vec<CounterId>) -> bool {
         next.counters.clone_from(&state.counters);

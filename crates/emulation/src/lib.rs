@@ -19,7 +19,6 @@ pub mod packed;
 pub mod program;
 pub mod question;
 pub mod replay;
-pub mod states;
 pub mod table;
 pub mod triple;
 pub mod writers;

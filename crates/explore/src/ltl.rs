@@ -21,7 +21,12 @@ use crate::units::{Assumption, IN_WORD};
 
 /// Decides whether all fair runs of `system` satisfy `formula`. [`Limits::depth`] must be `None`.
 pub fn ltl(system: &impl Labelled, formula: &Formula<Atom>, limits: &Limits<'_>) -> Report {
-    check(system, system.atoms(), system.keeps_last(), formula, limits)
+    // The product remembers every atom about the last step. Those of other properties would only multiply its states.
+    let mut kinds = vec![AtomKind::State; system.atoms().len()];
+    for atom in formula.atoms() {
+        kinds[atom.0 as usize] = system.atoms()[atom.0 as usize];
+    }
+    check(system, &kinds, system.keeps_last(), formula, limits)
 }
 
 /// Whether a formula is a syntactic safety property, which is decided without a search for cycles.

@@ -48,9 +48,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
         let mut moves = transition.moves.clone();
         moves.sort_by_key(|one| one.component);
         let label = structure.labels.push(net.transition_name(system, id));
-        let offer = |component: usize, state: usize| {
-            OfferId(first_offers.get(component).copied().unwrap_or(0) + state as u32)
-        };
+        let offer = |component: usize, state: usize| OfferId(first_offers[component] + state as u32);
         structure.triples.push(Triple {
             entry: moves
                 .iter()

@@ -89,7 +89,7 @@ pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
             }
         }
     }
-    Ok(done.pop().unwrap_or_default())
+    Ok(done.pop().unwrap_or_else(|| unreachable!("a system has an agent")))
 }
 
 /// Looks for a parallel composition; a term without one is an agent as it stands.

@@ -223,7 +223,7 @@ impl Builder<'_, '_, '_, '_> {
             }
             self.done[position - self.first] = triples;
         }
-        Ok(self.done.into_iter().next().unwrap_or_default())
+        Ok(self.done.into_iter().next().unwrap_or_else(|| unreachable!("an agent has a scope")))
     }
 
     /// Adds the triples of a position.

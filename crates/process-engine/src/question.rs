@@ -1,7 +1,12 @@
 //! The checks of a process as properties of its triples.
 
+use std::convert::Infallible;
+
 use paramcheck_emulation::question::{Condition, Demand, Question};
-use paramcheck_process::model::{Check, Formula, Goal};
+use paramcheck_process::model::{Atom, Check, Formula, Goal};
+use paramcheck_temporal::formula::{Atom as AtomId, Formula as Ltl};
+use paramcheck_temporal::system::Kind;
+use rustc_hash::FxHashMap;
 
 /// Translates a check, unless it is an LTL property.
 pub fn question_of_check(check: &Check) -> Option<Question> {
@@ -17,6 +22,71 @@ pub fn demand_of(goal: &Goal) -> Option<Demand> {
         Goal::Always(formula) => Demand::Never(not(of_formula(formula))),
         Goal::Eventually(formula) => Demand::Eventually(of_formula(formula)),
     })
+}
+
+/// The temporal properties of a process, as LTL formulas over shared atoms.
+#[derive(Default)]
+pub struct TemporalProperties {
+    /// The formula of each goal; absent for deadlock and `always`.
+    pub formulas: Vec<Option<Ltl<AtomId>>>,
+    /// The kind of each atom.
+    pub kinds: Vec<Kind>,
+    /// The condition of each atom. That of an atom about a step holds after the step.
+    pub conditions: Vec<Condition>,
+}
+
+impl TemporalProperties {
+    /// Translates the goals `eventually` and `ltl`.
+    pub fn new(goals: &[Goal]) -> Self {
+        let mut properties = TemporalProperties::default();
+        properties.formulas = goals.iter().map(|goal| properties.formula(goal)).collect();
+        properties
+    }
+
+    fn formula(&mut self, goal: &Goal) -> Option<Ltl<AtomId>> {
+        match goal {
+            Goal::NoDeadlock | Goal::Always(_) => None,
+            // The whole condition is one atom, so that the automaton is small whatever its Boolean structure.
+            Goal::Eventually(formula) => {
+                let condition = of_formula(formula);
+                let in_state = Ltl::Atom(self.intern(Kind::State, condition.clone()));
+                Some(if condition.concerns_last_step() {
+                    Ltl::Or(vec![in_state, Ltl::Atom(self.intern(Kind::Last, condition)).finally()])
+                } else {
+                    in_state.finally()
+                })
+            }
+            Goal::Ltl(formula) => {
+                let ids: FxHashMap<_, _> =
+                    formula.atoms().into_iter().map(|atom| (atom, self.atom(atom))).collect();
+                let Ok(formula) =
+                    formula.try_map::<_, Infallible>(&mut |atom| Ok(Ltl::Atom(ids[atom])), &mut |atom| {
+                        Ok(ids[atom])
+                    });
+                Some(formula)
+            }
+        }
+    }
+
+    fn atom(&mut self, atom: &Atom) -> AtomId {
+        match atom {
+            Atom::Did(labels) => self.intern(Kind::Last, Condition::Did(labels.clone())),
+            Atom::Can(labels) => self.intern(Kind::State, Condition::Can(labels.clone())),
+            Atom::Terminated => self.intern(Kind::State, Condition::Terminated),
+            Atom::Takes(labels) => self.intern(Kind::Step, Condition::Did(labels.clone())),
+            Atom::TakesAny => self.intern(Kind::Step, Condition::Constant(true)),
+        }
+    }
+
+    fn intern(&mut self, kind: Kind, condition: Condition) -> AtomId {
+        let known = self.kinds.iter().zip(&self.conditions).position(|atom| atom == (&kind, &condition));
+        let position = known.unwrap_or_else(|| {
+            self.kinds.push(kind);
+            self.conditions.push(condition);
+            self.kinds.len() - 1
+        });
+        AtomId(position as u32)
+    }
 }
 
 fn of_formula(formula: &Formula) -> Condition {

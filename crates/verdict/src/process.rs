@@ -8,7 +8,8 @@
 //! - *Proved* from triples: all states are known, and two rechecks have accepted them. The triples are strongly
 //!   bisimilar to the process ([`ProcessChecks::is_faithful`]), and the states are an inductive invariant of the
 //!   triples that contains no bad state. If the first cannot be shown, the reference semantics decides alone, and
-//!   its proofs need no recheck.
+//!   its proofs need no recheck. A proof of `eventually` or `ltl` counts as rechecked only if the reference checker
+//!   has repeated it as well.
 //! - *Proved* by another verifier: its word, and reported as that.
 
 use paramcheck_emulation::triple::NotEncoded;
@@ -21,14 +22,13 @@ use crate::Finding;
 pub use checker::ProcessChecker;
 pub use language::ProcessChecks;
 pub use offered::ActionLabels;
-pub use state_space::StateSpace;
 
 mod checker;
 mod faithful;
 mod inductive;
 mod language;
 mod offered;
-mod state_space;
+mod search;
 
 #[cfg(test)]
 mod tests;
@@ -54,7 +54,7 @@ pub struct Explored {
     pub states: usize,
     /// The number of transitions, regardless of their participants.
     pub transitions: usize,
-    /// The number of deadlock states, if the transitions were kept.
+    /// The number of deadlock states, if all states are known.
     pub deadlocks: Option<usize>,
     /// The reason why these are not all.
     pub incomplete: Option<Incomplete>,

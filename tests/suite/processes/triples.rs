@@ -1,11 +1,15 @@
 //! Triples against the interpreter: two roads from a process to its states, which share nothing but the
 //! model. The results are strongly bisimilar, with termination and with who takes part in each step.
 
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::states;
+use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::triple::NotEncoded;
-use paramcheck_emulation::triple::{Action, Triple};
+use paramcheck_emulation::triple::{Action, Triple, TripleId};
+use paramcheck_explore::system::{Packed, TransitionSystem};
 use paramcheck_interface::{Options, Unknown};
 use paramcheck_process::model::{Check, Goal, LabelId, System, Term, TermId};
 use paramcheck_process::semantics::bisimulation::{are_bisimilar, classes};
@@ -14,9 +18,10 @@ use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::semantics::lts::{Lts, Transition};
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode;
+use paramcheck_reference::graph::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks, StateSpace};
+use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
 use paramcheck_verdict::{Proof, Status};
 
 use super::class_transitions;
@@ -37,9 +42,7 @@ pub(super) fn structure(system: &System) -> Structure {
 }
 
 pub(super) fn lts(structure: &Structure, most: usize) -> Lts {
-    let evolution = Evolution::new(structure);
-    let initial = evolution.initial().pop().unwrap();
-    states::explore(&evolution, initial, most, &Budget::unlimited()).lts
+    Evolution::new(structure).lts(most, &Budget::unlimited()).0
 }
 
 /// What the types promise.
@@ -133,20 +136,26 @@ fn both(system: &System, most: usize, context: &str) -> Option<(Lts, Lts)> {
     Some((own, reference))
 }
 
-/// Packed states are numbered as others are.
+/// The packed system has the same states and transitions, in the same order.
 fn same_when_packed(structure: &Structure, own: &Lts, context: &str) {
-    let packed = StateSpace::new(structure, own.states(), &Budget::unlimited()).lts;
-    assert_eq!(packed.incomplete, None, "{context}");
-    assert_eq!(packed.states(), own.states(), "{context}");
-    for state in 0..own.states() as u32 {
-        assert_eq!(packed.is_terminated(state), own.is_terminated(state), "{context}");
-        let with_sets = |lts: &Lts| {
-            let shown = |one: &Transition| (one.label, one.target, lts.agent_sets[one.agents].clone());
-            let mut all: Vec<_> = lts.transitions(state).iter().map(shown).collect();
-            all.sort();
-            all
-        };
-        assert_eq!(with_sets(&packed), with_sets(own), "{context}");
+    let system = PackedTriples::new(structure, Schedule::Any, &Budget::unlimited()).unwrap();
+    let packed = Graph::of(system.initial(), |state: &Packed| {
+        let mut steps = Vec::new();
+        let _ = system.successors(state, None, &mut Vec::new(), &mut |action, next| {
+            steps.push((&structure.triples[TripleId::new(action as usize)], next));
+            ControlFlow::Continue(())
+        });
+        steps
+    });
+    assert_eq!(packed.states.len(), own.states(), "{context}");
+    for (number, (state, steps)) in (0..).zip(packed.states.iter().zip(&packed.transitions)) {
+        assert_eq!(system.is_terminated(state), own.is_terminated(number), "{context}");
+        let found: BTreeSet<_> = steps
+            .iter()
+            .map(|(triple, target)| (triple.label().unwrap(), *target as u32, &triple.agents))
+            .collect();
+        let shown = |one: &Transition| (one.label, one.target, &own.agent_sets[one.agents]);
+        assert_eq!(found, own.transitions(number).iter().map(shown).collect(), "{context}");
     }
 }
 
@@ -294,6 +303,7 @@ fn native_answers_are_those_of_the_rules() {
              check two = eventually (did tau & !did {action} | terminated);\n\
              check three = eventually (can {action} | terminated);\n\
              check four = always !(did tau & can {action});\n\
+             check five = ltl G (did {action} -> F (can tau | terminated));\n\
              check deadlock;\n"
         )
     };
@@ -454,8 +464,10 @@ fn a_long_process_is_explored() {
     let system = load(&text, Language::Ccs).system.unwrap();
     let budget = Budget::unlimited();
     let structure = encode(&system, &budget).unwrap();
-    let known = StateSpace::new(&structure, usize::MAX, &budget);
-    assert_eq!((known.lts.states(), known.lts.incomplete), (30_001, None));
+    let process = ProcessChecks { name: "long", system: &system, checks: &[] };
+    let checker = ProcessChecker::new(process, Schedule::Any, &Options::default(), &budget);
+    let explored = checker.decide_from(Some(&structure)).explored;
+    assert_eq!((explored.states, explored.incomplete), (30_001, None));
 }
 
 #[test]

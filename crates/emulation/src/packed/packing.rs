@@ -5,7 +5,7 @@ use paramcheck_explore::system::State;
 use paramcheck_text::index::Idx;
 
 use crate::evolution;
-use crate::triple::{LocationId, Structure};
+use crate::triple::{CounterId, LocationId, Structure};
 
 /// The packed form of the states of a structure without variables. It knows nothing of steps.
 #[derive(Debug)]
@@ -16,16 +16,13 @@ pub struct Packing {
 }
 
 impl Packing {
-    /// `None` if the structure has variables or cases.
-    pub(super) fn new(structure: &Structure, takes_turns: bool) -> Option<Packing> {
-        if !structure.variables.is_empty() || structure.triples.iter().any(|triple| !triple.cases.is_empty())
-        {
-            return None;
-        }
+    pub(super) fn new(structure: &Structure, takes_turns: bool) -> Packing {
+        let has_cases = structure.triples.iter().any(|triple| !triple.cases.is_empty());
+        assert!(structure.variables.is_empty() && !has_cases, "only program counters are packed");
         let counts = structure.counters.iter().map(|counter| counter.locations.len());
         let layout = Layout::of_counts(counts.chain(takes_turns.then_some(structure.agents.len())));
         let counters = structure.counters.len();
-        Some(Packing { layout, counters, turn: takes_turns.then(|| FieldId::new(counters)) })
+        Packing { layout, counters, turn: takes_turns.then(|| FieldId::new(counters)) }
     }
 
     /// The words that a state takes.
@@ -39,10 +36,15 @@ impl Packing {
         for (counter, location) in state.counters.iter().enumerate() {
             self.layout.set(&mut result, FieldId::new(counter), Value::new(location.index()));
         }
-        if let Some((field, turn)) = self.turn.zip(turn) {
-            self.layout.set(&mut result, field, Value::new(turn as usize));
-        }
+        self.set_turn(&mut result, turn);
         result
+    }
+
+    #[inline]
+    pub(super) fn set_turn(&self, packed: &mut impl State, turn: Option<u32>) {
+        if let Some((field, turn)) = self.turn.zip(turn) {
+            self.layout.set(packed, field, Value::new(turn as usize));
+        }
     }
 
     /// Reads a packed state into `state`. Gives whose turn it is, where agents take turns.
@@ -66,11 +68,15 @@ impl Packing {
         self.turn.map(|_| 0)
     }
 
-    fn turn<S: State>(&self, packed: &S) -> Option<u32> {
+    pub(super) fn turn<S: State>(&self, packed: &S) -> Option<u32> {
         self.turn.map(|field| self.layout.get(packed, field).index() as u32)
     }
 
+    pub(super) fn location(&self, packed: &impl State, counter: CounterId) -> LocationId {
+        LocationId::new(self.layout.get(packed, FieldId::new(counter.index())).index())
+    }
+
     fn locations<S: State>(&self, packed: &S) -> impl Iterator<Item = LocationId> {
-        (0..self.counters).map(|at| LocationId::new(self.layout.get(packed, FieldId::new(at)).index()))
+        (0..self.counters).map(|at| self.location(packed, CounterId::new(at)))
     }
 }

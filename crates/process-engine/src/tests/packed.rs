@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::packed::{Linked, Packed, Violation};
+use paramcheck_emulation::packed::{Linked, PackedTriples};
 use paramcheck_emulation::question::Condition;
-use paramcheck_process::model::LabelId;
-use paramcheck_text::index::Idx;
+use paramcheck_explore::system::{Expanded, TransitionSystem};
+use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::structure;
@@ -43,12 +43,12 @@ fn alternatives_are_not_looked_at_for_each_other() {
 }
 
 #[test]
-fn preparing_ends_with_the_budget() {
+fn preparing_and_evaluating_end_with_the_budget() {
     let structure = structure("P = a.b.P;\nsystem P | P;");
     let none = Budget::for_duration(Duration::ZERO);
-    assert_eq!(Packed::new(&structure, &none).map(|_| ()), Err(Stop::Time));
-    let condition = Condition::Can(vec![LabelId::new(1)]);
-    let packed = Packed::new(&structure, &Budget::unlimited()).unwrap().unwrap();
-    assert!(Violation::new(&packed, &condition, &none).is_err_and(|stop| stop == Stop::Time));
-    assert!(Violation::new(&packed, &condition, &Budget::unlimited()).unwrap().is_some());
+    assert_eq!(PackedTriples::new(&structure, Schedule::Any, &none).map(|_| ()), Err(Stop::Time));
+    let packed = PackedTriples::new(&structure, Schedule::Any, &Budget::unlimited()).unwrap();
+    let huge = Condition::Or(vec![Condition::Can(Vec::new()); 100_000]);
+    let value = |budget| packed.goal(&huge, budget).holds(&packed.initial()[0], Expanded::complete(2));
+    assert_eq!([&none, &Budget::unlimited()].map(value), [None, Some(false)]);
 }

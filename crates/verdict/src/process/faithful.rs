@@ -16,14 +16,12 @@
 //! of agents add where those of states multiply, so this is quick where there are several agents.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::expression::Expression;
-use paramcheck_emulation::states;
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId,
 };
@@ -169,25 +167,13 @@ impl<'a> Parts<'a> {
             .collect();
         let used: Vec<PartId> = used.into_iter().collect();
         let alone = self.alone(agent, &used);
-        let evolution = Evolution::new(&alone);
-        let Some(initial) = evolution.initial().pop() else { return Ok(None) };
-        let space = states::explore(&evolution, initial, max_states, budget);
-        match space.lts.incomplete {
-            None => {}
-            Some(Incomplete::Stopped(stop)) => return Err(stop),
-            Some(_) => return Ok(None),
+        let (lts, taken) = Evolution::new(&alone).lts(max_states, budget);
+        match lts.incomplete {
+            // Parts are the first triples.
+            None => Ok(Some((lts, taken.iter().map(|id| used[id.index()]).collect()))),
+            Some(Incomplete::Stopped(stop)) => Err(stop),
+            Some(_) => Ok(None),
         }
-        let mut enabled = FxHashSet::default();
-        let mut pace = budget.pace();
-        for state in &space.states {
-            pace()?;
-            let _ = evolution.each_successor::<()>(state, |id, _| {
-                // Parts are the first triples.
-                enabled.extend(used.get(id.index()));
-                ControlFlow::Continue(())
-            });
-        }
-        Ok(Some((space.lts, enabled)))
     }
 
     /// The structure of one agent: its counters, and as triples first these parts, then what starts and

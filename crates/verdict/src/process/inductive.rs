@@ -4,30 +4,33 @@
 //! structure ([`Evolution`]). Then it contains all reachable states, however it was found. Nothing of the
 //! search is used: no packed step, no table of states, no goal. Conditions are evaluated by their definition
 //! too. States are stored packed, but packing is not trusted: a state is in the set only if what is stored
-//! for it stands for it and no other ([`Packing::stands_for`]). Where agents take turns, whose turn it is belongs
+//! for it stands for it and no other (`Packing::stands_for`). Where agents take turns, whose turn it is belongs
 //! to the state, and who may act is worked out here a second time.
+//!
+//! For a temporal property, the steps of the packed system are also compared with the definition, one by one.
 //!
 //! Where several processes each have a part of the set, each checks the steps from its own states. A successor
 //! that it does not have is sent to another, who must have it. So who keeps which state is not trusted either.
 
 use std::cell::OnceCell;
+use std::collections::VecDeque;
 use std::convert::Infallible;
+use std::hash::{Hash, Hasher};
 use std::ops::ControlFlow;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, Scratch, State};
-use paramcheck_emulation::packed::Packing;
+use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::question::{Condition, Moment};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_explore::cluster::Job;
-use paramcheck_explore::system;
+use paramcheck_explore::system::{self, Packed, TransitionSystem};
+use paramcheck_explore::with_width;
 use paramcheck_process::model::LabelId;
-use paramcheck_process::semantics::lts::Lts;
-use paramcheck_text::limits::{Budget, Stop};
-
-use super::state_space::Key;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Phase, Stop};
 
 /// Why a set of states is no proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
@@ -38,7 +41,7 @@ pub(super) enum Fault {
     /// A step leads out of it.
     #[error("a step leads out of the states found")]
     Open,
-    /// A step or state of the labelled transition system differs from the definition.
+    /// A step or state of the packed system differs from the definition.
     #[error("a state found has other steps than it should")]
     Steps,
     /// What must never be holds in it.
@@ -54,21 +57,49 @@ const CHUNK: usize = 1 << 10;
 /// After how many steps of one state the budget is looked at.
 const STEPS_PER_CHECK: usize = 1 << 6;
 
-/// Checks that `states` are an inductive invariant of the structure, in which no condition of `never` holds.
-/// With a `job`, it is the states of all its processes together, and all get the same result.
-///
-/// # Errors
-/// Why not.
-pub(super) fn check_set<S: system::State>(
-    job: Option<Job<'_>>,
-    structure: &Structure,
-    packing: &Packing,
-    states: &[&S],
-    never: &[&Condition],
-    threads: usize,
-    budget: &Budget,
-) -> Result<(), Fault> {
-    let set: FxHashSet<Key<S>> = states.iter().map(|state| Key((*state).clone())).collect();
+/// The treatment of the steps that the search saw.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Steps {
+    /// They do not matter: an invariant holds in every closed set of states that satisfy it.
+    Ignored,
+    /// They must be exactly those of the definition, because a temporal property depends on them.
+    Compared,
+}
+
+/// The check that a set of states is an inductive invariant in which no condition of `never` holds.
+#[derive(Clone, Copy)]
+pub(super) struct Recheck<'a> {
+    /// With a job, the set is the union of the states of all its processes, and all get the same result.
+    pub job: Option<Job<'a>>,
+    pub system: &'a PackedTriples<'a>,
+    pub never: &'a [&'a Condition],
+    pub steps: Steps,
+    pub threads: usize,
+    pub budget: &'a Budget,
+}
+
+impl Recheck<'_> {
+    /// Checks the set of these packed states.
+    pub(super) fn of<'s>(self, states: impl Iterator<Item = &'s [u64]>) -> Result<(), Fault> {
+        self.budget.progress.enter(Phase::Certifying);
+        with_width!(self.system.packing.words(), S => check_set(self, &states.map(system::State::from_words).collect::<Vec<S>>()))
+    }
+}
+
+/// A packed state as a key of a hash table.
+#[derive(Clone, PartialEq, Eq)]
+struct Key<S>(S);
+
+impl<S: system::State> Hash for Key<S> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u64(self.0.hash());
+    }
+}
+
+fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(), Fault> {
+    let Recheck { job, system, never, threads, budget, .. } = recheck;
+    let (structure, packing) = (system.structure, &system.packing);
+    let set: FxHashSet<Key<S>> = states.iter().cloned().map(Key).collect();
     // False where the state can't be stored.
     let look_up = |state: &State, turn, missing: &mut Vec<S>| {
         let stored = Key(packing.pack::<S>(state, turn));
@@ -93,13 +124,29 @@ pub(super) fn check_set<S: system::State>(
     });
     find_elsewhere(job, &set, initial, Fault::Initial, budget)?;
     let check = |stored: &S, memory: &mut Memory, missing: &mut Vec<S>| {
-        let Memory { state, scratch, enabled } = memory;
+        let Memory { state, scratch, enabled, given, successors } = memory;
         let actor = packing.unpack_into(stored, state).and_then(|turn| all.actor(state, turn));
         let turn = actor.map(|actor| (actor + 1) % structure.agents.len() as u32);
         enabled.clear();
+        let is_compared = recheck.steps == Steps::Compared;
+        if is_compared {
+            let packed: Packed = system::State::from_words(&stored.words()[..packing.words()]);
+            let _ = system.successors(&packed, None, successors, &mut |action, next| {
+                given.push_back((TripleId::new(action as usize), next));
+                ControlFlow::Continue(())
+            });
+            if system.is_terminated(&packed) != structure.is_terminated(state) {
+                return Err(Fault::Steps);
+            }
+        }
         let end = evolution.visit_successors(state, scratch, |id, next| {
             if !all.is_of(actor, id) {
                 return ControlFlow::Continue(());
+            }
+            let is_this =
+                |(step, target): (TripleId, Packed)| step == id && packing.stands_for(&target, next, turn);
+            if is_compared && !given.pop_front().is_some_and(is_this) {
+                return ControlFlow::Break(Fault::Steps);
             }
             enabled.push(id);
             if enabled.len().is_multiple_of(STEPS_PER_CHECK)
@@ -116,10 +163,11 @@ pub(super) fn check_set<S: system::State>(
         });
         match end {
             ControlFlow::Break(fault) => Err(fault),
+            ControlFlow::Continue(()) if !given.is_empty() => Err(Fault::Steps),
             ControlFlow::Continue(()) => all.check_with(state, None, &|| enabled),
         }
     };
-    let work = |chunk: &[&S]| {
+    let work = |chunk: &[S]| {
         budget.check().map_err(Fault::Stopped)?;
         let (mut memory, mut missing) = (Memory::default(), Vec::new());
         chunk.iter().try_for_each(|state| check(state, &mut memory, &mut missing))?;
@@ -166,58 +214,6 @@ fn find_elsewhere<S: system::State>(
     }
 }
 
-/// Checks that a labelled transition system is that of the structure: the first state is the initial one, and
-/// each has the steps, targets and termination that the definition gives it.
-///
-/// # Errors
-/// Why not.
-pub(super) fn check_lts(
-    structure: &Structure,
-    lts: &Lts,
-    state_at: impl Fn(u32) -> Option<State>,
-    budget: &Budget,
-) -> Result<(), Fault> {
-    let evolution = Evolution::new(structure);
-    if evolution.initial().first() != state_at(0).as_ref() {
-        return Err(Fault::Initial);
-    }
-    let mut pace = budget.pace();
-    let mut states = Vec::with_capacity(lts.states());
-    for number in 0..lts.states() as u32 {
-        pace().map_err(Fault::Stopped)?;
-        states.push(state_at(number).ok_or(Fault::Steps)?);
-    }
-    let numbers: FxHashMap<&State, u32> = states.iter().zip(0..).collect();
-    let (mut given, mut right, mut scratch) = (Vec::new(), Vec::new(), Scratch::default());
-    for (state, number) in states.iter().zip(0..) {
-        given.clear();
-        given.extend(
-            lts.transitions(number)
-                .iter()
-                .map(|one| (one.label, lts.agent_sets[one.agents].as_slice(), Some(one.target))),
-        );
-        right.clear();
-        let end = evolution.visit_successors(state, &mut scratch, |id, next| {
-            if let (Some(label), Some(triple)) = (label(structure, id), structure.triples.get(id)) {
-                // A target that is none of the states is no transition's.
-                right.push((label, triple.agents.as_slice(), numbers.get(next).copied()));
-            }
-            pace().map_or_else(ControlFlow::Break, ControlFlow::Continue)
-        });
-        if let ControlFlow::Break(stop) = end {
-            return Err(Fault::Stopped(stop));
-        }
-        for steps in [&mut given, &mut right] {
-            steps.sort_unstable();
-            steps.dedup();
-        }
-        if given != right || lts.is_terminated(number) != structure.is_terminated(state) {
-            return Err(Fault::Steps);
-        }
-    }
-    Ok(())
-}
-
 fn label(structure: &Structure, id: TripleId) -> Option<LabelId> {
     structure.triples.get(id)?.label()
 }
@@ -235,6 +231,9 @@ struct Memory {
     state: State,
     scratch: Scratch,
     enabled: Vec<TripleId>,
+    /// The steps of the packed system that have not been matched with the definition yet.
+    given: VecDeque<(TripleId, Packed)>,
+    successors: Vec<(LabelId, Packed)>,
 }
 
 impl Judge<'_> {

@@ -2,11 +2,11 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
+use paramcheck_emulation::triple::TripleId;
 use paramcheck_interface::Bug;
 use paramcheck_process::model::{Check, Goal, System};
 use paramcheck_process::semantics::check::{Execution, Mismatch, RunStep, Schedule, retrace};
-use paramcheck_process::semantics::explore::{explore_turns_with, with_interpreter};
-use paramcheck_process::semantics::lts::Lts;
+use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
 use paramcheck_process_engine::encode;
 use paramcheck_process_engine::question::question_of_check;
@@ -48,12 +48,7 @@ impl ProcessChecks<'_> {
             };
             let program = Program { model: self.name, structure, question, schedule };
             let finding = verifier.decide(&program, budget, |run| {
-                let triples = run.steps.iter().filter_map(|id| structure.triples.get(*id));
-                let steps: Vec<RunStep> = triples
-                    .filter_map(|triple| {
-                        Some(RunStep { label: triple.label()?, agents: triple.agents.clone() })
-                    })
-                    .collect();
+                let steps = run_steps(structure, &run.steps);
                 let found =
                     self.retrace(&check.goal, schedule, &steps, run.loop_start, &budget.for_evidence());
                 found.map_err(|mismatch| match mismatch {
@@ -63,15 +58,6 @@ impl ProcessChecks<'_> {
             });
             finding.recorded(&check.name, budget)
         })
-    }
-
-    /// Up to `max_states` of the states that are reachable under round-robin, each with whose turn it is. Every run
-    /// of the result respects the turns. Absent if there is no interpreter.
-    pub(super) fn states_in_turn(&self, max_states: usize, budget: &Budget) -> Option<Lts> {
-        with_interpreter(self.system, budget, |interpreter| {
-            explore_turns_with(interpreter, self.system, max_states, budget).lts
-        })
-        .ok()
     }
 
     /// Whether the triples are strongly bisimilar to the process, including termination and the participants of each
@@ -119,4 +105,12 @@ impl ProcessChecks<'_> {
             _ => Mismatch::Wrong("the process has too many agents"),
         })?
     }
+}
+
+/// The labels and participants of the steps among `triples`.
+pub(super) fn run_steps(structure: &Structure, triples: &[TripleId]) -> Vec<RunStep> {
+    let triples = triples.iter().map(|id| &structure.triples[*id]);
+    triples
+        .filter_map(|triple| Some(RunStep { label: triple.label()?, agents: triple.agents.clone() }))
+        .collect()
 }

@@ -7,9 +7,9 @@
 
 use std::collections::BTreeSet;
 
+use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_explore::cluster::Job;
-use paramcheck_explore::legacy::TransitionSystem;
-use paramcheck_explore::system::State;
+use paramcheck_explore::system::{Packed, State};
 use paramcheck_process::model::{Atom, Formula, Goal, LabelId};
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_temporal::formula as temporal;
@@ -99,29 +99,22 @@ impl Unseen {
         unseen
     }
 
-    /// Strikes out what these states offer; `label` is that of a step.
+    /// Removes the labels that these states offer.
     ///
     /// # Errors
     /// The budget ended.
-    pub(crate) fn look_at<'s, S: State + 's, T: TransitionSystem<State = S>>(
+    pub(crate) fn look_at<'s>(
         &mut self,
-        system: &T,
-        states: impl Iterator<Item = &'s S>,
-        label: impl Fn(u32) -> Option<LabelId>,
+        system: &PackedTriples<'_>,
+        mut states: impl Iterator<Item = &'s [u64]>,
         budget: &Budget,
     ) -> Result<(), Stop> {
-        let mut step = budget.pace();
-        let mut scratch = T::Scratch::default();
-        for state in states {
-            if self.labels.is_empty() {
-                break;
+        let mut pace = budget.pace();
+        while let Some(state) = states.next().filter(|_| !self.labels.is_empty()) {
+            pace()?;
+            for step in system.allowed(&Packed::from_words(state)).0 {
+                self.labels.remove(&system.label(step));
             }
-            step()?;
-            system.successors(state, None, &mut scratch, &mut |action, _| {
-                if let Some(label) = label(action) {
-                    self.labels.remove(&label);
-                }
-            });
         }
         Ok(())
     }

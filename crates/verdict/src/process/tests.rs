@@ -1,22 +1,25 @@
 //! The road to verdicts about processes: faults in triples and in sets of states are found, and large models
 //! answered.
 
+use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::packed::{Packed, PackedSystem};
+use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::question::{Condition, Demand};
 use paramcheck_emulation::triple::{Action, TripleId};
-use paramcheck_emulation::{Structure, states};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::cluster::{self, Cluster, Job, simulate};
-use paramcheck_explore::legacy::TransitionSystem;
+use paramcheck_explore::system::{Packed, State, TransitionSystem};
 use paramcheck_interface::Options;
 use paramcheck_process::Language::Ccs;
 use paramcheck_process::model::System;
 use paramcheck_process_engine::encode;
 use paramcheck_process_engine::question::demand_of;
+use paramcheck_reference::graph::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::inductive::{Fault, check_lts, check_set};
+use super::inductive::{Fault, Recheck, Steps};
 use super::*;
 use crate::{Proof, Status};
 
@@ -149,28 +152,20 @@ fn a_dropped_state_is_found() {
     let Some(Demand::Never(condition)) = demand_of(&system.checks[0].goal) else { panic!("it is one") };
     let never: Condition = condition;
 
-    let space = StateSpace::new(&structure, usize::MAX, &budget);
-    assert_eq!(check_lts(&structure, &space.lts, |state| space.state(state), &budget), Ok(()));
-    // The search ends before its last state, and claims that it has all.
-    let mut part = StateSpace::new(&structure, space.lts.states() - 1, &budget);
-    part.lts.incomplete = None;
-    let found = check_lts(&structure, &part.lts, |state| part.state(state), &budget);
-    assert_eq!(found, Err(Fault::Steps));
-
-    let packed = Packed::new(&structure, &budget).unwrap().unwrap();
-    assert_eq!(packed.words(), 1);
+    let packed = PackedTriples::new(&structure, Schedule::Any, &budget).unwrap();
+    assert_eq!(packed.packing.words(), 1);
     let evolution = Evolution::new(&structure);
-    let initial = evolution.initial().pop().unwrap();
-    let all = states::explore(&evolution, initial, usize::MAX, &budget).states;
-    let all: Vec<[u64; 1]> = all.iter().map(|state| packed.pack(state)).collect();
-    assert_eq!(PackedSystem::<[u64; 1]>::new(&packed).initial(), [all[0]]);
+    let all = Graph::of(evolution.initial(), |state| evolution.successors(state)).states;
+    let all: Vec<[u64; 1]> = all.iter().map(|state| packed.packing.pack(state, None)).collect();
+    assert_eq!(packed.initial(), [Packed::from_words(&all[0])]);
     let check = |all: &[&[u64; 1]], never: &[&Condition], threads| {
-        let alone = check_set(None, &structure, packed.packing(), all, never, threads, &budget);
+        let recheck =
+            |job| Recheck { job, system: &packed, never, steps: Steps::Compared, threads, budget: &budget };
+        let alone = recheck(None).of(all.iter().map(|state| state.words()));
         let together = simulate(3, 1, |cluster| {
-            let shape = cluster.shape();
-            let own: Vec<_> =
-                all.iter().copied().filter(|state| cluster::owner(shape, *state) == shape.process).collect();
-            check_set(Some(Job::of(cluster)), &structure, packed.packing(), &own, never, threads, &budget)
+            let (shape, job) = (cluster.shape(), Some(Job::of(cluster)));
+            let own = all.iter().filter(|state| cluster::owner(shape, **state) == shape.process);
+            Recheck { job, ..recheck(None) }.of(own.map(|state| state.words()))
         });
         assert_eq!(together, [alone; 3]);
         alone
@@ -186,6 +181,66 @@ fn a_dropped_state_is_found() {
         let stuck = Condition::Not(Box::new(Condition::Stuck));
         assert_eq!(check(&all, &[&stuck], threads), Err(Fault::Bad));
     }
+}
+
+#[test]
+fn a_wrong_packed_step_is_found() {
+    let budget = Budget::unlimited();
+    let structure = encode(&load("A = a.B + b.A + c.B; B = d.A; system A;"), &budget).unwrap();
+    let [b] = of_b(&structure)[..] else { panic!("one triple has the label") };
+    let a = structure.steps().next().unwrap();
+    let d = structure.steps().last().unwrap();
+    let (mut misdirected, mut disabled) = (structure.clone(), structure.clone());
+    misdirected.triples[b].exit = a.1.exit.clone();
+    disabled.triples[b].entry = d.1.entry.clone();
+    for (searched, result) in
+        [(&structure, Ok(())), (&misdirected, Err(Fault::Steps)), (&disabled, Err(Fault::Steps))]
+    {
+        let mut system = PackedTriples::new(searched, Schedule::Any, &budget).unwrap();
+        system.structure = &structure;
+        let reached = breadth_first(&system, &[], &Limits::new(&budget));
+        let recheck = |steps| {
+            Recheck { job: None, system: &system, never: &[], steps, threads: 1, budget: &budget }
+                .of(reached.own_states())
+        };
+        assert_eq!([Steps::Ignored, Steps::Compared].map(recheck), [Ok(()), result]);
+    }
+}
+
+#[test]
+fn temporal_proofs_are_rechecked_if_states_are_few() {
+    let text = scheduler(3) + "check some = eventually did a2; check often = ltl G F did a1; check deadlock;";
+    for (max_lts_states, temporal) in [(MAX_LTS_STATES, Proof::Rechecked), (10, Proof::Explored)] {
+        let found = decide(None, &text, &Setup { max_lts_states, ..Setup::default() });
+        for (finding, expected) in found.checks.iter().zip([temporal, temporal, Proof::Rechecked]) {
+            assert!(matches!(finding.status, Ok(Status::Proved(proof)) if proof == expected), "{finding:?}");
+        }
+    }
+}
+
+#[test]
+fn a_state_limit_keeps_fair_cycles_and_makes_no_unfair_one_look_fair() {
+    let text = "A = a.A; system A | b.b.b.b.c.0; check c = eventually did c; check d = ltl F did c;";
+    for schedule in [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair] {
+        for max_states in 1..8 {
+            for finding in decide(None, text, &Setup { schedule, max_states, ..Setup::default() }).checks {
+                match finding.status.unwrap() {
+                    Status::Violated(_) => assert_eq!(schedule, Schedule::Any),
+                    status => {
+                        assert_ne!(schedule, Schedule::Any);
+                        assert_eq!(matches!(status, Status::Proved(_)), max_states >= 6, "{max_states}");
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_cycle_beyond_the_state_limit_is_not_found() {
+    let text = "A = a.A; system b.b.b.A; check c = eventually terminated;";
+    let with = |max_states| decided(text, Setup { max_states, ..Setup::default() }).0;
+    assert!(matches!([3, 4].map(with), [Status::Unknown(_), Status::Violated(_)]));
 }
 
 const OF_ALL_KINDS: &str =
@@ -229,13 +284,13 @@ fn nothing_is_decided_once_a_process_has_ended() {
 }
 
 #[test]
-fn large_models_are_answered_without_transitions() {
+fn answers_do_not_depend_on_threads() {
     let text = scheduler(8)
         + "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;";
     let with = |max_lts_states, threads| {
         let found = decide(None, &text, &Setup { max_lts_states, threads, ..Setup::default() });
         let lengths = found.checks.into_iter().map(|checked| length(checked.status.unwrap()));
-        (Explored { deadlocks: None, ..found.explored }, lengths.collect::<Vec<_>>())
+        (found.explored, lengths.collect::<Vec<_>>())
     };
     let small = with(MAX_LTS_STATES, 1);
     assert!(small.0.incomplete.is_none() && small.0.states > 1_000, "{small:?}");
@@ -265,7 +320,7 @@ fn turns_are_taken_while_exploring() {
     assert_eq!((run.steps.len(), transitions), (20, 20));
     let stays = text.replace("always !did a19", "always (!terminated | did a19)");
     let (verdict, _) = with(&stays, 1_000, 1_000);
-    assert!(matches!(verdict, Status::Proved(Proof::Explored)), "{verdict:?}");
+    assert!(matches!(verdict, Status::Proved(Proof::Rechecked)), "{verdict:?}");
     let (verdict, _) = with(&stays, 20, 20);
     assert!(matches!(verdict, Status::Unknown(_)), "{verdict:?}");
 }

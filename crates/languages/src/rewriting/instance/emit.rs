@@ -4,8 +4,8 @@ use paramcheck_driver::text::plural;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_emulation::{dot, states, table};
-use paramcheck_interface::{About, Bug, Failure, Output};
+use paramcheck_emulation::{dot, table};
+use paramcheck_interface::{About, Failure, Output};
 use paramcheck_model::collective::print::print_interaction;
 use paramcheck_model::error::NamedError;
 use paramcheck_nets_export::emit::{self, MAX_EXPANDED, NotEmitted};
@@ -91,11 +91,8 @@ pub(super) fn emit(
         }
         _ if export::is_lts(format) => {
             let structure = structure()?;
-            let evolution = Evolution::new(&structure);
-            let initial =
-                evolution.initial().pop().ok_or_else(|| Bug::new("the triples have no initial state"))?;
             let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
-            export::lts(format, &states::explore(&evolution, initial, max_states, budget).lts, budget)
+            export::lts(format, &Evolution::new(&structure).lts(max_states, budget).0, budget)
         }
         "triples" => Ok(table::table(&structure()?, budget)?),
         _ => Ok(dot::dot(&structure()?, model, budget)?),

@@ -1,7 +1,5 @@
 //! Several processes under round-robin, and at their limits.
 
-use paramcheck_emulation::packed::Interpreted;
-use paramcheck_explore::breadth_first::{SearchOptions, explore};
 use paramcheck_explore::cluster::{Checkpoints, Parcel, Shape, Stamp};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -40,11 +38,12 @@ fn turns_do_not_count_where_only_they_are_too_many() {
 fn a_dropped_turn_is_found() {
     let budget = Budget::unlimited();
     let structure = paramcheck_process_engine::encode(&load(TWO_TURNS_EACH), &budget).unwrap();
-    let triples = Interpreted::new(&structure, true).unwrap();
-    let found = explore(&triples.system::<[u64; 1]>(), &[], &SearchOptions::default(), &budget);
+    let system = &PackedTriples::new(&structure, Schedule::RoundRobin, &budget).unwrap();
+    let found = breadth_first(system, &[], &Limits::new(&budget));
     let all: Vec<_> = found.own_states().collect();
-    let check = |set: &[_], never: &[&Condition]| {
-        check_set(None, &structure, triples.packing(), set, never, 1, &budget)
+    let check = |set: &[&[u64]], never: &[&Condition]| {
+        Recheck { job: None, system, never, steps: Steps::Ignored, threads: 1, budget: &budget }
+            .of(set.iter().copied())
     };
     let can = |name| {
         Condition::Can(vec![structure.labels.enumerate().find(|(_, label)| *label == name).unwrap().0])
