@@ -8,6 +8,7 @@ use paramcheck_explore::system::{Packed, State};
 use paramcheck_labs::model::TupleId;
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_labs::semantics::step::{Schedule, Semantics};
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -102,16 +103,6 @@ impl Scratch {
         let (cells, locals) = (self.fields.as_slice(), self.locals.as_slice());
         code.word(&mut Context { cells, locals, choices: &mut self.choices, width })
     }
-}
-
-/// The positions of the bits that are set.
-#[inline]
-pub(crate) fn ones(mut set: u64) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let at = (set != 0).then_some(set.trailing_zeros() as usize)?;
-        set &= set - 1;
-        Some(at)
-    })
 }
 
 /// The copy at one position takes the values of that at another, and is no longer to be confirmed.

@@ -10,6 +10,7 @@ use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::{Fairness, Label, Schedule};
 use paramcheck_temporal::letter::set;
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -19,7 +20,7 @@ use super::code::Code;
 use super::machine::{Machine, Message, Pending};
 use super::monitors::DEAD;
 use super::reduce::Reduction;
-use super::step::{Blocked, Scratch, ones};
+use super::step::{Blocked, Scratch};
 use super::word::is_true;
 
 /// The number of choices of a step between two checks of the budget.

@@ -14,10 +14,11 @@
 //! Weijland, *Branching time and abstraction in bisimulation semantics*, 1996), the step between them is confluent
 //! (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages for ever.
 
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 
 use crate::machine::{Hearers, Machine, Message, Pending, Tuple};
-use crate::step::{Scratch, ones};
+use crate::step::Scratch;
 
 /// Where messages may be idle.
 pub(crate) struct Messages {
