@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_explore::pack::{Condition as Cube, Cubes, FieldId, Layout, Value};
 use paramcheck_explore::system::Packed;
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
@@ -84,16 +85,6 @@ impl Tables {
             ones(self.cubes.holding_in(group, state)).map(move |bit| self.steps[group * GROUP + bit])
         })
     }
-}
-
-/// The positions of the bits that are 1, ascending.
-#[inline]
-fn ones(mut word: u64) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let bit = (word != 0).then(|| word.trailing_zeros() as usize)?;
-        word &= word - 1;
-        Some(bit)
-    })
 }
 
 /// Splits a cube into at most `room` disjoint ones, each of which names one location of every large counter.
