@@ -42,4 +42,6 @@ pub mod state;
 pub mod stored;
 pub mod system;
 mod table;
+#[cfg(test)]
+mod tests;
 mod units;

@@ -1,0 +1,215 @@
+//! The searches against the textbook checker, on random systems and formulas. Every counterexample is replayed.
+
+use paramcheck_temporal::formula::{Atom, Formula};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::random::Random;
+
+use super::formulas::{formula, seeds};
+use super::tiny::Tiny;
+use crate::answer::{Answer, Limits, Order};
+use crate::closed::closed_set;
+use crate::labelled::Strength::{self, Strong, Unfair, Weak};
+use crate::ltl::ltl;
+use crate::monitor::Avoids;
+use crate::product::Product;
+use crate::stored::Stored;
+
+//ORACLE
+struct Old<'a>(&'a Tiny);
+impl paramcheck_temporal::system::System for Old<'_> {
+    type State = usize;
+    type Step = usize;
+    type Fault = ();
+    fn atoms(&self) -> &[paramcheck_temporal::system::Kind] {
+        &super::formulas::ATOMS
+    }
+    fn initial(&mut self) -> Vec<usize> {
+        self.0.initial.clone()
+    }
+    fn steps(&mut self, s: &usize, each: &mut dyn FnMut(usize, usize)) -> Result<(), ()> {
+        for (n, t) in self.0.steps[*s].iter().enumerate() {
+            each(n, t.target.unwrap())
+        }
+        Ok(())
+    }
+    fn state_letter(&self, s: &usize, l: &mut [u64]) {
+        l[0] = self.0.letters[*s]
+    }
+    fn step_letter(&self, s: &usize, n: &usize, _: &usize, l: &mut [u64]) {
+        l[0] = self.0.steps[*s][*n].atoms
+    }
+    fn keeps_last(&self) -> bool {
+        self.0.keeps_last
+    }
+    fn units(&self) -> usize {
+        self.0.strengths.len()
+    }
+    fn actors(&self, s: &usize, n: &usize, u: &mut [u64]) {
+        if let Some(w) = u.first_mut() {
+            *w = self.0.steps[*s][*n].units
+        }
+    }
+}
+fn holds(system: &Tiny, formula: &Formula<Atom>) -> Option<bool> {
+    use paramcheck_temporal::{check, system::Fairness};
+    if system.strengths.iter().any(|s| *s != system.strengths[0]) {
+        return None;
+    }
+    let fairness = match system.strengths[0] {
+        Unfair => Fairness::None,
+        Weak => Fairness::Weak,
+        Strong => Fairness::Strong,
+    };
+    Some(
+        check::check(
+            &mut Old(system),
+            formula,
+            &check::Options { fairness, ..Default::default() },
+            &Budget::unlimited(),
+        )
+        .answer
+            == check::Answer::Holds,
+    )
+}
+//END
+
+/// A formula with fairness assumptions, in the shapes that users write.
+fn with_assumptions(random: &mut Random) -> Formula<Atom> {
+    let implies = |left, right| Formula::Implies(Box::new(left), Box::new(right));
+    let assumption = |random: &mut Random| {
+        let [a, b] = [1, 0].map(|depth| formula(random, depth));
+        match random.below(4) {
+            0 => a.finally().globally(),
+            1 => implies(a.globally().finally(), b.finally().globally()),
+            _ => implies(a.finally().globally(), b.finally().globally()),
+        }
+    };
+    implies(Formula::And((0..=random.below(2)).map(|_| assumption(random)).collect()), formula(random, 2))
+}
+
+fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
+    let (budget, mut verdicts) = (Budget::unlimited(), [0, 0]);
+    for seed in seeds(1_000) {
+        let mut random = Random::new(seed);
+        let (system, formula) = (Tiny::random(&mut random, 6, strengths), formula(&mut random));
+        let Some(expected) = holds(&system, &formula) else { continue };
+        let stored = Stored::new(&system, [0, 2_300, usize::MAX][random.below(3) as usize]);
+        for order in [Order::DepthFirst, Order::NearestFirst] {
+            let limits = Limits { order, ..Limits::new(&budget) };
+            let report = ltl(&system, &formula, &limits);
+            let is_right = match &report.answer {
+                Answer::Holds => expected,
+                Answer::Violated(run) => !expected && system.is_counterexample(run, &formula),
+                Answer::Fault(_) | Answer::Unknown(_) => false,
+            };
+            assert!(is_right, "seed {seed}: {formula:?}: {report:?}\n{system:?}");
+            assert_eq!(ltl(&stored, &formula, &limits), report, "seed {seed}");
+        }
+        verdicts[usize::from(expected)] += 1;
+    }
+    assert!(verdicts[0] * 10 >= verdicts[1] && verdicts[1] * 10 >= verdicts[0], "{verdicts:?}");
+}
+
+#[test]
+fn ltl_without_fairness() {
+    agree(&[Unfair], |random| formula(random, 4));
+}
+
+#[test]
+fn ltl_under_weak_fairness() {
+    agree(&[Weak], |random| formula(random, 3));
+}
+
+#[test]
+fn ltl_under_strong_fairness() {
+    agree(&[Strong], |random| formula(random, 3));
+    agree(&[Strong], |random| formula(random, 0).finally().globally());
+}
+
+#[test]
+fn ltl_under_mixed_fairness_and_assumptions() {
+    agree(&[Unfair, Weak, Strong], |random| formula(random, 1).finally().globally());
+    agree(&[Unfair, Weak, Strong], with_assumptions);
+}
+
+#[test]
+fn faults_and_limits_give_no_false_verdict() {
+    let (budget, mut counts) = (Budget::unlimited(), [0; 3]);
+    for seed in seeds(3_000) {
+        let mut random = Random::new(seed);
+        let whole = Tiny::random(&mut random, 6, &[Unfair, Weak, Strong]);
+        let mut formula = if seed % 3 == 0 { with_assumptions(&mut random) } else { formula(&mut random, 3) };
+        if random.below(8) == 0 {
+            // The automaton sees at once that this is false, but no prefix shows it.
+            formula = Formula::And(vec![formula.clone(), formula.negated()]).finally();
+        }
+        let mut system = whole.clone();
+        for step in system.steps.iter_mut().flatten() {
+            step.target.take_if(|_| random.below(5) == 0);
+        }
+        let order = [Order::DepthFirst, Order::NearestFirst][random.below(2) as usize];
+        let limits = Limits {
+            max_states: [1, 3, 5, usize::MAX][random.below(4) as usize],
+            order,
+            ..Limits::new(&budget)
+        };
+        match ltl(&system, &formula, &limits).answer {
+            Answer::Holds => assert_ne!(holds(&whole, &formula), Some(false), "seed {seed}"),
+            Answer::Violated(run) => {
+                assert!(system.is_counterexample(&run, &formula), "seed {seed}: {formula:?}: {run:?}");
+                counts[0] += 1;
+            }
+            Answer::Fault(fault) => {
+                let (last, _) = *system.follow(&fault.run).last().unwrap();
+                assert_eq!(system.steps[last][fault.action.unwrap() as usize].target, None, "seed {seed}");
+                counts[1] += 1;
+            }
+            Answer::Unknown(_) => {
+                assert!(limits.max_states <= 5, "seed {seed}");
+                counts[2] += 1;
+            }
+        }
+    }
+    assert!(counts.iter().all(|count| count * 30 >= counts[0]), "{counts:?}");
+}
+
+/// The states at each distance from `from`, without the successors of those with one of the atoms `ends`.
+fn levels(system: &Tiny, from: &[usize], ends: u64) -> Vec<Vec<usize>> {
+    let mut levels = vec![from.to_vec()];
+    for distance in 0..system.steps.len() {
+        let open = levels[distance].iter().filter(|state| system.letters[**state] & ends == 0);
+        let next = open.flat_map(|state| &system.steps[*state]).filter_map(|step| step.target);
+        levels.push(next.collect::<std::collections::BTreeSet<_>>().into_iter().collect());
+    }
+    levels
+}
+
+#[test]
+fn closed_sets_are_found_by_a_shortest_run() {
+    let budget = Budget::unlimited();
+    for seed in seeds(1_000) {
+        let mut random = Random::new(seed);
+        let (system, ends) = (Tiny::random(&mut random, 8, &[Weak]), random.below(2));
+        let is_hopeless = |state: &usize| {
+            levels(&system, &[*state], 0).concat().iter().all(|to| system.letters[*to] & 1 == 0)
+        };
+        let distance =
+            levels(&system, &system.initial, ends).iter().position(|level| level.iter().any(is_hopeless));
+        let monitor = Avoids((ends == 1).then_some(Atom(0)));
+        for order in [Order::DepthFirst, Order::NearestFirst] {
+            let found = closed_set(
+                &Product::new(&system, &monitor),
+                Atom(0),
+                &Limits { order, ..Limits::new(&budget) },
+            );
+            match found.report.answer {
+                Answer::Violated(run) => {
+                    let positions = system.follow(&run);
+                    assert!(is_hopeless(&positions.last().unwrap().0), "seed {seed}");
+                    assert_eq!(Some(positions.len() - 1), distance, "seed {seed}");
+                }
+                other => assert_eq!((other, distance), (Answer::Holds, None), "seed {seed}"),
+            }
+        }
+    }
+}
