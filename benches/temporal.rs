@@ -7,54 +7,86 @@
 
 #![allow(clippy::expect_used, missing_docs, reason = "a benchmark is a program of its own")]
 
+use std::ops::ControlFlow;
+
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
-use paramcheck_temporal::automaton::Automaton;
-use paramcheck_temporal::check::{Answer, Options, check};
+use paramcheck_explore::answer::{Answer, Limits};
+use paramcheck_explore::automaton::Automaton;
+use paramcheck_explore::automaton::normal::Arena;
+use paramcheck_explore::labelled::{Labelled, Step, Strength};
+use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use paramcheck_temporal::formula::{Atom, Formula};
-use paramcheck_temporal::normal::Arena;
-use paramcheck_temporal::system::{Fairness, Kind, System};
+use paramcheck_temporal::system::{Fairness, Kind};
 use paramcheck_text::limits::Budget;
 
 /// Counters of four bits, side by side in a word. Atom 0: the first is at 0. Atom 1: it moves. Atom 2: it has
 /// moved.
-struct Counters(u32);
+struct Counters {
+    count: u32,
+    fairness: Fairness,
+}
 
-impl System for Counters {
-    type State = u64;
-    type Step = u32;
-    type Fault = ();
+impl Counters {
+    fn next(&self, state: u64) -> impl Iterator<Item = (Action, [u64; 1])> {
+        (0..self.count).map(move |counter| {
+            let shift = 60 - counter * 4;
+            (counter, [state & !(15 << shift) | (((state >> shift & 15) + 1) % 10) << shift])
+        })
+    }
+}
+
+impl TransitionSystem for Counters {
+    type State = [u64; 1];
+    type Scratch = ();
+
+    fn initial(&self) -> Vec<[u64; 1]> {
+        vec![[0]]
+    }
+
+    fn successors(
+        &self,
+        [from]: &[u64; 1],
+        _: Option<Action>,
+        (): &mut (),
+        each: &mut impl FnMut(Action, [u64; 1]) -> ControlFlow<()>,
+    ) -> Expanded {
+        let _ = self.next(*from).try_for_each(|(counter, next)| each(counter, next));
+        Expanded::complete(self.count as usize)
+    }
+
+    fn hints(&self) -> Hints {
+        Hints { words: 1, spare_bits: 64 - self.count * 4, weight: 1 }
+    }
+}
+
+impl Labelled for Counters {
+    type Unit = u32;
 
     fn atoms(&self) -> &[Kind] {
         &[Kind::State, Kind::Step, Kind::Last]
     }
 
-    fn initial(&mut self) -> Vec<u64> {
-        vec![0]
+    fn strength(&self, _: &u32) -> Strength {
+        self.fairness.into()
     }
 
-    fn steps(&mut self, state: &u64, each: &mut dyn FnMut(u32, u64)) -> Result<(), ()> {
-        for counter in 0..self.0 {
-            let value = state >> (counter * 4) & 15;
-            let next = if value == 9 { 0 } else { value + 1 };
-            each(counter, state & !(15 << (counter * 4)) | next << (counter * 4));
-        }
+    fn state_atoms(&self, [state]: &[u64; 1], (): &mut (), letter: &mut [u64]) -> Result<(), Halt> {
+        letter[0] = u64::from(state >> 60 == 0);
         Ok(())
     }
 
-    fn state_letter(&self, state: &u64, letter: &mut [u64]) {
-        letter[0] = u64::from(state & 15 == 0);
-    }
-
-    fn step_letter(&self, _: &u64, counter: &u32, _: &u64, letter: &mut [u64]) {
-        letter[0] = if *counter == 0 { 0b110 } else { 0 };
-    }
-
-    fn units(&self) -> usize {
-        self.0 as usize
-    }
-
-    fn actors(&self, _: &u64, counter: &u32, units: &mut [u64]) {
-        units[0] = 1 << counter;
+    fn steps(
+        &self,
+        [from]: &[u64; 1],
+        (): &mut (),
+        each: &mut dyn FnMut(Step<'_, [u64; 1], u32>),
+    ) -> Expanded {
+        for (counter, next) in self.next(*from) {
+            let atoms = if counter == 0 { 0b110 } else { 0 };
+            each(Step { action: counter, target: Some(&next), atoms: &[atoms], units: &[counter] });
+        }
+        Expanded::complete(self.count as usize)
     }
 }
 
@@ -77,10 +109,9 @@ fn temporal(criterion: &mut Criterion) {
     for counters in [3, 5] {
         for (name, formula, fairness) in &rows {
             group.bench_with_input(BenchmarkId::new(*name, counters), formula, |bencher, formula| {
-                let options = Options { fairness: *fairness, ..Options::default() };
+                let system = Counters { count: counters, fairness: *fairness };
                 bencher.iter(|| {
-                    let mut system = Counters(counters);
-                    let report = check(&mut system, formula, &options, &Budget::unlimited());
+                    let report = ltl(&system, formula, &Limits::new(&Budget::unlimited()));
                     assert!(matches!(report.answer, Answer::Holds | Answer::Violated(_)));
                     report.pairs
                 });

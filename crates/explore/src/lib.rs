@@ -20,6 +20,7 @@
 
 pub mod answer;
 pub mod best_first;
+pub mod automaton;
 pub mod breadth_first;
 pub mod candidate;
 pub mod closed;

@@ -4,10 +4,10 @@
 //! needs a search for fair cycles. Its fairness assumptions, such as `G F a -> G F b`, become conditions of that
 //! search, because each would multiply the size of the automaton.
 
-use paramcheck_temporal::automaton::{Automaton, Refused};
+use crate::automaton::normal::Arena;
+use crate::automaton::{Automaton, Refused};
 use paramcheck_temporal::evaluate::Prefix;
 use paramcheck_temporal::formula::{Atom, Formula, Unary};
-use paramcheck_temporal::normal::Arena;
 use paramcheck_temporal::system::End;
 
 use crate::answer::{Answer, Incomplete, Limits, Report, Run};

@@ -1,6 +1,6 @@
 //! Monitors: automata that read a run letter by letter, and accept the counterexamples to a property.
 
-use paramcheck_temporal::automaton::Automaton;
+use crate::automaton::Automaton;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::{Letter, holds};
 

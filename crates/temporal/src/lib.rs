@@ -1,77 +1,32 @@
-//! Temporal properties of transition systems: linear temporal logic (LTL) over states and steps.
+//! Linear temporal logic (LTL) over states and steps: its syntax and its meaning, for every language.
 //!
-//! For every language of systems of one size. A language gives its atoms and its transition system; here are
+//! [`formula`] has the tree, the parser and the printer. [`evaluate`] gives the value of a formula on a lasso or a
+//! prefix, by the definition, in terms of [`letter`]s. [`system`] has runs and the kinds of fairness.
 //!
-//! - [`formula`]: formulas as they are written, their parser and printer; [`evaluate`]: what they mean on a
-//!   run;
-//! - [`normal`]: negation normal form, simplified; [`automaton`]: generalised Büchi automata ([`letter`]:
-//!   what these read);
-//! - [`system`]: what a language implements, and the runs that come back;
-//! - [`check`](mod@check): whether all runs of a system satisfy a formula, under a fairness;
-//! - [`replay`]: whether a run violates a formula, by its definition.
-//!
-//! No language lives here, and no file is read. The naive twins of all algorithms, in `twin`, are compiled
-//! for tests only.
+//! There is no automaton and no search here, because the searches (`explore`) and their rechecks (`reference`) both
+//! depend on this crate and must share neither.
 //!
 //! # Example
 //!
-//! A traffic light that may stay red, or change from red to green and back:
-//!
 //! ```
-//! use paramcheck_temporal::check::{Answer, Options, check};
+//! use paramcheck_temporal::evaluate::Word;
 //! use paramcheck_temporal::formula::{Atom, Formula};
-//! use paramcheck_temporal::system::{Kind, System};
-//! use paramcheck_text::limits::Budget;
 //!
-//! struct Light;
-//!
-//! impl System for Light {
-//!     type State = bool; // whether it is green
-//!     type Step = &'static str;
-//!     type Fault = ();
-//!
-//!     fn atoms(&self) -> &[Kind] {
-//!         &[Kind::State]
-//!     }
-//!
-//!     fn initial(&mut self) -> Vec<bool> {
-//!         vec![false]
-//!     }
-//!
-//!     fn steps(&mut self, green: &bool, each: &mut dyn FnMut(&'static str, bool)) -> Result<(), ()> {
-//!         each("change", !green);
-//!         if !green {
-//!             each("stay", false);
-//!         }
-//!         Ok(())
-//!     }
-//!
-//!     fn state_letter(&self, green: &bool, letter: &mut [u64]) {
-//!         letter[0] = u64::from(*green);
-//!     }
-//!
-//!     fn step_letter(&self, _: &bool, _: &&'static str, _: &bool, _: &mut [u64]) {}
-//! }
-//!
+//! // A light that is red, green, red, green, and so on.
+//! let word = Word { letters: vec![vec![0], vec![1]], back: 0, is_step: vec![true; 2] };
 //! let green = || Formula::Atom(Atom(0));
-//! // G F !green: it does not stay green for ever.
-//! let formula = green().negated().finally().globally();
-//! let report = check(&mut Light, &formula, &Options::default(), &Budget::unlimited());
-//! assert_eq!(report.answer, Answer::Holds);
-//! // F green: it may stay red for ever.
-//! let report = check(&mut Light, &green().finally(), &Options::default(), &Budget::unlimited());
-//! let Answer::Violated(run) = report.answer else { panic!() };
-//! assert_eq!(run.positions, [(false, Some("stay"))]);
+//! assert!(word.satisfies(&green().finally().globally()));
+//! assert!(!word.satisfies(&green().globally().finally()));
 //! ```
 
-pub mod automaton;
-pub mod check;
 pub mod evaluate;
 pub mod formula;
 pub mod letter;
-pub mod normal;
-pub mod replay;
-mod search;
 pub mod system;
+
 #[cfg(test)]
-mod twin;
+extern crate self as paramcheck_temporal;
+#[cfg(test)]
+#[allow(dead_code, reason = "it is shared with the tests of `explore`")]
+#[path = "../tests/support/random.rs"]
+mod random;

@@ -1,10 +1,16 @@
 //! The searches against the textbook checker, on random systems and formulas. Every counterexample is replayed.
 
+use itertools::Itertools;
+use paramcheck_reference::alphabet::Alphabet;
+use paramcheck_reference::graph::Graph;
+use paramcheck_reference::kripke::{Extent, Kripke, Step};
+use paramcheck_reference::ltl::lasso;
 use paramcheck_temporal::formula::{Atom, Formula};
+use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use super::formulas::{formula, seeds};
+use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
 use crate::answer::{Answer, Limits, Order};
 use crate::closed::closed_set;
@@ -14,64 +20,29 @@ use crate::monitor::Avoids;
 use crate::product::Product;
 use crate::stored::Stored;
 
-//ORACLE
-struct Old<'a>(&'a Tiny);
-impl paramcheck_temporal::system::System for Old<'_> {
-    type State = usize;
-    type Step = usize;
-    type Fault = ();
-    fn atoms(&self) -> &[paramcheck_temporal::system::Kind] {
-        &super::formulas::ATOMS
-    }
-    fn initial(&mut self) -> Vec<usize> {
-        self.0.initial.clone()
-    }
-    fn steps(&mut self, s: &usize, each: &mut dyn FnMut(usize, usize)) -> Result<(), ()> {
-        for (n, t) in self.0.steps[*s].iter().enumerate() {
-            each(n, t.target.unwrap())
-        }
-        Ok(())
-    }
-    fn state_letter(&self, s: &usize, l: &mut [u64]) {
-        l[0] = self.0.letters[*s]
-    }
-    fn step_letter(&self, s: &usize, n: &usize, _: &usize, l: &mut [u64]) {
-        l[0] = self.0.steps[*s][*n].atoms
-    }
-    fn keeps_last(&self) -> bool {
-        self.0.keeps_last
-    }
-    fn units(&self) -> usize {
-        self.0.strengths.len()
-    }
-    fn actors(&self, s: &usize, n: &usize, u: &mut [u64]) {
-        if let Some(w) = u.first_mut() {
-            *w = self.0.steps[*s][*n].units
-        }
-    }
-}
-fn holds(system: &Tiny, formula: &Formula<Atom>) -> Option<bool> {
-    use paramcheck_temporal::{check, system::Fairness};
-    if system.strengths.iter().any(|s| *s != system.strengths[0]) {
-        return None;
-    }
-    let fairness = match system.strengths[0] {
+/// The verdict of the textbook checker.
+fn holds(system: &Tiny, formula: &Formula<Atom>) -> bool {
+    let graph = Graph::of(system.initial.iter().copied(), |state| {
+        system.steps[*state].iter().map(|step| ((step.atoms, step.units), step.target.unwrap())).collect_vec()
+    });
+    let strengths = system.strengths.iter().map(|strength| match strength {
         Unfair => Fairness::None,
         Weak => Fairness::Weak,
         Strong => Fairness::Strong,
-    };
-    Some(
-        check::check(
-            &mut Old(system),
-            formula,
-            &check::Options { fairness, ..Default::default() },
-            &Budget::unlimited(),
-        )
-        .answer
-            == check::Answer::Holds,
-    )
+    });
+    let alphabet =
+        if system.keeps_last { Alphabet::new(&ATOMS).keeping_last() } else { Alphabet::new(&ATOMS) };
+    let mut kripke = Kripke::new(alphabet, system.initial.iter().unique().count(), strengths.collect());
+    for (state, transitions) in graph.states.iter().zip(&graph.transitions) {
+        let steps = transitions.iter().map(|&((atoms, units), target)| Step {
+            target,
+            letter: vec![atoms],
+            units: (0..64).filter(|unit| units >> unit & 1 == 1).collect(),
+        });
+        kripke.add_state(vec![system.letters[*state]], steps, Extent::Complete);
+    }
+    lasso(&kripke, formula, &Budget::unlimited()).unwrap().counterexample.is_none()
 }
-//END
 
 /// A formula with fairness assumptions, in the shapes that users write.
 fn with_assumptions(random: &mut Random) -> Formula<Atom> {
@@ -92,7 +63,7 @@ fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
     for seed in seeds(1_000) {
         let mut random = Random::new(seed);
         let (system, formula) = (Tiny::random(&mut random, 6, strengths), formula(&mut random));
-        let Some(expected) = holds(&system, &formula) else { continue };
+        let expected = holds(&system, &formula);
         let stored = Stored::new(&system, [0, 2_300, usize::MAX][random.below(3) as usize]);
         for order in [Order::DepthFirst, Order::NearestFirst] {
             let limits = Limits { order, ..Limits::new(&budget) };
@@ -154,7 +125,7 @@ fn faults_and_limits_give_no_false_verdict() {
             ..Limits::new(&budget)
         };
         match ltl(&system, &formula, &limits).answer {
-            Answer::Holds => assert_ne!(holds(&whole, &formula), Some(false), "seed {seed}"),
+            Answer::Holds => assert!(holds(&whole, &formula), "seed {seed}"),
             Answer::Violated(run) => {
                 assert!(system.is_counterexample(&run, &formula), "seed {seed}: {formula:?}: {run:?}");
                 counts[0] += 1;

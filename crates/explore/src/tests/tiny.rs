@@ -120,7 +120,7 @@ impl Tiny {
 }
 
 /// The successors of a system by its labelled steps.
-pub(super) fn successors<T: Labelled>(
+pub(crate) fn successors<T: Labelled>(
     system: &T,
     from: &T::State,
     scratch: &mut T::Scratch,

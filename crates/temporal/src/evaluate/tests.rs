@@ -1,7 +1,7 @@
 use paramcheck_text::random::Random;
 
 use super::{Prefix, Word};
-use crate::twin::random;
+use crate::random;
 
 #[test]
 fn what_a_prefix_decides_no_continuation_changes() {

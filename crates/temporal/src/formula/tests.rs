@@ -7,7 +7,7 @@ use pretty_assertions::assert_eq;
 
 use super::parser::{MAX_DEPTH, Notation, formula};
 use super::{Binary, Formula, Modality, Unary};
-use crate::twin::random;
+use crate::random;
 
 /// A language whose atoms are names, and comparisons of numbers in parentheses: `(1 = 2)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

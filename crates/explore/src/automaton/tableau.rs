@@ -11,8 +11,8 @@ use rustc_hash::FxHashMap;
 
 use super::alternating::{Alternating, Move, Set, is_subset};
 use super::{Automaton, MAX_MARKS, MAX_STATES, MAX_TRANSITIONS, Refused, Transition};
-use crate::letter::Cube;
-use crate::normal::{Arena, Node, NormalId};
+use crate::automaton::cube::Cube;
+use crate::automaton::normal::{Arena, Node, NormalId};
 use paramcheck_text::limits::Budget;
 
 /// The automaton of `formula`, not yet reduced.

@@ -9,6 +9,8 @@
 //! language ([`reduce`], [`simulation`]).
 
 mod alternating;
+pub mod cube;
+pub mod normal;
 mod reduce;
 mod simulation;
 mod tableau;
@@ -17,8 +19,8 @@ mod tests;
 
 use paramcheck_text::limits::{Budget, Stop};
 
-use crate::letter::Cube;
-use crate::normal::{Arena, NormalId};
+use crate::automaton::cube::Cube;
+use crate::automaton::normal::{Arena, NormalId};
 
 /// The most marks: those of one automaton are bits of a word, and one bit is the search's.
 pub(crate) const MAX_MARKS: usize = 63;

@@ -7,8 +7,8 @@
 use rustc_hash::FxHashMap;
 
 use super::{MAX_MOVES, Refused};
-use crate::letter::Cube;
-use crate::normal::{Arena, Node, NormalId, always};
+use crate::automaton::cube::Cube;
+use crate::automaton::normal::{Arena, Node, NormalId, always};
 use paramcheck_text::limits::Budget;
 
 /// A conjunction of states, ascending.

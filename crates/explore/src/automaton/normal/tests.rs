@@ -2,9 +2,9 @@ use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::{Arena, Node, NormalId, always, never};
-use crate::evaluate::Word;
-use crate::formula::{Atom, Binary, Formula, Modality};
-use crate::twin::random;
+use crate::tests::formulas as random;
+use paramcheck_temporal::evaluate::Word;
+use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality};
 
 /// The formula that a number stands for.
 fn written(arena: &Arena, id: NormalId) -> Formula<Atom> {

@@ -16,8 +16,8 @@ mod tests;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
-use crate::formula::{Atom, Binary, Formula, Modality, Unary};
 use classes::Classes;
+use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 
 paramcheck_text::define_index! {
     /// A formula of an arena.

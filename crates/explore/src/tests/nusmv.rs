@@ -11,11 +11,13 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
 use super::explicit::{Graph, Node};
-use super::random::{ATOMS, Tiny, formula, seeds};
-use crate::check::{Answer, Options, check};
-use crate::formula::{Atom, Binary, Formula, Modality, Unary};
-use crate::letter::holds;
-use crate::system::Fairness;
+use super::formulas::{ATOMS, formula, seeds};
+use super::tiny::Tiny;
+use crate::answer::{Answer, Limits};
+use crate::labelled::Strength;
+use crate::ltl::ltl;
+use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
+use paramcheck_temporal::letter::holds;
 
 /// How many formulas NuSMV is given about one system.
 const FORMULAS: usize = 8;
@@ -101,12 +103,12 @@ fn engine_and_nusmv_agree() {
     let (mut violated, mut count) = (0, 0);
     for seed in seeds(20) {
         let mut random = Random::new(seed);
-        let fairness = if random.below(2) == 0 { Fairness::None } else { Fairness::Weak };
-        let units = if fairness == Fairness::None { 0 } else { 1 + random.below(3) };
-        let mut system = Tiny::random(&mut random, 6, units);
+        let fairness = if random.below(2) == 0 { Strength::Unfair } else { Strength::Weak };
+        let system = Tiny::random(&mut random, 6, &[fairness]);
+        let units = if fairness == Strength::Unfair { 0 } else { system.strengths.len() };
         let graph = Graph::new(&system);
         let formulas: Vec<Formula<Atom>> = (0..FORMULAS).map(|_| formula(&mut random, 4)).collect();
-        let text = model(&graph, system.units, &formulas);
+        let text = model(&graph, units, &formulas);
         let file = folder.join("graph.smv");
         std::fs::write(&file, &text).unwrap();
         // One question after the other, by name: NuSMV answers all at once in an order of its own.
@@ -121,8 +123,7 @@ fn engine_and_nusmv_agree() {
         let answers: Vec<bool> = answers.map(|line| line.ends_with("is true")).collect();
         assert_eq!(answers.len(), FORMULAS, "seed {seed}: {report}{text}");
         for (formula, expected) in formulas.iter().zip(answers) {
-            let options = Options { fairness, ..Options::default() };
-            let answer = check(&mut system, formula, &options, &Budget::unlimited()).answer;
+            let answer = ltl(&system, formula, &Limits::new(&Budget::unlimited())).answer;
             assert_eq!(answer == Answer::Holds, expected, "seed {seed}: {}\n{text}", spelt(formula));
             violated += usize::from(!expected);
             count += 1;

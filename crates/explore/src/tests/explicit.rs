@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::letter::Letter;
-use crate::system::{Kind, System};
-use crate::twin::random::Tiny;
+use super::tiny::{OF_LAST, OF_STEP, Tiny};
+use paramcheck_temporal::letter::Letter;
 
 pub(crate) struct Node {
     pub(crate) letter: Letter,
@@ -21,17 +20,12 @@ pub(crate) struct Graph {
 }
 
 /// A state, the bits of the last step, and the number of the next step, if there is one.
-type Key = (u32, u64, Option<usize>);
+type Key = (usize, u64, Option<usize>);
 
 impl Graph {
     pub(crate) fn new(system: &Tiny) -> Graph {
-        let of_kind = |kind| {
-            let atoms = system.atoms().iter().enumerate().filter(|(_, other)| **other == kind);
-            atoms.map(|(atom, _)| 1u64 << atom).sum::<u64>()
-        };
-        let (of_step, of_last) = (of_kind(Kind::Step), of_kind(Kind::Last));
-        let choices = |state: u32, last: u64| -> Vec<Key> {
-            let steps = system.steps[state as usize].len();
+        let choices = |state: usize, last: u64| -> Vec<Key> {
+            let steps = system.steps[state].len();
             if steps == 0 {
                 vec![(state, last, None)]
             } else {
@@ -50,15 +44,15 @@ impl Graph {
         let initial = initial.into_iter().map(|key| number(key, &mut keys)).collect();
         let mut nodes = Vec::new();
         while let Some(&(state, last, step)) = keys.get(nodes.len()) {
-            let here = &system.steps[state as usize];
+            let here = &system.steps[state];
             let (bits, acts, next) = match step {
                 Some(step) => {
                     let step = here[step];
-                    (step.bits, step.units, choices(step.target, step.bits & of_last))
+                    (step.atoms, step.units, choices(step.target.unwrap(), step.atoms & OF_LAST))
                 }
                 None => (0, 0, choices(state, if system.keeps_last { last } else { 0 })),
             };
-            let letter = vec![system.letters[state as usize] | last | bits & of_step];
+            let letter = vec![system.letters[state] | last | bits & OF_STEP];
             let able = here.iter().fold(0, |all, step| all | step.units);
             let next = next.into_iter().map(|key| number(key, &mut keys)).collect();
             nodes.push(Node { letter, acts, able, next });

@@ -1,14 +1,20 @@
+use std::ops::ControlFlow;
+
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
 use super::{Automaton, Refused, tableau};
-use crate::check::{Answer, Options, check};
-use crate::formula::{Atom, Binary, Formula};
-use crate::letter::words;
-use crate::normal::Arena;
-use crate::system::{Kind, System};
-use crate::twin::random;
+use crate::answer::{Answer, Limits};
+use crate::automaton::normal::Arena;
+use crate::labelled::{Labelled, Step, Strength};
+use crate::ltl::ltl;
+use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
+use crate::tests::formulas as random;
+use crate::tests::tiny::successors;
+use paramcheck_temporal::formula::{Atom, Binary, Formula};
+use paramcheck_temporal::letter::words;
+use paramcheck_temporal::system::Kind;
 
 fn p(atom: u32) -> Formula<Atom> {
     Formula::Atom(Atom(atom))
@@ -78,29 +84,50 @@ struct Word {
     atoms: Vec<Kind>,
 }
 
-impl System for Word {
-    type State = usize;
-    type Step = ();
-    type Fault = ();
+impl TransitionSystem for Word {
+    type State = [u64; 1];
+    type Scratch = ();
+
+    fn initial(&self) -> Vec<[u64; 1]> {
+        vec![[0]]
+    }
+
+    fn successors(
+        &self,
+        from: &[u64; 1],
+        _: Option<Action>,
+        (): &mut (),
+        each: &mut impl FnMut(Action, [u64; 1]) -> ControlFlow<()>,
+    ) -> Expanded {
+        successors(self, from, &mut (), each)
+    }
+
+    fn hints(&self) -> Hints {
+        Hints { words: 1, spare_bits: 0, weight: 1 }
+    }
+}
+
+impl Labelled for Word {
+    type Unit = ();
 
     fn atoms(&self) -> &[Kind] {
         &self.atoms
     }
 
-    fn initial(&mut self) -> Vec<usize> {
-        vec![0]
+    fn strength(&self, (): &()) -> Strength {
+        Strength::Unfair
     }
 
-    fn steps(&mut self, state: &usize, each: &mut dyn FnMut((), usize)) -> Result<(), ()> {
-        each((), if state + 1 < self.letters.len() { state + 1 } else { self.back });
+    fn state_atoms(&self, [at]: &[u64; 1], (): &mut (), letter: &mut [u64]) -> Result<(), Halt> {
+        letter.copy_from_slice(&self.letters[*at as usize]);
         Ok(())
     }
 
-    fn state_letter(&self, state: &usize, letter: &mut [u64]) {
-        letter.copy_from_slice(&self.letters[*state]);
+    fn steps(&self, [at]: &[u64; 1], (): &mut (), each: &mut dyn FnMut(Step<'_, [u64; 1], ()>)) -> Expanded {
+        let next = if at + 1 < self.letters.len() as u64 { at + 1 } else { self.back as u64 };
+        each(Step { action: 0, target: Some(&[next]), atoms: &[], units: &[] });
+        Expanded::complete(1)
     }
-
-    fn step_letter(&self, _: &usize, _: &(), _: &usize, _: &mut [u64]) {}
 }
 
 /// Atoms in several words of letters.
@@ -123,15 +150,15 @@ fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
             let mut letter = vec![0; words(atoms)];
             (0..6)
                 .filter(|_| random.below(2) == 0)
-                .for_each(|atom| crate::letter::set(&mut letter, spread(Atom(atom))));
+                .for_each(|atom| paramcheck_temporal::letter::set(&mut letter, spread(Atom(atom))));
             letter
         });
         let letters: Vec<Vec<u64>> = letters.collect();
         let back = seed as usize % length;
         let is_step = vec![true; length];
-        let word = crate::evaluate::Word { letters: letters.clone(), back, is_step };
-        let mut system = Word { letters, back, atoms: vec![Kind::State; atoms] };
-        let report = check(&mut system, &formula, &Options::default(), &Budget::unlimited());
+        let word = paramcheck_temporal::evaluate::Word { letters: letters.clone(), back, is_step };
+        let system = Word { letters, back, atoms: vec![Kind::State; atoms] };
+        let report = ltl(&system, &formula, &Limits::new(&Budget::unlimited()));
         assert_eq!(report.answer == Answer::Holds, word.satisfies(&formula), "seed {seed}: {formula:?}");
         read += usize::from(report.answer == Answer::Holds);
         count += 1;

@@ -3,7 +3,7 @@
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_text::random::Random;
 
-use crate::labelled::AtomKind as Kind;
+use paramcheck_temporal::system::Kind;
 
 /// The atoms of all random systems.
 pub(crate) const ATOMS: [Kind; 6] =
