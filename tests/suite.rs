@@ -49,6 +49,7 @@ mod suite {
     mod relations;
     mod replay;
     mod runs;
+    mod searches;
     mod shared;
     #[cfg(feature = "mona")]
     mod simplify;

@@ -19,8 +19,8 @@
 //! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.
 
 pub mod answer;
-pub mod best_first;
 pub mod automaton;
+pub mod best_first;
 pub mod breadth_first;
 pub mod candidate;
 pub mod closed;
@@ -31,7 +31,6 @@ pub mod fair;
 mod graph;
 pub mod labelled;
 mod lasso;
-pub mod legacy;
 pub mod lift;
 pub mod ltl;
 pub mod monitor;

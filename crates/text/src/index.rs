@@ -8,8 +8,6 @@ use std::fmt;
 use std::marker::PhantomData;
 use std::ops::{Index, IndexMut};
 
-use rustc_hash::FxHashMap;
-
 /// A typed index: a 32-bit number that names one element of one kind of arena.
 pub trait Idx: Copy + Eq + Ord + std::hash::Hash + fmt::Debug {
     /// The index of the `position`-th element (positions beyond `u32::MAX` are a caller's bug).
@@ -44,44 +42,6 @@ macro_rules! define_index {
             }
         }
     )*};
-}
-
-/// Values, numbered from 0 in the order of their first appearance.
-#[derive(Debug)]
-pub struct Numbered<T> {
-    values: Vec<T>,
-    numbers: FxHashMap<T, u32>,
-}
-
-impl<T> Default for Numbered<T> {
-    fn default() -> Self {
-        Numbered { values: Vec::new(), numbers: FxHashMap::default() }
-    }
-}
-
-impl<T: Clone + Eq + std::hash::Hash> Numbered<T> {
-    /// The number of `value`: the next one, if it is new.
-    pub fn number(&mut self, value: T) -> u32 {
-        *self.numbers.entry(value).or_insert_with_key(|value| {
-            self.values.push(value.clone());
-            self.values.len() as u32 - 1
-        })
-    }
-
-    /// The number of `value`, if it has one.
-    pub fn find(&self, value: &T) -> Option<u32> {
-        self.numbers.get(value).copied()
-    }
-
-    /// The value with this number.
-    pub fn get(&self, number: u32) -> &T {
-        &self.values[number as usize]
-    }
-
-    /// All values, by their numbers.
-    pub fn values(&self) -> &[T] {
-        &self.values
-    }
 }
 
 /// A vector indexed by `I` alone.

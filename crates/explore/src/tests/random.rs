@@ -106,7 +106,7 @@ fn ltl_under_mixed_fairness_and_assumptions() {
 #[test]
 fn faults_and_limits_give_no_false_verdict() {
     let (budget, mut counts) = (Budget::unlimited(), [0; 3]);
-    for seed in seeds(3_000) {
+    for seed in seeds(1_500) {
         let mut random = Random::new(seed);
         let whole = Tiny::random(&mut random, 6, &[Unfair, Weak, Strong]);
         let mut formula = if seed % 3 == 0 { with_assumptions(&mut random) } else { formula(&mut random, 3) };

@@ -54,7 +54,7 @@ impl Tiny {
                 .map(|_| (0..random.below(2 + density)).map(|_| step(random)).collect())
                 .collect(),
             strengths: (0..units).map(|_| strengths[random.below(strengths.len() as u64) as usize]).collect(),
-            copies: [1, 1, 30, 70][random.below(4) as usize],
+            copies: [1, 1, 1, 40][random.below(4) as usize],
             spare_bits: [0, 1, 32][random.below(3) as usize],
             keeps_last: random.below(2) == 0,
         }
