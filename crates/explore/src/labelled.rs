@@ -47,6 +47,9 @@ pub struct Step<'a, S: ?Sized, U> {
     pub units: &'a [U],
 }
 
+/// A function that receives steps.
+pub type OnStep<'a, S, U> = &'a mut dyn FnMut(Step<'_, S, U>);
+
 /// A transition system with atoms and units of fairness.
 pub trait Labelled: TransitionSystem {
     /// What a run may have to be fair to: an agent, or a transition of a net.
@@ -74,7 +77,7 @@ pub trait Labelled: TransitionSystem {
         &self,
         from: &Self::State,
         scratch: &mut Self::Scratch,
-        each: &mut dyn FnMut(Step<'_, Self::State, Self::Unit>),
+        each: OnStep<'_, Self::State, Self::Unit>,
     ) -> Expanded;
 
     /// Whether the atoms about the last step keep their values while a dead state repeats. If not, they become false.
@@ -100,7 +103,7 @@ pub(crate) trait AnyLabelled: Sync {
 /// The functions of a [`Labelled`] for one thread.
 pub(crate) trait Stepper {
     fn state_atoms(&mut self, state: &[u64], letter: &mut [u64]) -> Result<(), Halt>;
-    fn steps(&mut self, from: &[u64], each: &mut dyn FnMut(Step<'_, [u64], FairUnit>)) -> Expanded;
+    fn steps(&mut self, from: &[u64], each: OnStep<'_, [u64], FairUnit>) -> Expanded;
 }
 
 impl<T: Labelled> AnyLabelled for T {
@@ -130,7 +133,7 @@ impl<T: Labelled> Stepper for Typed<'_, T> {
         self.system.state_atoms(&T::State::from_words(state), &mut self.scratch, letter)
     }
 
-    fn steps(&mut self, from: &[u64], each: &mut dyn FnMut(Step<'_, [u64], FairUnit>)) -> Expanded {
+    fn steps(&mut self, from: &[u64], each: OnStep<'_, [u64], FairUnit>) -> Expanded {
         let Typed { system, scratch, numbers, units } = self;
         system.steps(&T::State::from_words(from), scratch, &mut |step| {
             units.clear();

@@ -142,11 +142,11 @@ impl Observer {
             Observation::Not(inner) => self.code(producer, inner, is_addressed).negated(),
             Observation::All(all) => {
                 let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, is_addressed)).collect();
-                Code::all(parts.into_iter())
+                Code::all(parts)
             }
             Observation::Any(all) => {
                 let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, is_addressed)).collect();
-                Code::any(parts.into_iter())
+                Code::any(parts)
             }
             Observation::Iff(left, right) => {
                 let [left, right] = [left, right].map(|one| self.code(producer, one, is_addressed));

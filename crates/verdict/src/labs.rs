@@ -8,6 +8,7 @@
 use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
+use paramcheck_explore::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
 use paramcheck_labs::number::Fault;
@@ -15,7 +16,6 @@ use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
-use paramcheck_temporal::check::is_safety;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 

@@ -76,9 +76,7 @@ const STANDALONE: Options =
 fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &str) -> usize {
     let mut shown = said.lines().filter_map(|line| line.strip_prefix("   ")).map(|line| {
         let values = line.split(", ").map(|value| value.split_once(" = ").unwrap().1.parse().unwrap());
-        let mut state = State::default();
-        state.values = values.collect();
-        own.store(system, &state)
+        own.store(system, &State { values: values.collect(), ..State::default() })
     });
     // Without variables nothing is shown, and nothing changes.
     let plain = own.store(system, &State::default());

@@ -63,7 +63,7 @@ impl Printer<'_> {
         let is_guarded = matches!(process.kind, ProcessKind::Guarded { .. });
         if strength(process) < least || is_guarded && !is_last {
             let inside = self.process(process, Strength::Parallel, true);
-            let [open, close] = ["(", ")"].map(|sign| Doc::plain(sign));
+            let [open, close] = ["(", ")"].map(Doc::plain);
             return Doc::group(vec![open, Doc::Indented(vec![Doc::Soft, inside]), Doc::Soft, close], false);
         }
         let Span { start, end } = process.span;

@@ -6,12 +6,12 @@
 //! checking as safety checking*, FMICS 2002). So verifiers that know neither LTL nor fairness decide both.
 
 use itertools::Itertools;
+use paramcheck_explore::automaton::cube::Cube;
+use paramcheck_explore::automaton::normal::Arena;
+use paramcheck_explore::automaton::{Automaton, Refused};
 use paramcheck_rcheck::model::Spec;
 use paramcheck_reference::Schedule;
-use paramcheck_temporal::automaton::{Automaton, Refused};
 use paramcheck_temporal::formula::Atom;
-use paramcheck_temporal::letter::Cube;
-use paramcheck_temporal::normal::Arena;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

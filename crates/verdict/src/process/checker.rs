@@ -134,11 +134,11 @@ impl<'a> ProcessChecker<'a> {
         let conclude = |check: usize, status: Answered| {
             Some(status.inspect(|status| status.record(&checks[check].name, budget)))
         };
-        for check in 0..checks.len() {
+        for (check, slot) in answers.iter_mut().enumerate() {
             let begin = Instant::now();
             let status = budget.check().and_then(|()| answer(check, budget));
             match status {
-                Ok(status) => answers[check] = conclude(check, status),
+                Ok(status) => *slot = conclude(check, status),
                 Err(_) => late.push((check, begin.elapsed())),
             }
         }
