@@ -23,7 +23,9 @@ fn graph(name: &str) -> Graph {
     let mut graph = Graph::new();
     for (_, import) in imports::of_crate(&src).into_iter().filter(|(_, import)| import.path[0] == "crate") {
         let (from, to) = (file_of(&import.module), file_of(&import.path[1..]));
-        if !from.is_empty() && to != from && !to.starts_with(&format!("{from}/")) {
+        // `pub(in crate::check)` names a module, but imports nothing from it.
+        let is_visibility = import.module.starts_with(&import.path[1..]);
+        if !is_visibility && !from.is_empty() && to != from && !to.starts_with(&format!("{from}/")) {
             graph.entry(from).or_default().insert(to);
         }
     }
