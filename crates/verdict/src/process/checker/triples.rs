@@ -142,6 +142,8 @@ impl Decider<'_> {
                 return self.checker.violation(goal, &steps, loop_start, budget);
             }
             (_, Some(reason)) => reason,
+            // All states of the system fit, so it is the automaton that makes the product too large.
+            (Answer::Unknown(paramcheck_explore::answer::Incomplete::States), None) => Incomplete::Formula,
             (Answer::Unknown(reason), None) => incomplete(reason, options.state_limit()),
             (Answer::Fault(_), None) => unreachable!("only a step beyond a limit is a fault"),
             (Answer::Holds, None) => return self.temporal_proof(whole, goal, budget),
