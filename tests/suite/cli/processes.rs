@@ -147,10 +147,10 @@ fn programs_are_written() {
 
 #[test]
 fn a_large_automaton_is_not_blamed_on_the_state_limit() {
-    let choices = itertools::join((0..71).map(|k| format!("a{k}.P")), " + ");
+    let choices = itertools::join((0..70).map(|k| format!("a{k}.P")), " + ");
     let assumptions =
-        itertools::join((0..70).map(|k| format!("(G F did a{k} -> G F did a{})", k + 1)), " & ");
-    let text = format!("P = {choices}; system P; check c = ltl {assumptions} & G F did a0 -> G F did a70;");
+        itertools::join((0..70).map(|k| format!("(G F did a{k} -> G F did a{})", (k + 1) % 70)), " & ");
+    let text = format!("P = {choices}; system P; check c = ltl ({assumptions}) -> G F did a0;");
     let output = run_with(&["-", "--language", "ccs"], text).output_of(3);
     assert!(output.contains("automaton") && !output.contains("--max-states"), "{output}");
 }
