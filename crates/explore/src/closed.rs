@@ -57,7 +57,7 @@ pub fn closed_set(product: &Product<'_>, goal: Atom, limits: &Limits<'_>) -> Clo
             choose(graph, &search.bottom);
         }
         graph.begin_evidence();
-        let path = graph.prefix(&|graph, number| graph.table.mark(number) == CHOSEN)?;
+        let path = graph.prefix_to(CHOSEN)?;
         size = Some(count_reachable(graph, path.end)?);
         Ok(Some(Run { end: End::Open, ..graph.run(&path, &[])? }))
     });

@@ -190,8 +190,22 @@ impl<'a> Graph<'a> {
     }
 
     /// A shortest path from the initial pairs to one that is `wanted`.
-    pub(crate) fn prefix(&mut self, wanted: &dyn Fn(&Self, u32) -> bool) -> Result<Path, Stop> {
+    fn prefix(&mut self, wanted: &dyn Fn(&Self, u32) -> bool) -> Result<Path, Stop> {
         self.path(&self.initial.clone(), &|_, _| true, wanted)
+    }
+
+    /// A shortest path from the initial pairs to one with this mark. It is recognized as a target, which saves
+    /// expanding its level, often the largest.
+    pub(crate) fn prefix_to(&mut self, mark: u32) -> Result<Path, Stop> {
+        if let Some(&end) = self.initial.iter().find(|pair| self.table.mark(**pair) == mark) {
+            return Ok(Path { legs: Vec::new(), end });
+        }
+        let last = |graph: &Self| graph.edges().find(|(_, target)| graph.table.mark(*target) == mark);
+        let Path { mut legs, end: from } = self.prefix(&|graph, _| last(graph).is_some())?;
+        self.expand(from)?;
+        let Some((edge, end)) = last(self) else { unreachable!("the steps of a state have changed") };
+        legs.push(Leg { from, edge });
+        Ok(Path { legs, end })
     }
 
     /// The positions and targets of those edges of the current pair whose target has a number.

@@ -24,7 +24,7 @@ pub(crate) fn lasso(graph: &mut Graph<'_>, part: &Part) -> Result<Run, Stop> {
     for &member in &part.members {
         graph.table.set_mark(member, CHOSEN);
     }
-    let prefix = graph.prefix(&|graph, number| graph.table.mark(number) == CHOSEN)?;
+    let prefix = graph.prefix_to(CHOSEN)?;
     let is_inside = |graph: &Graph<'_>, edge: usize| {
         graph.targets[edge].is_some_and(|target| graph.table.mark(target) == CHOSEN)
             && !part.banned.is_requested(graph.cursor.edges.label(edge))

@@ -79,20 +79,19 @@ fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &
         own.store(system, &State { values: values.collect(), ..State::default() })
     });
     // Without variables nothing is shown, and nothing changes.
-    let plain = own.store(system, &State::default());
-    let initial = shown.next().map_or_else(|| plain.cells.clone(), |store| store.cells);
+    let plain = || own.store(system, &State::default());
+    let initial = shown.next().unwrap_or_else(plain).cells;
     let mut run = Run { initial, steps: Vec::new() };
     let mut endings = vec![Ending::Open];
     let taken = said.lines().filter_map(|line| line.split_once(". [")?.1.split_once(']'));
     for (number, _) in taken {
         let (label, is_fault) = own.meaning(triple(number.parse().unwrap())).unwrap();
-        let store = shown.next().unwrap_or_else(|| plain.clone());
         if is_fault {
             let all = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
             endings = all.into_iter().map(|fault| Ending::Fault(label.clone(), fault)).collect();
             break;
         }
-        run.steps.push((label.clone(), store));
+        run.steps.push((label.clone(), shown.next().unwrap_or_else(plain)));
     }
     if endings == [Ending::Open] && (said.contains("stuck after") || said.contains("terminated after")) {
         endings = vec![Ending::Stuck];

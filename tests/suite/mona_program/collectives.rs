@@ -108,7 +108,7 @@ impl<'a> Instance<'a> {
     pub(super) fn of(system: &'a System, normal: &Normalized, random: &mut Random) -> Option<Self> {
         (1..=6).rev().find_map(|size| {
             let all = trees(&normal.system, size).take(30).map(|tree| {
-                let net = unfold(system, &normal.undo(&tree, &Vec::new()).0);
+                let net = unfold(system, &normal.undo(&tree, &vec![Default::default(); tree.nodes.len()]).0);
                 Instance { system, tree, net }
             });
             let fits = |net: &Net| {
