@@ -12,7 +12,7 @@ use paramcheck_text::random::Random;
 
 use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
-use crate::answer::{Answer, Limits, Order};
+use crate::answer::{Answer, Incomplete, Limits, Order};
 use crate::closed::closed_set;
 use crate::labelled::Strength::{self, Strong, Unfair, Weak};
 use crate::ltl::ltl;
@@ -135,8 +135,10 @@ fn faults_and_limits_give_no_false_verdict() {
                 assert_eq!(system.steps[last][fault.action.unwrap() as usize].target, None, "seed {seed}");
                 counts[1] += 1;
             }
-            Answer::Unknown(_) => {
-                assert!(limits.max_states <= 5, "seed {seed}");
+            // A few random formulas have an automaton that is too large.
+            Answer::Unknown(Incomplete::Formula) => {}
+            Answer::Unknown(reason) => {
+                assert!(reason == Incomplete::States && limits.max_states <= 5, "seed {seed}: {reason}");
                 counts[2] += 1;
             }
         }
