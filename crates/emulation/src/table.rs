@@ -1,6 +1,6 @@
 //! Structures as tables, written as the figures of the paper are: entry condition, action, exit condition.
 //!
-//! [`write`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a [`Structure`].
+//! [`write()`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a [`Structure`].
 //! Conditions are vectors with an element per counter, `·` where it does not matter, or, where there are many
 //! counters, conjunctions.
 
