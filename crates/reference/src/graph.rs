@@ -1,14 +1,28 @@
-//! Breadth-first search that stores all states and transitions, and questions about the stored graph.
+//! Textbook searches that store all states, and queries on a stored graph.
 
 use std::convert::Infallible;
 use std::hash::Hash;
+use std::ops::ControlFlow;
 
 use indexmap::IndexSet;
 use paramcheck_temporal::system::{End, Run};
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 /// Values, numbered in the order of their insertion.
 pub type Numbering<T> = IndexSet<T, FxBuildHasher>;
+
+/// Visits each reachable state once, depth first, until `visit` breaks. It reports the successors of a state to its
+/// second argument.
+pub fn depth_first<S: Clone + Eq + Hash, B>(
+    initial: S,
+    mut visit: impl FnMut(&S, &mut dyn FnMut(S)) -> ControlFlow<B>,
+) -> ControlFlow<B> {
+    let (mut seen, mut open) = (FxHashSet::from_iter([initial.clone()]), vec![initial]);
+    while let Some(state) = open.pop() {
+        visit(&state, &mut |next| open.extend(seen.insert(next.clone()).then_some(next)))?;
+    }
+    ControlFlow::Continue(())
+}
 
 /// The reachable part of a transition system with states `S` and labels `L`.
 #[derive(Clone, Debug)]

@@ -10,8 +10,7 @@
 //! verdict says.
 
 use std::collections::BTreeSet;
-
-use rustc_hash::FxHashSet;
+use std::ops::ControlFlow;
 
 use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::Certificate;
@@ -25,8 +24,8 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_model::rule::{InteractionId, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_reference::graph::depth_first;
 use paramcheck_text::limits::Budget;
 
 use super::recheck::accepted;
@@ -75,7 +74,7 @@ pub struct Vacuous {
     pub all_interactions: bool,
 }
 
-type State = (TypeId, StateId);
+type LocalState = (TypeId, StateId);
 type Interaction = (RuleId, InteractionId);
 
 /// What makes the proof that `error` is never reached look vacuous. `smallest` is the size of the smallest
@@ -104,8 +103,8 @@ pub(super) fn vacuous(
     }
     let prover = Prover { system, engine: Direct::new(system).with_effort(MAX_EFFORT), budget };
     let up_to = |is_proved| if is_proved { UpTo::EverySize } else { UpTo::Size(size) };
-    let states: BTreeSet<State> = open.states.into_iter().flatten().collect();
-    let states: Vec<State> = states.into_iter().collect();
+    let states: BTreeSet<LocalState> = open.states.into_iter().flatten().collect();
+    let states: Vec<LocalState> = states.into_iter().collect();
     let never_entered = prover.never_entered(&states)?;
     let mut interactions = Vec::new();
     for (position, interaction) in open.interactions.into_iter().enumerate() {
@@ -122,7 +121,7 @@ pub(super) fn vacuous(
 /// What was not seen to happen.
 pub(super) struct Open {
     /// Those together of which one is enough.
-    states: BTreeSet<BTreeSet<State>>,
+    states: BTreeSet<BTreeSet<LocalState>>,
     interactions: BTreeSet<Interaction>,
 }
 
@@ -151,7 +150,7 @@ impl Open {
 
     /// Whether exploration would strike out everything, given what it leaves [of all](Open::of_all).
     fn is_seen_despite(&self, unseen: &Open) -> bool {
-        let is_seen = |&state: &State| !unseen.states.contains(&BTreeSet::from([state]));
+        let is_seen = |&state: &LocalState| !unseen.states.contains(&BTreeSet::from([state]));
         unseen.interactions.is_empty() && self.states.iter().all(|states| states.iter().any(is_seen))
     }
 
@@ -183,17 +182,13 @@ impl Open {
 
     /// Strikes out what happens in an instance; false if that was too much work.
     fn see(&mut self, net: &Net, left: &mut usize) -> bool {
-        let initial = net.initial();
-        let mut visited: FxHashSet<Marking> = FxHashSet::default();
-        visited.insert(initial.clone());
-        // Depth first: that sees more than breadth with as many markings.
-        let mut waiting = vec![initial];
-        while let Some(marking) = waiting.pop() {
+        // Depth-first search sees more than breadth-first search does with as many markings.
+        let ended = depth_first(net.initial(), |marking, each| {
             *left = left.saturating_sub(net.components().len() + net.roles().len());
             for (component, &state) in net.components().iter().zip(marking.iter()) {
                 self.states.retain(|states| !states.contains(&(component.component_type, state)));
             }
-            for transition in net.steps(&marking) {
+            for transition in net.steps(marking) {
                 if *left == 0 {
                     break;
                 }
@@ -201,20 +196,11 @@ impl Open {
                 if let Some(interaction) = transition.interaction {
                     self.interactions.remove(&(transition.rule, interaction));
                 }
-                let next = transition.after(&marking);
-                if !visited.contains(&next) {
-                    visited.insert(next.clone());
-                    waiting.push(next);
-                }
+                each(transition.after(marking));
             }
-            if self.is_empty() {
-                return true;
-            }
-            if *left == 0 {
-                return false;
-            }
-        }
-        true
+            if self.is_empty() || *left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        ended.is_continue() || self.is_empty()
     }
 }
 
@@ -227,19 +213,19 @@ struct Prover<'a> {
 
 impl Prover<'_> {
     /// Per state, whether it is proved that no component of any instance enters it.
-    fn never_entered(&self, states: &[State]) -> Result<Vec<bool>, Bug> {
+    fn never_entered(&self, states: &[LocalState]) -> Result<Vec<bool>, Bug> {
         // Mostly all of them or none can be proved, and one question is cheaper than several.
         if states.is_empty() || self.is_proved(states)? {
             return Ok(vec![true; states.len()]);
         }
-        let alone = |(position, state): (usize, &State)| {
+        let alone = |(position, state): (usize, &LocalState)| {
             Ok(states.len() > 1 && position < MAX_QUESTIONS && self.is_proved(std::slice::from_ref(state))?)
         };
         states.iter().enumerate().map(alone).collect()
     }
 
     /// Whether it is proved that no component of any instance enters any of these states.
-    fn is_proved(&self, states: &[State]) -> Result<bool, Bug> {
+    fn is_proved(&self, states: &[LocalState]) -> Result<bool, Bug> {
         let error = entered(states.iter().copied());
         let invariants = simple_after(vec![InvariantKind::SIPHON]);
         match self.engine.decide(&error, &invariants, &mut NoScout, self.budget) {
@@ -265,7 +251,7 @@ impl Prover<'_> {
 }
 
 /// The error condition that some component is in one of `states`.
-pub(super) fn entered(states: impl Iterator<Item = State>) -> NamedError {
+pub(super) fn entered(states: impl Iterator<Item = LocalState>) -> NamedError {
     let weights = states.map(|(component, state)| (component, state, 1)).collect();
     let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
     NamedError { name: "entered".to_owned(), formula }

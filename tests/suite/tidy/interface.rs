@@ -12,7 +12,7 @@ const SPECIFIC: [&str; 4] =
     ["crates/languages/", "crates/verdict/", "crates/explanation/", "crates/web-server/"];
 
 /// The files in `folders`, without tests.
-fn sources(folders: &[&str]) -> Vec<(String, String)> {
+pub(super) fn sources(folders: &[&str]) -> Vec<(String, String)> {
     let is_test = |name: &str| name.ends_with("tests.rs") || name.contains("/tests/");
     let mut found = files();
     found.retain(|(name, _)| folders.iter().any(|folder| name.starts_with(folder)) && !is_test(name));
@@ -20,12 +20,12 @@ fn sources(folders: &[&str]) -> Vec<(String, String)> {
     found
 }
 
-fn words(text: &str) -> impl Iterator<Item = &str> + Clone {
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> + Clone {
     text.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty())
 }
 
 /// The names of the files in `folders` whose text satisfies `has`.
-fn files_with(folders: &[&str], has: impl Fn(&str) -> bool) -> Vec<String> {
+pub(super) fn files_with(folders: &[&str], has: impl Fn(&str) -> bool) -> Vec<String> {
     sources(folders).into_iter().filter(|(_, text)| has(text)).map(|(name, _)| name).collect()
 }
 
