@@ -46,6 +46,7 @@ mod suite {
     mod processes;
     mod rankings;
     mod rcheck;
+    mod record;
     mod relations;
     mod replay;
     mod runs;
