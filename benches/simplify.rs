@@ -174,7 +174,7 @@ fn measure(task: &Task, efforts: &[Option<Effort>], runs: usize) -> Vec<Measured
             let mut store = task.store.clone();
             let begin = Instant::now();
             let formula = match effort {
-                Some(effort) => simplify(&mut store, task.formula, task.kappa, effort).formula,
+                Some(effort) => simplify(&mut store, task.formula, effort).formula,
                 None => task.formula,
             };
             let simplification = begin.elapsed();

@@ -110,7 +110,7 @@ fn simplified_formulas_mean_the_same() {
             // Quantifiers in front of everything are left to MONA.
             let before = store.not(before);
             let effort = Effort { rules: rules.clone(), least: 0, ..Effort::default() };
-            let after = simplify(&mut store, before, successors, &effort).formula;
+            let after = simplify(&mut store, before, &effort).formula;
             let same = store.iff(before, after);
             let differ = store.not(same);
             if after == before || store.get(differ) == &Formula::False {
@@ -149,8 +149,8 @@ fn questions_keep_their_answers() {
             let usual = plain.clone().simplified();
             // Everything, where the usual effort leaves most alone.
             let mut most = plain.clone();
-            let effort = Effort { rules: Rule::ALL.to_vec(), least: 0, ..Effort::default() };
-            most.formula = simplify(&mut most.store, most.formula, most.kappa, &effort).formula;
+            let effort = Effort { least: 0, ..Effort::default() };
+            most.formula = simplify(&mut most.store, most.formula, &effort).formula;
             let answers = [&plain, &usual, &most].map(|q| answer(&q.store, q.formula, q.kappa));
             let is_satisfiable = answers[0] != Answer::Unsatisfiable;
             for (answer, question) in answers.iter().zip([&plain, &usual, &most]) {

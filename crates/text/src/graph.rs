@@ -1,4 +1,28 @@
-//! Strongly connected components of a graph given by adjacency lists.
+//! Reachability and strongly connected components in directed graphs. Nothing here is recursive.
+
+use std::hash::Hash;
+
+use rustc_hash::FxHashSet;
+
+/// The nodes that are reachable from `starts`, including these.
+///
+/// ```
+/// # use paramcheck_text::graph::reachable;
+/// let found = reachable([2], |node: u32| [(node + 2) % 6]);
+/// assert!(found.len() == 3 && found.contains(&0));
+/// ```
+pub fn reachable<N: Copy + Eq + Hash, S: IntoIterator<Item = N>>(
+    starts: impl IntoIterator<Item = N>,
+    successors: impl Fn(N) -> S,
+) -> FxHashSet<N> {
+    let (mut found, mut open) = (FxHashSet::default(), Vec::from_iter(starts));
+    while let Some(node) = open.pop() {
+        if found.insert(node) {
+            open.extend(successors(node));
+        }
+    }
+    found
+}
 
 /// For each of the nodes `0..count` the number of its component. Components are numbered so that every edge
 /// leads to the same component or to one with a smaller number. Linear, and without recursion (Tarjan's

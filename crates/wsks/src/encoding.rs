@@ -46,6 +46,10 @@ use binding::{Closure, Label, LabelKey};
 pub(crate) const MAX_FIRINGS: usize = 5_000;
 /// The most tracks: rules, places and choices.
 const MAX_TRACKS: usize = 500;
+/// The largest bound of a count or an invariant.
+const MAX_BOUND: u64 = 40;
+/// The maximum number of versions of the parts of a formula over components.
+const MAX_PARTS: usize = 20_000;
 
 /// Why a question has no formula.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -57,15 +61,14 @@ pub enum EncodeError {
     #[error("the system needs {0} tracks, too many for a formula (at most {MAX_TRACKS})")]
     Tracks(usize),
     /// A bound of a count or an invariant is too large.
-    #[error("counting up to {0} is too much for a formula (at most {limit})", limit = counting::MAX_BOUND)]
+    #[error("counting up to {0} is too much for a formula (at most {MAX_BOUND})")]
     Bound(u64),
     /// Sums of weights over a tree grow without bound.
     #[error("sets of kind `{0}` have weights, for which there is no formula")]
     Weights(InvariantKind),
     /// A formula over components has too many versions.
     #[error(
-        "a formula over components, for all positions of components in rules, has more than {limit} parts",
-        limit = components::MAX_PARTS
+        "a formula over components, for all positions of components in rules, has more than {MAX_PARTS} parts"
     )]
     Components,
 }

@@ -134,7 +134,7 @@ impl Prover for Session<'_, '_> {
             subject: subject.clone(),
             kinds: kinds.to_vec(),
             dropped: self.dropped.len(),
-            subformulas: question.store.size(question.formula).distinct,
+            subformulas: question.store.parts_of(question.formula).len(),
             finding,
             automata: automata(&question, &mut summaries, &built),
             time: begin.elapsed(),

@@ -20,16 +20,15 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 use itertools::Itertools;
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use paramcheck_text::define_index;
+use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
 
 mod substitute;
 #[cfg(test)]
 mod tests;
-
-pub(crate) use substitute::Substitution;
 
 define_index! {
     /// A formula of a [`Store`].
@@ -147,17 +146,6 @@ impl Formula {
     }
 }
 
-/// How large a formula is.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct FormulaSize {
-    /// Different subformulas, itself included.
-    pub(crate) distinct: usize,
-    /// Symbols when written out without sharing (saturating).
-    pub(crate) symbols: u64,
-    /// Quantifiers nested in each other at most.
-    pub(crate) quantifier_depth: u64,
-}
-
 /// Owner of formulas, terms and variables.
 #[derive(Clone, Debug)]
 pub struct Store {
@@ -267,33 +255,7 @@ impl Store {
 
     /// The formula and everything it is made of, each once, parts before wholes.
     pub fn parts_of(&self, id: FormulaId) -> Vec<FormulaId> {
-        let mut seen: FxHashSet<FormulaId> = FxHashSet::default();
-        let mut open = vec![id];
-        seen.insert(id);
-        while let Some(next) = open.pop() {
-            open.extend(self.get(next).parts().iter().filter(|&&part| seen.insert(part)));
-        }
-        let mut parts: Vec<_> = seen.into_iter().collect();
-        parts.sort_unstable();
-        parts
-    }
-
-    /// How large a formula is.
-    pub(crate) fn size(&self, id: FormulaId) -> FormulaSize {
-        let parts = self.parts_of(id);
-        let mut sizes: FxHashMap<FormulaId, (u64, u64)> = FxHashMap::default();
-        for &part in &parts {
-            let formula = self.get(part);
-            let (mut symbols, mut depth) = (1_u64, 0_u64);
-            for part in formula.parts() {
-                let (s, d) = sizes[part];
-                symbols = symbols.saturating_add(s);
-                depth = depth.max(d);
-            }
-            sizes.insert(part, (symbols, depth + u64::from(formula.bound().is_some())));
-        }
-        let (symbols, quantifier_depth) = sizes[&id];
-        FormulaSize { distinct: parts.len(), symbols, quantifier_depth }
+        graph::reachable([id], |whole| self.get(whole).parts().iter().copied()).into_iter().sorted().collect()
     }
 
     /// The id of `formula` as it is, without any simplification; its parts must be of this store. A

@@ -74,7 +74,7 @@ impl Question {
         if !pays(&self.store, self.formula, self.kappa) {
             return self;
         }
-        let simplified = simplify(&mut self.store, self.formula, self.kappa, &Effort::default());
+        let simplified = simplify(&mut self.store, self.formula, &Effort::default());
         self.formula = simplified.formula;
         for definition in &mut self.definitions {
             if let Some(&formula) = simplified.parts.get(&definition.formula) {

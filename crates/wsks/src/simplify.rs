@@ -11,9 +11,8 @@
 //! the same result everywhere. The conjuncts of the whole keep their order, for MONA stops at the first
 //! of them that leaves nothing.
 //!
-//! Soundness: the result has the same value as the original for all values of the variables, in WSκS with
-//! `successors` children per node. Each rule is tested by evaluation, on all it finds equal in random
-//! formulas, and against MONA.
+//! Soundness: the result has the same value as the original for all values of the variables. Each rule is
+//! tested by evaluation, on all it finds equal in random formulas, and against MONA.
 //!
 //! Rejected:
 //! - binary ∧ with associativity and commutativity as rules: the graph of one conjunction of eight fills
@@ -63,7 +62,7 @@ pub struct Effort {
 impl Default for Effort {
     /// What pays for the questions of Table 1.
     fn default() -> Self {
-        Effort { rules: Rule::USUAL.to_vec(), least: 64_000, piece: 60, nodes: 300, rounds: 5 }
+        Effort { rules: Rule::ALL.to_vec(), least: 64_000, piece: 60, nodes: 300, rounds: 5 }
     }
 }
 
@@ -88,16 +87,12 @@ pub struct Simplified {
     pub(crate) parts: FxHashMap<FormulaId, FormulaId>,
 }
 
-/// Simplifies `root`, a formula over trees in which a node has `successors` children.
-pub fn simplify(store: &mut Store, root: FormulaId, successors: u8, effort: &Effort) -> Simplified {
+/// Simplifies the formula `root`.
+pub fn simplify(store: &mut Store, root: FormulaId, effort: &Effort) -> Simplified {
     let rewrites: Vec<_> = effort.rules.iter().filter_map(|rule| rule.rewrite()).collect();
     let pieces = pieces(store, root, effort.piece);
-    let mut knowledge = Knowledge {
-        store: std::mem::take(store),
-        numbers: Numbers::default(),
-        successors,
-        nodes: effort.nodes,
-    };
+    let mut knowledge =
+        Knowledge { store: std::mem::take(store), numbers: Numbers::default(), nodes: effort.nodes };
     let mut leaves: Leaves = Leaves::default();
     let mut costs: FxHashMap<FormulaId, Cost> = FxHashMap::default();
     let mut numbers = Numbers::default();

@@ -15,13 +15,15 @@ use std::rc::Rc;
 
 use crate::encoding::Encoder;
 use crate::encoding::cast::Group;
-use crate::encoding::components::Component;
 use crate::flow::{Case, FiringMove};
 use crate::formula::{FormulaId, SetVariable, TermId};
 use crate::tracks::Places;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{Ownership, PredicateId, RuleId, VariableId};
 use paramcheck_text::index::Idx;
+
+/// A node, and the position of a component among those that it creates.
+pub(super) type Component = (TermId, usize);
 
 /// A property of components: whatever type it has, a function of it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -8,21 +8,16 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::encoding::{EncodeError, Encoder};
+use crate::encoding::binding::Component;
+use crate::encoding::{EncodeError, Encoder, MAX_PARTS};
 use crate::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::wsks::{ComponentFormula, Order, Part, PartId, Quantifier, SetTerm, Variable};
 use paramcheck_model::rule::RuleId;
 use paramcheck_text::index::Idx;
 
-/// At most this many versions of parts are encoded.
-pub(super) const MAX_PARTS: usize = 20_000;
-
 /// Per variable in scope the position of its component in its rule; `None` for sets.
 pub(super) type Positions = Vec<Option<usize>>;
-
-/// A node, and the position of a component among those that it creates.
-pub(super) type Component = (TermId, usize);
 
 /// The variables of a formula, in the version that is being encoded.
 #[derive(Default)]

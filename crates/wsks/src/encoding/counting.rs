@@ -1,10 +1,8 @@
 //! Counting: how many of the components that meet a condition there are in the whole tree.
 
-use crate::encoding::{EncodeError, Encoder};
+use crate::encoding::{EncodeError, Encoder, MAX_BOUND};
 use crate::formula::{FormulaId, NodeVariable, SetVariable};
 
-/// The largest bound.
-pub(crate) const MAX_BOUND: u64 = 40;
 /// Up to this bound nodes are quantified, beyond it partial sums are.
 const MAX_QUANTIFIED: u64 = 3;
 
@@ -126,8 +124,7 @@ impl Encoder<'_> {
         for (&part, &node) in parts.iter().zip(&nodes) {
             let here = self.at_least_of(conditions, part);
             let term = self.store.node(node);
-            let substitution = crate::formula::Substitution::new().with_node(self.x, term);
-            formulas.push(self.store.substitute(here, &substitution));
+            formulas.push(self.store.substitute(here, self.x, term));
         }
         for (position, &one) in nodes.iter().enumerate() {
             for &two in nodes.iter().skip(position + 1) {

@@ -16,53 +16,26 @@ impl Encoder<'_> {
     /// # Errors
     /// The error is too large.
     pub fn error(&mut self, error: &ErrorFormula) -> Result<FormulaId, EncodeError> {
-        // The nesting of errors is bounded where they are read; here it is followed without recursion
-        // all the same.
-        enum Step<'e> {
-            Enter(&'e ErrorFormula),
-            Not,
-            And(usize),
-            Or(usize),
-        }
-        let mut open = vec![Step::Enter(error)];
-        let mut done: Vec<FormulaId> = Vec::new();
-        while let Some(step) = open.pop() {
-            let result = match step {
-                Step::Enter(ErrorFormula::Not(inner)) => {
-                    open.extend([Step::Not, Step::Enter(inner)]);
-                    continue;
-                }
-                Step::Enter(ErrorFormula::And(parts)) => {
-                    open.push(Step::And(parts.len()));
-                    open.extend(parts.iter().rev().map(Step::Enter));
-                    continue;
-                }
-                Step::Enter(ErrorFormula::Or(parts)) => {
-                    open.push(Step::Or(parts.len()));
-                    open.extend(parts.iter().rev().map(Step::Enter));
-                    continue;
-                }
-                Step::Enter(ErrorFormula::Deadlock) => self.deadlock(),
-                Step::Enter(ErrorFormula::Count(count)) => self.count(count)?,
-                Step::Enter(ErrorFormula::Pattern(group)) => self.pattern(*group),
-                Step::Enter(ErrorFormula::Components(formula)) => self.components(formula)?,
-                Step::Enter(ErrorFormula::Structure(formula)) => self.structure(formula)?,
-                Step::Not => {
-                    let part = done.pop().unwrap_or_else(|| self.store.truth());
-                    self.store.not(part)
-                }
-                Step::And(count) => {
-                    let parts = done.split_off(done.len().saturating_sub(count));
+        // Lowering bounds the depth of this recursion.
+        Ok(match error {
+            ErrorFormula::Deadlock => self.deadlock(),
+            ErrorFormula::Count(count) => self.count(count)?,
+            ErrorFormula::Pattern(group) => self.pattern(*group),
+            ErrorFormula::Components(formula) => self.components(formula)?,
+            ErrorFormula::Structure(formula) => self.structure(formula)?,
+            ErrorFormula::Not(inner) => {
+                let inner = self.error(inner)?;
+                self.store.not(inner)
+            }
+            ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
+                let parts = parts.iter().map(|part| self.error(part)).collect::<Result<Vec<_>, _>>()?;
+                if matches!(error, ErrorFormula::And(_)) {
                     self.store.and(parts)
-                }
-                Step::Or(count) => {
-                    let parts = done.split_off(done.len().saturating_sub(count));
+                } else {
                     self.store.or(parts)
                 }
-            };
-            done.push(result);
-        }
-        Ok(done.pop().unwrap_or_else(|| self.store.falsity()))
+            }
+        })
     }
 
     /// *DeadLock*(X, U): nothing is enabled, and some component is not in a final state.

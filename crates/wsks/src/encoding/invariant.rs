@@ -1,7 +1,7 @@
 //! Invariants: which sets θ are one, and which markings they refute (Def. 2, design table).
 
 use crate::encoding::binding::{Needed, Property};
-use crate::encoding::{EncodeError, Encoder};
+use crate::encoding::{EncodeError, Encoder, MAX_BOUND};
 use crate::flow::Firing;
 use crate::formula::FormulaId;
 use crate::tracks::Places;
@@ -53,7 +53,7 @@ impl Encoder<'_> {
         if kind.is_weighted() {
             return Err(EncodeError::Weights(kind));
         }
-        if u64::from(kind.cap()) > super::counting::MAX_BOUND {
+        if u64::from(kind.cap()) > MAX_BOUND {
             return Err(EncodeError::Bound(u64::from(kind.cap())));
         }
         let rtree = self.rtree();

@@ -7,8 +7,8 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::encoding::binding::{Needed, Property};
-use crate::encoding::components::{Component, Positions, Scope};
+use crate::encoding::binding::{Component, Needed, Property};
+use crate::encoding::components::{Positions, Scope};
 use crate::encoding::{EncodeError, Encoder};
 use crate::formula::{FormulaId, SetVariable, TermId};
 use crate::normalize::Seat;

@@ -45,14 +45,8 @@ impl Decider for Word {
         // Breadth first over the states that some letter leads to: a word has one letter at least,
         // which belongs to no position.
         let mut from: FxHashMap<u32, (u32, Vec<u16>)> = FxHashMap::default();
-        let mut first: Vec<u32> = Vec::new();
-        for (state, _) in leaves(self.successors(self.start())?) {
-            if !first.contains(&state) {
-                first.push(state);
-            }
-        }
-        let mut order = first.clone();
-        let mut reached: FxHashSet<u32> = first.iter().copied().collect();
+        let mut order: Vec<u32> = leaves(self.successors(self.start())?).iter().map(|leaf| leaf.0).collect();
+        let mut reached: FxHashSet<u32> = order.iter().copied().collect();
         let mut next = 0;
         let last = loop {
             let state = *order.get(next)?;

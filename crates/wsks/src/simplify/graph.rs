@@ -106,8 +106,6 @@ pub(crate) struct Knowledge {
     pub(crate) store: Store,
     /// The variables of the piece.
     pub(crate) numbers: Numbers,
-    /// How many successors a node has: terms that take others name no node.
-    pub(crate) successors: u8,
     /// With more nodes than these, no rule adds any.
     pub(crate) nodes: usize,
 }

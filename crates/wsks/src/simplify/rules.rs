@@ -3,21 +3,16 @@
 //! A class is a function from values of variables to truth, and a quantifier acts on functions; so a rule is
 //! right if it is a law about functions, whatever members stand for them, and moving a class below a
 //! quantifier captures no other variable: "x does not matter to φ" is the condition, and that is what the
-//! free variables of a class ([`Knowledge`]) promise. Only *substitution* is an affair of texts: it is done
-//! on a member, in the store, which renames what it would capture.
+//! free variables of a class ([`Knowledge`]) promise.
 //!
 //! ∨ here is ¬(¬ ∧ ¬). Associativity is [`Rule::Flatten`]; commutativity is no rule, for the order of
 //! conjuncts is chosen when a formula is extracted. Dropped, for nothing measured got better by them: the
-//! exchange of quantifiers, and laws of ⇔.
+//! exchange of quantifiers, laws of ⇔, splitting ∃ over ∨, and the one-point rule.
 
 use egg::{Applier, Id, PatternAst, Rewrite, SearchMatches, Searcher, Subst, Symbol, Var};
 
-use super::graph::{Graph, Kind, Knowledge, Node, conjunction, disjunction, enter, falsity, negation};
-use super::write::write;
-use crate::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Substitution, TermId, Variable};
-
-/// What a substitution yields is looked into if it is no larger than this.
-const MAX_SUBSTITUTED: u64 = 200;
+use super::graph::{Graph, Kind, Knowledge, Node, conjunction, disjunction, falsity, negation};
+use crate::formula::Variable;
 
 /// A law.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -36,33 +31,13 @@ pub enum Rule {
     Vacuous,
     /// ∃x. φ ∧ ψ = φ ∧ ∃x. ψ where x does not matter to φ; ∃₁ likewise.
     Narrow,
-    /// ∃x. φ ∨ ψ = ∃x. φ ∨ ∃x. ψ
-    Split,
     /// ∃x. φ ∨ ∃x. ψ = ∃x. φ ∨ ψ
     Join,
-    /// ∃x. x = τ ∧ φ = φ[τ/x] where x is not in τ; ∃₁ likewise; ∃X. X = Y ∧ φ = φ[Y/X].
-    OnePoint,
 }
 
 impl Rule {
     /// All of them.
-    pub const ALL: [Rule; 10] = [
-        Rule::DoubleNegation,
-        Rule::Constants,
-        Rule::Flatten,
-        Rule::Absorb,
-        Rule::Factor,
-        Rule::Vacuous,
-        Rule::Narrow,
-        Rule::Split,
-        Rule::Join,
-        Rule::OnePoint,
-    ];
-
-    /// Those that pay, or cost nothing and clear up behind the others. Without [`Rule::Split`] and
-    /// [`Rule::OnePoint`]: measured (docs/performance.md), the automata of all formulas together are a little
-    /// smaller without them.
-    pub(crate) const USUAL: [Rule; 8] = [
+    pub const ALL: [Rule; 8] = [
         Rule::DoubleNegation,
         Rule::Constants,
         Rule::Flatten,
@@ -77,29 +52,13 @@ impl Rule {
         match self {
             Rule::DoubleNegation | Rule::Factor | Rule::Join => &[Kind::Not],
             Rule::Constants | Rule::Flatten | Rule::Absorb => &[Kind::And],
-            Rule::Vacuous | Rule::Narrow | Rule::OnePoint => &[Kind::Exists, Kind::ExistsOne],
-            Rule::Split => &[Kind::Exists],
-        }
-    }
-
-    fn name(self) -> &'static str {
-        match self {
-            Rule::DoubleNegation => "double negation",
-            Rule::Constants => "constants",
-            Rule::Flatten => "flatten",
-            Rule::Absorb => "absorb",
-            Rule::Factor => "factor",
-            Rule::Vacuous => "vacuous",
-            Rule::Narrow => "narrow",
-            Rule::Split => "split",
-            Rule::Join => "join",
-            Rule::OnePoint => "one point",
+            Rule::Vacuous | Rule::Narrow => &[Kind::Exists, Kind::ExistsOne],
         }
     }
 
     /// The rule for egg; `None` would be a pattern with an unbound variable, of which there is none.
     pub(crate) fn rewrite(self) -> Option<Rewrite<Node, Knowledge>> {
-        Rewrite::new(self.name(), self, self).ok()
+        Rewrite::new(format!("{self:?}"), self, self).ok()
     }
 
     /// Classes equal to `node`.
@@ -115,9 +74,7 @@ impl Rule {
                 vec![falsity(graph)]
             }
             (Rule::Narrow, &(Node::Exists(_, of) | Node::ExistsOne(_, of))) => narrow(graph, node, of),
-            (Rule::Split, &Node::Exists(variable, of)) => split(graph, variable, of),
             (Rule::Join, &Node::Not(of)) => join(graph, of),
-            (Rule::OnePoint, &(Node::Exists(_, of) | Node::ExistsOne(_, of))) => one_point(graph, node, of),
             _ => Vec::new(),
         }
     }
@@ -355,22 +312,6 @@ fn narrow(graph: &mut Graph, node: &Node, of: Id) -> Vec<Id> {
     results
 }
 
-fn split(graph: &mut Graph, variable: Variable, of: Id) -> Vec<Id> {
-    let mut results = Vec::new();
-    for ways in disjunctions(graph, of) {
-        let each: Vec<Id> = ways
-            .into_iter()
-            .map(
-                |way| {
-                    if matters(graph, variable, way) { graph.add(Node::Exists(variable, way)) } else { way }
-                },
-            )
-            .collect();
-        results.push(disjunction(graph, &each));
-    }
-    results
-}
-
 /// For ¬(φ′ ∧ ψ′).
 fn join(graph: &mut Graph, none: Id) -> Vec<Id> {
     let mut results = Vec::new();
@@ -407,66 +348,4 @@ fn join(graph: &mut Graph, none: Id) -> Vec<Id> {
         results.push(disjunction(graph, &all));
     }
     results
-}
-
-fn one_point(graph: &mut Graph, node: &Node, of: Id) -> Vec<Id> {
-    let Some((variable, _)) = quantifier(node) else { return Vec::new() };
-    let mut lists = conjunctions(graph, of);
-    lists.push(vec![of]);
-    let mut results = Vec::new();
-    for parts in lists {
-        let found = parts.iter().enumerate().find_map(|(at, &part)| {
-            let leaf = |node: &Node| if let Node::Leaf(formula) = node { Some(*formula) } else { None };
-            let formula = graph[part].nodes.iter().find_map(leaf)?;
-            Some((at, definition(&graph.analysis.store, formula, variable, graph.analysis.successors)?))
-        });
-        let Some((at, substitution)) = found else { continue };
-        let rest = parts.iter().enumerate().filter(|&(other, _)| other != at).map(|(_, &id)| id);
-        let rest: Vec<Id> = rest.collect();
-        let rest = conjunction(graph, rest);
-        let expression = graph.id_to_expr(rest);
-        let member = write(&mut graph.analysis.store, &expression, |parts| parts.to_vec());
-        let result = graph.analysis.store.substitute(member, &substitution);
-        // It may have new variables.
-        let store = &graph.analysis.store;
-        let bound = store.parts_of(result).into_iter().filter_map(|part| store.get(part).bound());
-        if !graph.analysis.numbers.extend(bound) {
-            continue;
-        }
-        let is_small = graph.analysis.store.size(result).symbols <= MAX_SUBSTITUTED;
-        results.push(if is_small { enter(graph, result, |_| false) } else { graph.add(Node::Leaf(result)) });
-    }
-    results
-}
-
-/// x := τ if the formula is x = τ.
-fn definition(store: &Store, formula: FormulaId, variable: Variable, successors: u8) -> Option<Substitution> {
-    match (store.get(formula), variable) {
-        (&Formula::Equal(left, right), Variable::Node(x)) => {
-            let term = other_side(store, left, right, x, successors)?;
-            Some(Substitution::new().with_node(x, term))
-        }
-        (&Formula::SetEqual(left, right), Variable::Set(x)) => {
-            let other: SetVariable = match (left == x, right == x) {
-                (true, false) => right,
-                (false, true) => left,
-                _ => return None,
-            };
-            Some(Substitution::new().with_set(x, other))
-        }
-        _ => None,
-    }
-}
-
-/// τ of x = τ or τ = x. The term must name a node, whatever its variable stands for.
-fn other_side(store: &Store, left: TermId, right: TermId, x: NodeVariable, successors: u8) -> Option<TermId> {
-    let is_x = |term| store.term_path(term) == (Some(x), Vec::new());
-    let term = match (is_x(left), is_x(right)) {
-        (true, false) => right,
-        (false, true) => left,
-        _ => return None,
-    };
-    let (base, path) = store.term_path(term);
-    let names_a_node = path.iter().all(|child| (1..=successors).contains(child));
-    (base != Some(x) && names_a_node).then_some(term)
 }

@@ -16,8 +16,7 @@ const STEPS: u64 = 20_000;
 struct Pool {
     nodes: Vec<NodeVariable>,
     sets: Vec<SetVariable>,
-    /// Whether terms have children. The domains of the evaluator end somewhere, so there `∃x. x = y.1`
-    /// may be false, which it is not in WSκS: without children the rule of one point holds in both.
+    /// Whether terms have children.
     has_children: bool,
 }
 
@@ -138,12 +137,12 @@ fn check(rule: Rule, seeds: u64, at_least: usize) {
     for seed in 0..seeds {
         let mut rng = SmallRng::seed_from_u64(seed);
         let mut store = Store::new();
-        let pool = Pool::new(&mut store, rule != Rule::OnePoint);
+        let pool = Pool::new(&mut store, true);
         let formula = pool.formula(&mut store, &mut rng, 4);
         let mut numbers = Numbers::default();
         let all = pool.nodes.iter().map(|&x| Variable::Node(x));
         assert!(numbers.extend(all.chain(pool.sets.iter().map(|&x| Variable::Set(x)))));
-        let mut graph = Graph::new(Knowledge { store, numbers, successors: 2, nodes: usize::MAX });
+        let mut graph = Graph::new(Knowledge { store, numbers, nodes: usize::MAX });
         enter(&mut graph, formula, |_| false);
         graph.rebuild();
         let rewrite = rule.rewrite().unwrap();
@@ -217,18 +216,8 @@ fn narrow_is_sound() {
 }
 
 #[test]
-fn split_is_sound() {
-    check(Rule::Split, 4_000, 400);
-}
-
-#[test]
 fn join_is_sound() {
     check(Rule::Join, 20_000, 100);
-}
-
-#[test]
-fn one_point_is_sound() {
-    check(Rule::OnePoint, 4_000, 200);
 }
 
 #[test]
@@ -239,8 +228,8 @@ fn simplification_keeps_the_meaning() {
         let mut store = Store::new();
         let pool = Pool::new(&mut store, false);
         let formula = pool.formula(&mut store, &mut rng, 6);
-        let effort = Effort { rules: Rule::ALL.to_vec(), least: 0, ..Effort::default() };
-        let new = simplify(&mut store, formula, 2, &effort).formula;
+        let effort = Effort { least: 0, ..Effort::default() };
+        let new = simplify(&mut store, formula, &effort).formula;
         changed += usize::from(new != formula);
         assert!(store.free_variables(new).iter().all(|&variable| store.is_free(variable, formula)), "{seed}");
         for _ in 0..6 {
@@ -301,13 +290,13 @@ fn large_formulas_are_simplified_alike_each_time_and_stay_shared() {
     for (shape, size) in [(0, 1_500), (1, 400), (2, 500), (3, 400)] {
         let mut store = Store::new();
         let formula = large(&mut store, shape, size);
-        let before = store.size(formula).distinct;
-        let effort = Effort { rules: Rule::ALL.to_vec(), least: 0, ..Effort::default() };
+        let before = store.parts_of(formula).len();
+        let effort = Effort { least: 0, ..Effort::default() };
         let mut again = store.clone();
-        let new = simplify(&mut store, formula, 2, &effort);
-        assert_eq!(simplify(&mut again, formula, 2, &effort), new, "{shape}");
+        let new = simplify(&mut store, formula, &effort);
+        assert_eq!(simplify(&mut again, formula, &effort), new, "{shape}");
         assert_eq!(store.get(new.formula), again.get(new.formula));
-        let after = store.size(new.formula).distinct;
+        let after = store.parts_of(new.formula).len();
         assert!(after <= before + before / 4, "{shape}: {before} formulas, then {after}");
     }
 }
@@ -320,7 +309,7 @@ fn pieces_that_need_little_work_are_left_alone() {
         let pool = Pool::new(&mut store, true);
         let formula = pool.formula(&mut store, &mut rng, 4);
         let effort = Effort { least: u64::MAX, ..Effort::default() };
-        assert_eq!(simplify(&mut store, formula, 2, &effort).formula, formula);
+        assert_eq!(simplify(&mut store, formula, &effort).formula, formula);
     }
 }
 
@@ -330,44 +319,15 @@ fn simple_formulas_become_what_they_should() {
     let mut store = Store::new();
     let (x, y, a, b) = (store.new_node("x"), store.new_node("y"), store.new_set("A"), store.new_set("B"));
     let (at_x, at_y) = (store.node(x), store.node(y));
-    let child = store.child(at_y, 1);
     let (x_in_a, y_in_b, x_in_b) = (store.member(at_x, a), store.member(at_y, b), store.member(at_x, b));
-    let child_in_a = store.member(child, a);
     let becomes = |store: &mut Store, formula: FormulaId, expected: FormulaId| {
-        let effort = Effort { rules: Rule::ALL.to_vec(), least: 0, ..Effort::default() };
+        let effort = Effort { least: 0, ..Effort::default() };
         // Conjuncts and quantifiers in front of everything are left to MONA.
         let (formula, expected) = (store.insert(Formula::Not(formula)), store.not(expected));
-        let new = simplify(store, formula, 1, &effort).formula;
+        let new = simplify(store, formula, &effort).formula;
         let text = |formula| crate::print::mathematics(store, formula, &[]);
         assert_eq!(new, expected, "{} became {}", text(formula), text(new));
     };
-    // ∃x. x = y.1 ∧ x ∈ A
-    let is_child = store.equal(at_x, child);
-    let both = store.and([is_child, x_in_a]);
-    let some = store.exists_node(x, both);
-    becomes(&mut store, some, child_in_a);
-    // ∃x. x = y.2 ∧ x ∈ A, on words: y.2 names no node.
-    let second = store.child(at_y, 2);
-    let is_second = store.equal(at_x, second);
-    let both = store.and([is_second, x_in_a]);
-    let some = store.exists_node(x, both);
-    becomes(&mut store, some, some);
-    // ∃x. x = x.1 ∧ x ∈ A: x is in the term.
-    let own = store.child(at_x, 1);
-    let is_own = store.equal(at_x, own);
-    let both = store.and([is_own, x_in_a]);
-    let some = store.exists_node(x, both);
-    becomes(&mut store, some, some);
-    // ∃x. x = y ∧ ∃y. x ∈ A ∧ y ∈ B: the inner y is another.
-    let inner = store.and([x_in_a, y_in_b]);
-    let inner = store.exists_node(y, inner);
-    let is_y = store.equal(at_x, at_y);
-    let both = store.and([is_y, inner]);
-    let some = store.exists_node(x, both);
-    let y_in_a = store.member(at_y, a);
-    let some_in_b = store.exists_node(y, y_in_b);
-    let expected = store.and([some_in_b, y_in_a]);
-    becomes(&mut store, some, expected);
     // ∃x. x ∈ A ∧ y ∈ B
     let both = store.and([x_in_a, y_in_b]);
     let some = store.exists_node(x, both);

@@ -246,7 +246,10 @@ impl Lowering<'_> {
         // Steps along a word are one step of any length. Of the nodes on the way two are in sight at a
         // time; they take turns on two ranks.
         let steps: Vec<u32> = if self.successors == 1 {
-            vec![u32::try_from(path.len()).unwrap_or(u32::MAX)]
+            vec![
+                u32::try_from(path.len())
+                    .unwrap_or_else(|_| unreachable!("each step is a term with a 32-bit id")),
+            ]
         } else {
             path.iter().map(|&child| u32::from(child) - 1).collect()
         };
