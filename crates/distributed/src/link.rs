@@ -79,8 +79,9 @@ impl Link {
     }
 
     pub(crate) fn say(&self, farewell: &Farewell) {
-        // Who is gone need not be told.
-        let _ = self.send(FAREWELL, &serde_json::to_vec(farewell).unwrap_or_default());
+        let Ok(message) = serde_json::to_vec(farewell) else { unreachable!("a farewell is plain data") };
+        // The peer may be gone already.
+        let _ = self.send(FAREWELL, &message);
     }
 
     /// Ends the connection, and with it every read and write that waits.

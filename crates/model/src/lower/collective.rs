@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::draft::{AtomDraft, Draft, InteractionDraft, QuantifiedDraft, RegionDraft, RuleDraft, Target};
 use super::names::Report;
-use super::productive::Derivable;
+use super::productive::{Derivable, Predicates, callees, calls, reached};
 use crate::collective::{Beyond, Quantified, Quantifier, Region};
 use crate::component::PortId;
 use crate::rule::PredicateId;
@@ -22,9 +22,6 @@ use paramcheck_text::source::Span;
 
 /// After so many atoms were looked at for a warning, every region counts as having somebody.
 const MAX_VISITS: usize = 5_000_000;
-
-/// A set of predicates.
-type Predicates = IndexVec<PredicateId, bool>;
 
 /// Reports sides of components that are created elsewhere, rules outside of their `within`, and `all` that
 /// overlap; each place once, however often its link is used.
@@ -112,35 +109,6 @@ fn covered_twice(
             .label(first.span, "by this one")
             .help("say both with one port, or give them regions that are apart"),
     )
-}
-
-/// The predicate atoms of a rule: position and predicate.
-fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateId)> {
-    rule.atoms.iter().enumerate().filter_map(|(position, atom)| match atom.target {
-        Target::Predicate(callee) => Some((position, callee)),
-        _ => None,
-    })
-}
-
-/// The predicates in the rules of `head`.
-fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = PredicateId> {
-    draft.predicates[head].rules.iter().flat_map(|&rule| calls(&draft.rules[rule])).map(|(_, callee)| callee)
-}
-
-/// The predicates to which `next` leads from `starts`, these included.
-fn reached<I: Iterator<Item = PredicateId>>(
-    draft: &Draft,
-    starts: impl IntoIterator<Item = PredicateId>,
-    next: impl Fn(PredicateId) -> I,
-) -> Predicates {
-    let mut is_reached: Predicates = draft.predicates.iter().map(|_| false).collect();
-    let mut waiting = starts.into_iter().collect_vec();
-    while let Some(predicate) = waiting.pop() {
-        if !std::mem::replace(&mut is_reached[predicate], true) {
-            waiting.extend(next(predicate));
-        }
-    }
-    is_reached
 }
 
 /// Warns of quantified participants that cover nobody in any instance, wherever their link is used.

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::{Draft, FORBIDDEN, forbids, group_name};
 use super::exclusion::excluding;
-use super::link::report_cycle;
+use super::link::{report_cycle, used_first};
 use super::names::{Report, defined_twice, listed, with_help};
 use super::resolve::find_places;
 use super::wsks::{lower_arrangement, lower_wsks};
@@ -177,41 +178,15 @@ fn in_order<'a>(
     definitions: &FxHashMap<&'a str, &'a ast::ErrorDefinition>,
     report: &mut Report,
 ) -> Vec<&'a ast::ErrorDefinition> {
-    let mut starts: Vec<&ast::ErrorDefinition> = definitions.values().copied().collect();
-    starts.sort_by_key(|definition| definition.span);
-    // Per name begun whether it is done.
-    let mut marks: FxHashMap<&str, bool> = FxHashMap::default();
-    let mut order = Vec::new();
-    for start in starts {
-        if marks.contains_key(start.name.text.as_str()) {
-            continue;
-        }
-        marks.insert(&start.name.text, false);
-        let mut path = vec![(start, names_in(&start.body))];
-        while let Some((definition, waiting)) = path.last_mut() {
-            let Some(next) = waiting.pop() else {
-                marks.insert(&definition.name.text, true);
-                order.push(*definition);
-                path.pop();
-                continue;
-            };
-            let Some(&next) = definitions.get(next) else { continue };
-            match marks.get(next.name.text.as_str()) {
-                Some(true) => {}
-                None => {
-                    marks.insert(&next.name.text, false);
-                    path.push((next, names_in(&next.body)));
-                }
-                Some(false) => {
-                    let on_cycle = path.iter().map(|(definition, _)| &definition.name);
-                    let cycle: Vec<&Ident> =
-                        on_cycle.skip_while(|name| name.text != next.name.text).collect();
-                    report_cycle("error", &errors::CYCLIC_ERROR, &cycle, report);
-                }
-            }
-        }
-    }
-    order
+    let names = definitions.keys().copied().sorted_by_key(|name| definitions[name].span);
+    let uses = |name: &'a str| {
+        names_in(&definitions[name].body).into_iter().rev().filter(|used| definitions.contains_key(used))
+    };
+    let on_cycle = |cycle: Vec<&str>| {
+        let names: Vec<&Ident> = cycle.into_iter().map(|name| &definitions[name].name).collect();
+        report_cycle("error", &errors::CYCLIC_ERROR, &names, report);
+    };
+    used_first(names, uses, on_cycle).into_iter().map(|name| definitions[name]).collect()
 }
 
 /// The names in a definition, last first.

@@ -2,7 +2,9 @@
 //!
 //! Every link is expanded once, into interactions over its parameters, links that it uses first.
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use std::hash::Hash;
+
+use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft, RegionDraft, predicates_by_name};
@@ -80,7 +82,11 @@ pub(super) fn expand_links<'a>(
         uses,
         unused_parameters: Vec::new(),
     };
-    let order = callees_first(&links, report);
+    let on_cycle = |cycle: Vec<LinkId>| {
+        let names: Vec<&Ident> = cycle.into_iter().map(|link| &links.declarations[link].name).collect();
+        report_cycle("link", &errors::CYCLIC_LINK, &names, report);
+    };
+    let order = used_first(links.declarations.indices(), |link| links.uses[link].iter().copied(), on_cycle);
     let predicate_named = predicates_by_name(model);
     for id in order {
         links.expand(id, components, groups, &predicate_named, budget, report);
@@ -125,43 +131,36 @@ fn collect<'a>(
     (named, declarations)
 }
 
-/// The links in an order in which those used come before those that use them; cyclic ones are reported
-/// and cut open.
-fn callees_first(links: &Links, report: &mut Report) -> Vec<LinkId> {
-    #[derive(Clone, Copy, PartialEq)]
-    enum Mark {
-        New,
-        Open,
-        Done,
-    }
-    let mut marks: IndexVec<LinkId, Mark> = links.declarations.iter().map(|_| Mark::New).collect();
+/// The definitions in an order in which each comes after those that it `uses`. A use that closes a cycle is
+/// ignored, and the cycle is passed to `on_cycle`.
+pub(super) fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
+    definitions: impl Iterator<Item = D>,
+    uses: impl Fn(D) -> U,
+    mut on_cycle: impl FnMut(Vec<D>),
+) -> Vec<D> {
+    let mut is_done: FxHashMap<D, bool> = FxHashMap::default();
     let mut order = Vec::new();
-    for start in links.declarations.indices() {
-        if marks[start] != Mark::New {
+    for start in definitions {
+        if is_done.contains_key(&start) {
             continue;
         }
-        // The path from `start`, each link with the number of its uses already followed.
-        let mut path = vec![(start, 0)];
-        marks[start] = Mark::Open;
-        while let Some((link, followed)) = path.last_mut() {
-            let link = *link;
-            let Some(&next) = links.uses[link].get(*followed) else {
-                marks[link] = Mark::Done;
-                order.push(link);
+        is_done.insert(start, false);
+        let mut path = vec![(start, uses(start))];
+        while let Some((definition, waiting)) = path.last_mut() {
+            let Some(next) = waiting.next() else {
+                is_done.insert(*definition, true);
+                order.push(*definition);
                 path.pop();
                 continue;
             };
-            *followed += 1;
-            match marks[next] {
-                Mark::Done => {}
-                Mark::New => {
-                    marks[next] = Mark::Open;
-                    path.push((next, 0));
+            match is_done.get(&next) {
+                Some(true) => {}
+                Some(false) => {
+                    on_cycle(path.iter().map(|step| step.0).skip_while(|&it| it != next).collect())
                 }
-                Mark::Open => {
-                    let names = path.iter().map(|&(link, _)| link).skip_while(|&link| link != next);
-                    let cycle: Vec<&Ident> = names.map(|link| &links.declarations[link].name).collect();
-                    report_cycle("link", &errors::CYCLIC_LINK, &cycle, report);
+                None => {
+                    is_done.insert(next, false);
+                    path.push((next, uses(next)));
                 }
             }
         }
@@ -214,29 +213,47 @@ impl<'a> Links<'a> {
             predicate_named,
             atoms: None,
         };
-        let mut collector = Collector::default();
-        for interaction in &link.interactions {
-            match resolver.interaction(interaction, &mut scope, report) {
-                Some(Resolved::Interaction(interaction)) => collector.add_interaction(interaction, report),
-                Some(Resolved::Use(link_use)) => self.insert(&link_use, &mut collector, budget, report),
-                None => {}
-            }
-        }
-        for forbid in &link.forbids {
-            let Some(group) = groups.of(forbid) else { continue };
-            for pattern in &forbid.patterns {
-                if let Some(pattern) = resolver.pattern(group, pattern, &mut scope, report) {
-                    collector.add_pattern(pattern, report);
-                }
-            }
-        }
+        let (collector, _) =
+            self.collect(&link.interactions, &link.forbids, resolver, &mut scope, budget, report);
         let unused = scope.unused().map(|name| (id, name));
         self.unused_parameters.extend(unused);
         self.expanded[id] = Expanded { interactions: collector.interactions, patterns: collector.patterns };
     }
 
+    /// Resolves interactions and patterns, and inserts links. Also returns the links that were inserted.
+    pub(crate) fn collect(
+        &self,
+        interactions: &'a [ast::Interaction],
+        forbids: &'a [ast::Forbid],
+        resolver: Resolver<'_, 'a>,
+        scope: &mut Scope<'a>,
+        budget: &mut Budget,
+        report: &mut Report,
+    ) -> (Collector<'a>, Vec<LinkId>) {
+        let (mut collector, mut used_links) = (Collector::default(), Vec::new());
+        for interaction in interactions {
+            match resolver.interaction(interaction, scope, report) {
+                Some(Resolved::Interaction(interaction)) => collector.add_interaction(interaction, report),
+                Some(Resolved::Use(link_use)) => {
+                    used_links.push(link_use.link);
+                    self.insert(&link_use, &mut collector, budget, report);
+                }
+                None => {}
+            }
+        }
+        for forbid in forbids {
+            let Some(group) = resolver.groups.of(forbid) else { continue };
+            for pattern in &forbid.patterns {
+                if let Some(pattern) = resolver.pattern(group, pattern, scope, report) {
+                    collector.add_pattern(pattern, report);
+                }
+            }
+        }
+        (collector, used_links)
+    }
+
     /// Inserts what a use of a link stands for.
-    pub(crate) fn insert(
+    fn insert(
         &self,
         link_use: &LinkUse,
         collector: &mut Collector<'a>,
@@ -321,19 +338,5 @@ impl<'a> Links<'a> {
                 "the limit is reached here",
             ));
         }
-    }
-
-    /// The links that these use, themselves included.
-    pub(crate) fn used_by(&self, start: impl IntoIterator<Item = LinkId>) -> FxHashSet<LinkId> {
-        let mut found: FxHashSet<LinkId> = start.into_iter().collect();
-        let mut waiting: Vec<LinkId> = found.iter().copied().collect();
-        while let Some(link) = waiting.pop() {
-            for &next in &self.uses[link] {
-                if found.insert(next) {
-                    waiting.push(next);
-                }
-            }
-        }
-        found
     }
 }

@@ -18,6 +18,7 @@ use crate::syntax::print;
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::{errors, warnings};
+use paramcheck_text::graph;
 use paramcheck_text::source::Span;
 
 /// Lowers a live property that is not in the text of the system but given beside it. It comes with the warnings
@@ -176,12 +177,6 @@ fn entered(system: &System) -> FxHashSet<(TypeId, StateId)> {
         }
     }
     let atoms = rules().flat_map(|rule| rule.instance_atoms());
-    let mut waiting =
-        atoms.flat_map(|atom| atom.initial.iter().map(|&state| (atom.component, state))).collect_vec();
-    let mut entered = FxHashSet::default();
-    while let Some(place) = waiting.pop() {
-        entered.insert(place);
-        waiting.extend(successors.remove(&place).into_iter().flatten());
-    }
-    entered
+    let starts = atoms.flat_map(|atom| atom.initial.iter().map(|&state| (atom.component, state)));
+    graph::reachable(starts, |place| successors.get(&place).into_iter().flatten().copied())
 }

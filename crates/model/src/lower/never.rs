@@ -23,6 +23,7 @@ use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::rule::RuleId;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::warnings;
+use paramcheck_text::graph;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 
@@ -63,7 +64,7 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
         let mut places: Vec<(Span, StateId)> = Vec::new();
         for name in components.declarations[id].items.iter().flat_map(states_of) {
             match components.state_in.get(&(id, name.text.as_str())) {
-                Some(&state) if !entered[state] => places.push((name.span, state)),
+                Some(&state) if !entered.contains(&state) => places.push((name.span, state)),
                 _ => {}
             }
         }
@@ -88,19 +89,8 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
 }
 
 /// The states that are reached from `starts` if all transitions fire.
-fn entered_alone(component: &ComponentType, starts: &BTreeSet<StateId>) -> IndexVec<StateId, bool> {
-    let mut next: IndexVec<StateId, Vec<StateId>> = component.states.iter().map(|_| Vec::new()).collect();
-    for transition in &component.transitions {
-        next[transition.from].push(transition.to);
-    }
-    let mut entered: IndexVec<StateId, bool> = component.states.iter().map(|_| false).collect();
-    let mut waiting: Vec<StateId> = starts.iter().copied().collect();
-    while let Some(state) = waiting.pop() {
-        if !std::mem::replace(&mut entered[state], true) {
-            waiting.extend(&next[state]);
-        }
-    }
-    entered
+fn entered_alone(component: &ComponentType, starts: &BTreeSet<StateId>) -> FxHashSet<StateId> {
+    graph::reachable(starts.iter().copied(), |state| component.transitions_from(state).map(|(_, one)| one.to))
 }
 
 /// The names of some states, as in `` `a`, `b` and 3 others ``.

@@ -14,18 +14,42 @@ const SHOWN_RULES: usize = 6;
 /// What can be derived.
 pub(super) struct Derivable {
     /// Whether the predicate derives a finite tree.
-    pub(crate) is_productive: IndexVec<PredicateId, bool>,
+    pub(crate) is_productive: Predicates,
     /// Whether the predicate occurs in what the system's predicate is rewritten to (of nothing if there
     /// is no system).
-    pub(crate) is_reachable: IndexVec<PredicateId, bool>,
+    pub(crate) is_reachable: Predicates,
 }
 
-/// The predicates of a rule's body, broken atoms included.
-fn callees<'r>(rule: &'r RuleDraft) -> impl Iterator<Item = PredicateId> + 'r {
-    rule.atoms.iter().filter_map(|atom| match atom.target {
-        Target::Predicate(id) => Some(id),
+/// A set of predicates.
+pub(super) type Predicates = IndexVec<PredicateId, bool>;
+
+/// The predicate atoms of a rule: position and predicate.
+pub(super) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateId)> {
+    rule.atoms.iter().enumerate().filter_map(|(position, atom)| match atom.target {
+        Target::Predicate(callee) => Some((position, callee)),
         _ => None,
     })
+}
+
+/// The predicates in the rules of `head`.
+pub(super) fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = PredicateId> {
+    draft.predicates[head].rules.iter().flat_map(|&rule| calls(&draft.rules[rule])).map(|(_, callee)| callee)
+}
+
+/// The predicates to which `next` leads from `starts`, these included.
+pub(super) fn reached<I: Iterator<Item = PredicateId>>(
+    draft: &Draft,
+    starts: impl IntoIterator<Item = PredicateId>,
+    next: impl Fn(PredicateId) -> I,
+) -> Predicates {
+    let mut is_reached: Predicates = draft.predicates.iter().map(|_| false).collect();
+    let mut waiting = Vec::from_iter(starts);
+    while let Some(predicate) = waiting.pop() {
+        if !std::mem::replace(&mut is_reached[predicate], true) {
+            waiting.extend(next(predicate));
+        }
+    }
+    is_reached
 }
 
 /// Finds out what can be derived; reports predicates without a finite tree.
@@ -34,7 +58,7 @@ fn callees<'r>(rule: &'r RuleDraft) -> impl Iterator<Item = PredicateId> + 'r {
 /// predicate that is at fault itself is reported, and no other.
 pub(super) fn analyse(draft: &Draft, report: &mut Report) -> Derivable {
     let components = strong_components(draft);
-    let mut is_fine: IndexVec<PredicateId, bool> = draft.predicates.iter().map(|_| false).collect();
+    let mut is_fine: Predicates = draft.predicates.iter().map(|_| false).collect();
     for members in &components {
         let faulty = unproductive_members(draft, members, &mut is_fine);
         if !faulty.is_empty() {
@@ -44,14 +68,15 @@ pub(super) fn analyse(draft: &Draft, report: &mut Report) -> Derivable {
             is_fine[member] = true;
         }
     }
-    Derivable { is_productive: truly_productive(draft), is_reachable: reachable(draft) }
+    let is_reachable = reached(draft, draft.root, |head| callees(draft, head));
+    Derivable { is_productive: truly_productive(draft), is_reachable }
 }
 
 /// Marks in `is_fine` the members that derive a finite tree, those outside as marked; the others.
 fn unproductive_members(
     draft: &Draft,
     members: &[PredicateId],
-    is_fine: &mut IndexVec<PredicateId, bool>,
+    is_fine: &mut Predicates,
 ) -> Vec<PredicateId> {
     let rules = members.iter().flat_map(|&member| draft.predicates[member].rules.iter().copied());
     saturate(draft, rules, is_fine);
@@ -59,7 +84,7 @@ fn unproductive_members(
 }
 
 /// The predicates that derive a finite tree. Unknown atoms count as if they did.
-fn truly_productive(draft: &Draft) -> IndexVec<PredicateId, bool> {
+fn truly_productive(draft: &Draft) -> Predicates {
     let mut is_productive = draft.predicates.iter().map(|_| false).collect();
     saturate(draft, draft.rules.indices(), &mut is_productive);
     is_productive
@@ -67,7 +92,7 @@ fn truly_productive(draft: &Draft) -> IndexVec<PredicateId, bool> {
 
 /// Least fixpoint over the rules given: a predicate is marked when all predicates of one of its rules
 /// are.
-fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut IndexVec<PredicateId, bool>) {
+fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut Predicates) {
     // Per unmarked predicate the rules that wait for it; per waiting rule how many of its atoms do.
     let mut waiting: rustc_hash::FxHashMap<PredicateId, Vec<usize>> = Default::default();
     let mut missing: Vec<(PredicateId, usize)> = Vec::new();
@@ -75,7 +100,7 @@ fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut 
     for id in rules {
         let rule = &draft.rules[id];
         let mut count = 0;
-        for callee in callees(rule).filter(|&callee| !is_marked[callee]) {
+        for (_, callee) in calls(rule).filter(|&(_, callee)| !is_marked[callee]) {
             waiting.entry(callee).or_default().push(missing.len());
             count += 1;
         }
@@ -90,11 +115,10 @@ fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut 
         }
         is_marked[predicate] = true;
         for rule in waiting.remove(&predicate).unwrap_or_default() {
-            if let Some((head, count)) = missing.get_mut(rule) {
-                *count -= 1;
-                if *count == 0 {
-                    ready.push(*head);
-                }
+            let (head, count) = &mut missing[rule];
+            *count -= 1;
+            if *count == 0 {
+                ready.push(*head);
             }
         }
     }
@@ -131,30 +155,10 @@ fn complain(draft: &Draft, faulty: &[PredicateId], report: &mut Report) {
     report.add(diagnostic.help(format!("add a rule for `{name}` that ends the recursion")));
 }
 
-/// The predicates that occur in what the system's predicate is rewritten to.
-fn reachable(draft: &Draft) -> IndexVec<PredicateId, bool> {
-    let mut is_reachable: IndexVec<PredicateId, bool> = draft.predicates.iter().map(|_| false).collect();
-    let mut waiting: Vec<PredicateId> = draft.root.into_iter().collect();
-    while let Some(predicate) = waiting.pop() {
-        if std::mem::replace(&mut is_reachable[predicate], true) {
-            continue;
-        }
-        for &rule in &draft.predicates[predicate].rules {
-            waiting.extend(callees(&draft.rules[rule]).filter(|&callee| !is_reachable[callee]));
-        }
-    }
-    is_reachable
-}
-
 /// The strongly connected components of the call graph, callees before callers.
 fn strong_components(draft: &Draft) -> Vec<Vec<PredicateId>> {
-    let callees_of =
-        |&rule: &RuleId| callees(&draft.rules[rule]).filter_map(|id| u32::try_from(id.index()).ok());
-    let successors: Vec<Vec<u32>> = draft
-        .predicates
-        .iter()
-        .map(|predicate| predicate.rules.iter().flat_map(callees_of).collect())
-        .collect();
+    let callees_of = |head| callees(draft, head).map(|callee| callee.index() as u32).collect();
+    let successors: Vec<Vec<u32>> = draft.predicates.indices().map(callees_of).collect();
     let component_of = graph::components(successors.len(), |node| &successors[node]);
     let count = component_of.iter().max().map_or(0, |&last| last as usize + 1);
     let mut components = vec![Vec::new(); count];

@@ -3,10 +3,10 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::{Components, set_span};
-use super::draft::{AtomDraft, Draft, Groups, LinkId, PredicateDraft, RuleDraft, Target, predicates_by_name};
+use super::draft::{AtomDraft, Draft, Groups, PredicateDraft, RuleDraft, Target, predicates_by_name};
 use super::link::{Budget, Links};
 use super::names::{Report, counted};
-use super::resolve::{Collector, Resolved, Resolver, Scope};
+use super::resolve::{Resolver, Scope};
 use crate::component::{ComponentType, StateId, TypeId};
 use crate::rule::VariableId;
 use crate::syntax::ast;
@@ -63,9 +63,8 @@ pub(super) fn draft_rules<'a>(
                 predicate_named: &draft.predicate_named,
                 atoms: Some(&body.atoms),
             };
-            let mut used_links = Vec::new();
-            let collector =
-                collect_interactions(body, resolver, links, &mut scope, &mut used_links, budget, report);
+            let (collector, used_links) =
+                links.collect(&body.interactions, &body.forbids, resolver, &mut scope, budget, report);
             let atoms = body.atoms.iter().map(|atom| draft.atom(atom, &mut scope, report)).collect();
             if body.atoms.is_empty() {
                 report.add(
@@ -95,38 +94,6 @@ pub(super) fn draft_rules<'a>(
     }
     draft.prune_groups();
     draft
-}
-
-/// The interactions and patterns of a body, links inserted.
-fn collect_interactions<'a>(
-    body: &'a ast::Body,
-    resolver: Resolver<'_, 'a>,
-    links: &Links<'a>,
-    scope: &mut Scope<'a>,
-    used_links: &mut Vec<LinkId>,
-    budget: &mut Budget,
-    report: &mut Report,
-) -> Collector<'a> {
-    let mut collector = Collector::default();
-    for interaction in &body.interactions {
-        match resolver.interaction(interaction, scope, report) {
-            Some(Resolved::Interaction(interaction)) => collector.add_interaction(interaction, report),
-            Some(Resolved::Use(link_use)) => {
-                used_links.push(link_use.link);
-                links.insert(&link_use, &mut collector, budget, report);
-            }
-            None => {}
-        }
-    }
-    for forbid in &body.forbids {
-        let Some(group) = resolver.groups.of(forbid) else { continue };
-        for pattern in &forbid.patterns {
-            if let Some(pattern) = resolver.pattern(group, pattern, scope, report) {
-                collector.add_pattern(pattern, report);
-            }
-        }
-    }
-    collector
 }
 
 impl<'a> Draft<'a> {

@@ -1,7 +1,5 @@
 //! Warnings of what is merely never used, or never final. Looked for only in models without errors.
 
-use std::collections::VecDeque;
-
 use rustc_hash::FxHashSet;
 
 use super::draft::{Draft, Target};
@@ -14,6 +12,7 @@ use crate::rule::PredicateId;
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::warnings;
+use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
@@ -156,7 +155,7 @@ fn never_fires(message: String, span: Span) -> Diagnostic {
 }
 
 fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
-    let used = links.used_by(draft.used_links.iter().copied());
+    let used = graph::reachable(draft.used_links.iter().copied(), |link| links.uses[link].iter().copied());
     for (id, link) in links.declarations.enumerate() {
         if !used.contains(&id) {
             let name = &link.name;
@@ -179,36 +178,31 @@ fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
 /// A parameter is used where a rule has it in an instance atom, an interaction or a pattern, or passes it
 /// to a parameter that is used.
 fn unused_parameters(draft: &Draft, derivable: &Derivable, report: &mut Report) {
-    let mut is_used: IndexVec<PredicateId, Vec<bool>> =
-        draft.predicates.iter().map(|predicate| vec![false; predicate.arity]).collect();
     let mut passed: IndexVec<PredicateId, Vec<Vec<(PredicateId, usize)>>> =
         draft.predicates.iter().map(|predicate| vec![Vec::new(); predicate.arity]).collect();
-    let mut waiting = VecDeque::new();
+    let mut starts = Vec::new();
     for rule in &draft.rules {
         let participants = rule.interactions.iter().flat_map(|interaction| &interaction.participants);
         let conditions = rule.patterns.iter().flat_map(|pattern| &pattern.conditions);
         let variables = participants.map(|part| part.variable).chain(conditions.map(|part| part.variable));
-        waiting.extend(variables.map(|variable| (rule.head, variable.index())));
+        starts.extend(variables.map(|variable| (rule.head, variable.index())));
         for atom in &rule.atoms {
             for (position, argument) in atom.arguments.iter().enumerate() {
                 let place = (rule.head, argument.index());
                 match atom.target {
                     Target::Predicate(callee) => passed[callee][position].push(place),
-                    _ => waiting.push_back(place),
+                    _ => starts.push(place),
                 }
             }
         }
     }
-    while let Some((predicate, position)) = waiting.pop_front() {
-        // Variables bound by `new` have no entry.
-        let Some(entry @ false) = is_used[predicate].get_mut(position) else { continue };
-        *entry = true;
-        waiting.extend(&passed[predicate][position]);
-    }
+    // Variables bound by `new` have no entry in `passed`.
+    let used =
+        graph::reachable(starts, |(id, position)| passed[id].get(position).into_iter().flatten().copied());
     for (id, predicate) in draft.predicates.enumerate().filter(|(id, _)| derivable.is_reachable[*id]) {
         let Some(rule) = predicate.rules.first().map(|&rule| &draft.rules[rule]) else { continue };
         for (variable, syntax) in rule.variables.enumerate().take(rule.parameter_count) {
-            if is_used[id].get(variable.index()) == Some(&false) {
+            if !used.contains(&(id, variable.index())) {
                 unused_parameter(&syntax.name.text, &predicate.head.text, syntax.name.span, report);
             }
         }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use crate::check::rejection::Rejection;
 use paramcheck_model::component::{ComponentType, StateId};
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 
 /// A set of states.
@@ -21,8 +22,7 @@ pub(super) fn only(state: StateId) -> States {
 
 /// The states in a set, ascending.
 pub(super) fn states_in(set: States) -> impl Iterator<Item = StateId> {
-    let all = (set.trailing_zeros()..States::BITS - set.leading_zeros()).map(|at| StateId::new(at as usize));
-    all.filter(move |state| set & only(*state) != 0)
+    ones(set).map(StateId::new)
 }
 
 /// The graph of one type.
