@@ -25,6 +25,7 @@ mod cases;
 mod certify;
 mod dead;
 mod derivation;
+mod engine;
 mod error;
 mod exclusive;
 mod extension;
@@ -48,7 +49,6 @@ mod structure;
 mod summaries;
 mod unobserved;
 
-use std::convert::Infallible;
 use std::rc::Rc;
 
 use itertools::Itertools;
@@ -62,7 +62,6 @@ use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, TH
 use crate::summary::Plan;
 use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::unfold::NotUnfolded;
@@ -75,17 +74,15 @@ use exclusive::Recognizer;
 use extensions::Extensions;
 use fixpoint::Fixpoint;
 use frame::Frame;
-use grammar::{Grammar, SymbolId};
+use grammar::SymbolId;
 use lemmas::Lemmas;
-use memory::Memory;
-use place::Places;
 use readiness::Readiness;
 use refute::Uniform;
-use scale::Scale;
 use sets::{Interned, SetState, Sets};
 use structure::Structure;
 use summaries::Summaries;
 
+pub use engine::Direct;
 pub use stronger::{Excluded, excluded};
 
 /// The threshold for [`Learner::restart`]: the joins of an attempt that ended without a result.
@@ -94,51 +91,7 @@ const RESTART_EFFORT: u64 = 100_000;
 /// What the engine found, with the certificate of a proof.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;
 
-/// The direct engine for one system. Later errors are decided sooner, but as a new engine would decide them.
-pub struct Direct<'a> {
-    system: &'a System,
-    places: Places,
-    grammar: Grammar,
-    scale: Scale,
-    memory: Memory,
-    max_effort: u64,
-}
-
-impl<'a> Direct<'a> {
-    /// Prepares the engine for `system`.
-    pub fn new(system: &'a System) -> Self {
-        let Ok(engine) = Self::prepared(system, &mut || Ok::<_, Infallible>(()));
-        engine
-    }
-
-    /// The same, within limits: rules with thousands of variables take their time.
-    ///
-    /// # Errors
-    /// `budget` ended before it was prepared.
-    pub fn within(system: &'a System, budget: &Budget) -> Result<Self, Stop> {
-        Self::prepared(system, &mut || budget.check())
-    }
-
-    fn prepared<E>(system: &'a System, step: &mut impl FnMut() -> Result<(), E>) -> Result<Self, E> {
-        let places = Places::new(system);
-        let grammar = Grammar::new(system, &places, step)?;
-        let scale = Scale::of(system, &grammar);
-        Ok(Direct { system, places, grammar, scale, memory: Memory::default(), max_effort: u64::MAX })
-    }
-
-    /// With no more than that many joins for any question to some kinds of invariants.
-    #[must_use]
-    pub fn with_effort(self, joins: u64) -> Self {
-        Direct { max_effort: joins, ..self }
-    }
-
-    /// Whether states that no rule tells apart are taken as one; by default in large systems only. What can be
-    /// proved is the same.
-    #[must_use]
-    pub fn merging_states(self, merges_states: bool) -> Self {
-        Direct { scale: Scale { merges_states, ..self.scale }, ..self }
-    }
-
+impl Direct<'_> {
     /// Decides whether some instance has a marking in the error set and in all invariants that may be used.
     /// They are tried in the order of [`InvariantChoice::attempts`] until some prove, or `scout` finds an
     /// instance that reaches the error.
@@ -223,7 +176,7 @@ struct Session<'e, 'a> {
     /// The exclusive views that were found so far.
     tables: FxHashMap<Precision, Rc<[View]>>,
     /// Those that proofs about dropped interactions rest on.
-    supports: Vec<by_pairs::rounds::Support>,
+    supports: Vec<certify::Support>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {

@@ -40,11 +40,6 @@ impl Stop {
         Stop::ALL.get(usize::from(code.checked_sub(1)?)).copied()
     }
 
-    /// The first reason with this [`word`](Stop::word).
-    pub fn of_word(word: &str) -> Option<Stop> {
-        Stop::ALL.into_iter().find(|stop| stop.word() == word)
-    }
-
     /// The word for it in documents.
     pub fn word(self) -> &'static str {
         match self {

@@ -6,9 +6,7 @@
 //! tokens, [`read`] runs a parser on a text, [`items`] one item after the other, going on behind errors.
 //! [`operators`] parses by precedence. The grammars themselves are in the crates of the languages.
 
-use std::fmt::Debug;
-
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::Diagnostic;
 use crate::printable;
 use crate::source::Span;
 
@@ -17,67 +15,40 @@ mod lexer;
 pub mod operators;
 mod quotes;
 mod token;
+mod vocabulary;
 
 pub use input::{Failure, Input, ParseResult, SyntaxError, items};
 pub use lexer::{Comment, Lexed, lex};
-pub use token::{Spelt, Token, TokenKind, shortened};
+pub use token::{Ident, Spelt, Token, TokenKind, shortened};
+pub use vocabulary::{Codes, Comments, MAX_DIAGNOSTICS, Vocabulary};
 
-/// The most diagnostics reported for one text; one more reports that there are others.
-pub const MAX_DIAGNOSTICS: usize = 50;
+/// Declares an enum that implements [`Spelt`], from lines such as `New = "new" | "ν",`. The lexer tries
+/// the spellings of symbols in this order.
+#[macro_export]
+macro_rules! define_spellings {
+    ($(#[$meta:meta])* pub enum $name:ident {
+        $($(#[$remark:meta])* $variant:ident = $canonical:literal $(| $other:literal)*,)*
+    }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+        pub enum $name {
+            $(#[doc = concat!("`", $canonical, "`")] $(#[$remark])* $variant,)*
+        }
 
-/// What lexer and parsers have to know of a language.
-pub trait Vocabulary: Copy + Eq + Debug + 'static {
-    /// The reserved words.
-    type Keyword: Spelt;
-    /// The signs.
-    type Symbol: Spelt;
+        impl $name {
+            /// The canonical spelling.
+            pub fn spelling(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $canonical,)*
+                }
+            }
+        }
 
-    /// The codes of the diagnostics that every language has.
-    const CODES: Codes;
-    /// Signs of other languages that are read, and reported, as one; each with its hint.
-    const FOREIGN: &'static [(&'static str, &'static str)] = &[];
-    /// Whether names may have primes behind their first letter.
-    const HAS_PRIMES: bool = false;
-    /// How comments are written.
-    const COMMENTS: Comments = Comments::Slashes;
-
-    /// What helps where this text can't be read, beyond what helps in every language.
-    fn hint(unreadable: &str) -> Option<&'static str>;
-
-    /// Changes what tokens are because of those beside them.
-    fn revise(self, _tokens: &mut [Token<Self>]) {}
-}
-
-/// How a language writes comments.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Comments {
-    /// `//` to the end of the line; `/*` to the next `*/`.
-    Slashes,
-    /// `#` to the end of the line. Those with slashes are reported, and skipped.
-    Hash,
-}
-
-/// The kinds of diagnostics that every language has.
-#[derive(Clone, Copy, Debug)]
-#[allow(missing_docs)] // each is explained where the codes are
-pub struct Codes {
-    pub unreadable: Code,
-    pub unterminated_comment: Code,
-    pub bad_number: Code,
-    pub reserved_word: Code,
-    pub unexpected: Code,
-    pub missing_comma: Code,
-    pub unclosed_bracket: Code,
-    pub too_many: Code,
-}
-
-/// A name and where it stands.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ident {
-    /// The name.
-    pub text: String,
-    /// Its place.
-    pub span: Span,
+        impl $crate::reading::Spelt for $name {
+            const SPELLINGS: &'static [(&'static str, Self)] =
+                &[$(($canonical, Self::$variant), $(($other, Self::$variant),)*)*];
+        }
+    };
 }
 
 /// What [`read`] makes of a text.

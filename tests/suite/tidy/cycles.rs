@@ -1,6 +1,6 @@
 //! Import cycles between the files of a crate.
 //!
-//! A module may use its own submodules freely, so those imports are no edges here.
+//! A file's imports from its own submodules count like any others. The root of a crate is exempt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -25,7 +25,7 @@ fn graph(name: &str) -> Graph {
         let (from, to) = (file_of(&import.module), file_of(&import.path[1..]));
         // `pub(in crate::check)` names a module, but imports nothing from it.
         let is_visibility = import.module.starts_with(&import.path[1..]);
-        if !is_visibility && !from.is_empty() && to != from && !to.starts_with(&format!("{from}/")) {
+        if !is_visibility && !from.is_empty() && to != from {
             graph.entry(from).or_default().insert(to);
         }
     }
@@ -70,6 +70,7 @@ fn import_cycles_are_small_outside_parsers() {
         "labs",
         "model",
         "nets",
+        "nets-export",
         "process",
         "rcheck",
         "reference",

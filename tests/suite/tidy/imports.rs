@@ -1,6 +1,6 @@
-//! What the sources of a crate import, as rustc sees it: nested braces, `self::`, `super::super::`, other
-//! crates of the project, and paths within code. Comments and strings don't count; what macros expand to is
-//! not seen.
+//! What the sources of a crate import, as rustc sees it: nested braces, `self::`, `super::super::`, submodules,
+//! other crates of the project, and paths within code. Comments and strings don't count; what macros expand
+//! to is not seen.
 //!
 //! In: a file's path below `src` and its text, or a whole `src`. Out: absolute paths, each with the module it
 //! is in.
@@ -40,9 +40,12 @@ pub(super) fn of_crate(src: &Path) -> Vec<(String, Import)> {
 
 /// The imports of one file, whose path is below `src`.
 pub(super) fn of_file(file: &str, text: &str) -> BTreeSet<Import> {
-    let tokens = text.parse().unwrap_or_else(|error| panic!("{file}: {error}"));
+    let tokens: TokenStream = text.parse().unwrap_or_else(|error| panic!("{file}: {error}"));
+    let words: Vec<String> = tokens.clone().into_iter().map(|token| token.to_string()).collect();
+    let declarations = words.windows(3).filter(|words| words[0] == "mod" && words[2] == ";");
+    let submodules: Vec<String> = declarations.map(|words| words[1].clone()).collect();
     let mut found = BTreeSet::new();
-    walk(tokens, &module_of(file), &mut found);
+    walk(tokens, &module_of(file), &submodules, &mut found);
     found
 }
 
@@ -58,19 +61,19 @@ fn module_of(file: &str) -> Vec<String> {
     names.into_iter().map(str::to_owned).collect()
 }
 
-/// Adds the imports among these tokens, which are in `module`.
-fn walk(tokens: TokenStream, module: &[String], found: &mut BTreeSet<Import>) {
+/// Adds the imports among these tokens, which are in `module`. The `submodules` have files of their own.
+fn walk(tokens: TokenStream, module: &[String], submodules: &[String], found: &mut BTreeSet<Import>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     let mut at = 0;
     while let Some(token) = tokens.get(at) {
         if let Some((name, body)) = inline_module(&tokens[at..]) {
-            walk(body, &[module, &[name]].concat(), found);
+            walk(body, &[module, &[name]].concat(), &[], found);
             at += 3;
-        } else if is_first(&tokens, at) {
+        } else if is_first(&tokens, at) || is_in_submodule(&tokens, at, submodules) {
             at = read(&tokens, at, Vec::new(), module, found);
         } else {
             if let TokenTree::Group(group) = token {
-                walk(group.stream(), module, found);
+                walk(group.stream(), module, submodules, found);
             }
             at += 1;
         }
@@ -97,6 +100,14 @@ fn is_first(tokens: &[TokenTree], at: usize) -> bool {
     let is_used = at > 0 && matches!(&tokens[at - 1], TokenTree::Ident(before) if before == "use");
     (is_of_crate || name == "self" || name == "super") && is_separator(tokens, at + 1)
         || is_of_crate && is_used
+}
+
+/// Whether a path that starts with the name of a submodule begins here. In `std::error::Error`, none does.
+fn is_in_submodule(tokens: &[TokenTree], at: usize, submodules: &[String]) -> bool {
+    let is_name = matches!(&tokens[at], TokenTree::Ident(name) if submodules.contains(&name.to_string()));
+    let is_continued = at >= 2 && is_separator(tokens, at - 2);
+    let is_method = at >= 1 && matches!(&tokens[at - 1], TokenTree::Punct(mark) if mark.as_char() == '.');
+    is_name && is_separator(tokens, at + 1) && !is_continued && !is_method
 }
 
 /// Whether a name is that of a crate of the project.
@@ -197,6 +208,14 @@ fn paths_begin_at_the_root() {
     for (file, module) in [("lib.rs", ""), ("bin/certify.rs", ""), ("a/mod.rs", "a"), ("a/b.rs", "a::b")] {
         assert_eq!(module_of(file).join("::"), module, "{file}");
     }
+}
+
+#[test]
+fn paths_into_submodules_count() {
+    assert_eq!(
+        paths("mod error; mod sets; use sets::{Part}; use std::error::Error; fn f() { error::new(); }"),
+        ["crate::engine::direct::error::new", "crate::engine::direct::sets::Part"]
+    );
 }
 
 #[test]

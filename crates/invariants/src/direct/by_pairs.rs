@@ -4,7 +4,7 @@
 //! that [`pairs`](crate::pairs) finds only those are used that a candidate asks for, and those that cost nothing
 //! more. Each table is tried alone first, then with sets.
 
-pub(super) mod rounds;
+mod rounds;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -16,7 +16,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-use super::cases::Case;
+use super::cases::{Candidate, Case};
 use super::error::ErrorAutomaton;
 use super::exclusive::{Exclusive, slots};
 use super::{Direct, Learner, Question, Session};
@@ -33,9 +33,6 @@ const MIN_LOOKS: u64 = 3_000_000;
 const MAX_LOOKS: u64 = 100_000_000;
 /// How many joins a table may take alone, if there are sets to try it with.
 const MAX_ALONE: u64 = 100_000;
-
-/// An instance and a marking of it.
-pub(super) type Candidate = (RewritingTree, TreeMarking);
 
 impl Session<'_, '_> {
     /// See [`Prover::ask_with_pairs`](crate::strategy::Prover::ask_with_pairs).

@@ -15,9 +15,9 @@ use paramcheck_model::error::structure::Set;
 use paramcheck_model::error::{ErrorFormula, print::print_formula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
+use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-use super::by_pairs::Candidate;
 use super::{Learner, Learnt, Question, Session};
 use crate::strategy::Answer;
 
@@ -135,6 +135,9 @@ impl<'a> Atoms<'a> {
         *factor = values.max(*factor);
     }
 }
+
+/// An instance and a marking of it.
+pub(super) type Candidate = (RewritingTree, TreeMarking);
 
 /// A case that is not proved yet.
 pub(super) struct Case<'e> {

@@ -45,6 +45,24 @@ pub(crate) fn certificate(
     }
 }
 
+/// The views that the proof of one excluded transition rests on.
+pub(super) struct Support {
+    /// The position of the transition among the dropped ones.
+    pub(super) position: usize,
+    /// The table of its round, if it is the first to need it.
+    pub(super) table: Option<Pairs>,
+    /// Positions in that table.
+    pub(super) views: Vec<usize>,
+}
+
+impl Support {
+    /// Adds the views to the entry of the transition.
+    pub(super) fn add_to(self, certificate: &mut Certificate) {
+        let dropped = &mut certificate.dropped[self.position];
+        (dropped.pairs, dropped.views) = (self.table, self.views);
+    }
+}
+
 impl InteractionFiring {
     /// As a certificate lists it, with the proof that it never fires.
     pub fn dropped(&self, system: &System, proof: Proof) -> DroppedInteraction {

@@ -10,7 +10,7 @@ use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::Direct;
+use super::engine::Direct;
 use super::fixpoint::Origin;
 use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
 use super::level;

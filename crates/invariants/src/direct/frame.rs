@@ -15,7 +15,7 @@ use paramcheck_model::rule::{Combination, Parameter};
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 
-use super::Direct;
+use super::engine::Direct;
 use super::error::{ErrorAutomaton, ErrorStateId, Group};
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{Grammar, ProductionId, SlotInteraction, SymbolId, SymbolKind};

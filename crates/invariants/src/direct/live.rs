@@ -18,78 +18,28 @@ mod junction;
 mod learn;
 mod never;
 mod outline;
+mod question;
 mod ranks;
 mod safety;
 mod strategy;
 
-use paramcheck_certificate::data::live::{LiveCertificate, Precision};
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
-use paramcheck_model::rule::{Rule, RuleId};
+use paramcheck_model::component::TypeId;
+use paramcheck_model::live::{Fairness, NamedLive, Strength};
 use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Phase, Stop};
+use paramcheck_text::limits::{Budget, Phase};
 
 use super::Direct;
 use crate::firing::menu;
-use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
-use context::Contexts;
 use graph::{Edges, Graph, States};
-use never::Together;
+use question::Question;
 
 pub use super::refute::rank::{MAX_WEIGHT, ranking};
+pub use question::{Limit, LiveOutcome};
 
 /// How many net transitions the interactions of one rule may stand for.
 const MAX_STEPS: usize = 4_096;
-
-/// The size of the largest instance that is learnt from.
-const MAX_INSTANCE: usize = 100_000;
-
-/// What the engine found about a live property.
-#[derive(Clone, Debug)]
-pub enum LiveOutcome {
-    /// Every instance has it.
-    Proved(Box<LiveCertificate>),
-    /// There is no proof.
-    Open {
-        /// The last limit that nothing refuted; none if there were too many to find one.
-        limit: Option<Limit>,
-        /// What ended the run, if anything did.
-        stopped: Option<Stop>,
-    },
-    /// The engine proves nothing of this system; why.
-    Unsupported(String),
-}
-
-/// What a run that violates the property might look like in the end. Numbers are those of the tree's net.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Limit {
-    /// The instance.
-    pub tree: RewritingTree,
-    /// A marking that recurs, or the last one.
-    pub marking: Marking,
-    /// The transitions that fire again and again, ascending; none if the run ends.
-    pub recurring: Vec<NetTransitionId>,
-    /// Who waits in vain, if the property is about each component by itself.
-    pub waiting: Option<ComponentId>,
-}
-
-impl Limit {
-    /// Per component the states that it is in again and again: ascending, and at least one.
-    pub fn visited(&self, net: &Net) -> IndexVec<ComponentId, Vec<StateId>> {
-        let mut visited: IndexVec<_, States> = self.marking.iter().map(|_| 0).collect();
-        for one in self.recurring.iter().flat_map(|&id| &net.transitions()[id].moves) {
-            visited[one.component] |= graph::bit(one.from);
-        }
-        let states =
-            |(id, &all)| if all == 0 { vec![self.marking[id]] } else { graph::members(all).collect() };
-        visited.enumerate().map(states).collect()
-    }
-}
 
 impl Direct<'_> {
     /// Tries to prove that every instance has a live property under `fairness`, with the help of `invariants`.
@@ -156,42 +106,4 @@ fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
         .iter()
         .map(|component| Graph::new(component).ok_or_else(|| too_large(&component.name)))
         .collect()
-}
-
-/// What all attempts at one property have in common.
-struct Question<'a> {
-    engine: &'a Direct<'a>,
-    live: &'a NamedLive,
-    fairness: Fairness,
-    invariants: &'a InvariantChoice,
-    graphs: IndexVec<TypeId, Graph>,
-    contexts: Contexts,
-    budget: &'a Budget,
-}
-
-impl Question<'_> {
-    /// Whether a violation has a component that waits in vain.
-    fn is_about_each(&self) -> bool {
-        matches!(self.live.form, Live::Response { .. } | Live::PossibleEach(_))
-    }
-
-    /// The rules that occur in some tree.
-    fn rules(&self) -> impl Iterator<Item = (RuleId, &Rule)> {
-        let system = self.engine.system;
-        system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
-    }
-
-    fn unfold(&self, system: &System, tree: &RewritingTree) -> Result<Net, Halt> {
-        try_unfold(system, tree, MAX_INSTANCE, self.budget).map_err(|why| match why {
-            NotUnfolded::Stopped(stop) => Halt::Stopped(stop),
-            NotUnfolded::TooLarge => Halt::Effort,
-        })
-    }
-}
-
-/// What one attempt knows of limits; see [`LiveCertificate`].
-struct Setting {
-    precision: Precision,
-    never: Vec<Together>,
-    preferred: Vec<Together>,
 }

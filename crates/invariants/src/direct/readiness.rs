@@ -5,8 +5,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::Direct;
 use super::dead::DeadInteractions;
+use super::engine::Direct;
 use super::error::ErrorAutomaton;
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{ProductionId, SymbolId, SymbolKind};

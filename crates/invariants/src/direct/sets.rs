@@ -27,6 +27,7 @@ use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::rule::{Combination, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_text::bits;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::dead::DeadInteractions;
@@ -153,14 +154,8 @@ impl SymbolSets {
 
 /// The positions of the bits that are set, ascending.
 fn ones(words: &[u64]) -> impl Iterator<Item = usize> + '_ {
-    words.iter().enumerate().filter(|(_, bits)| **bits != 0).flat_map(|(word, &bits)| {
-        let mut rest = bits;
-        std::iter::from_fn(move || {
-            let position = rest.trailing_zeros();
-            rest &= rest.checked_sub(1)?;
-            Some(word * 64 + position as usize)
-        })
-    })
+    let words = words.iter().enumerate().filter(|(_, word)| **word != 0);
+    words.flat_map(|(index, &word)| bits::ones(word).map(move |position| index * 64 + position))
 }
 
 fn bit(words: &[u64], position: usize) -> bool {

@@ -21,7 +21,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::Direct;
+use super::engine::Direct;
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{Production, ProductionId, SymbolId, SymbolKind};
 use super::place::Places;

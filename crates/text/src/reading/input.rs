@@ -13,8 +13,8 @@ use std::cell::{Cell, RefCell};
 use nom::IResult;
 use nom::error::{ErrorKind, ParseError};
 
-use super::token::{Spelt, Token, TokenKind};
-use super::{Ident, MAX_DIAGNOSTICS, Vocabulary};
+use super::token::{Ident, Spelt, Token, TokenKind};
+use super::vocabulary::{MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::{Code, Diagnostic};
 use crate::source::Span;
 

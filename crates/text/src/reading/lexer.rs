@@ -13,7 +13,7 @@ use nom::{IResult, Parser};
 
 use super::quotes::{Groups, quoted};
 use super::token::{Spelt, Token, TokenKind, shortened};
-use super::{Comments, MAX_DIAGNOSTICS, Vocabulary};
+use super::vocabulary::{Comments, MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::diagnostic::codes::input::TOO_LARGE;
 use crate::line::BREAKS;

@@ -5,7 +5,7 @@
 
 use super::lexer::{is_junk, is_name_continue, is_name_start};
 use super::token::{Spelt, Token, TokenKind};
-use super::{MAX_DIAGNOSTICS, Vocabulary};
+use super::vocabulary::{MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 

@@ -4,9 +4,18 @@
 
 use std::fmt::Debug;
 
-use super::Vocabulary;
+use super::vocabulary::Vocabulary;
 use crate::printable;
 use crate::source::Span;
+
+/// A name and where it stands.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Ident {
+    /// The name.
+    pub text: String,
+    /// Its place.
+    pub span: Span,
+}
 
 /// Words or signs with fixed spellings.
 pub trait Spelt: Copy + Eq + Debug + 'static {
@@ -23,35 +32,6 @@ pub trait Spelt: Copy + Eq + Debug + 'static {
     fn find(text: &str) -> Option<Self> {
         Self::SPELLINGS.iter().find(|(spelling, _)| *spelling == text).map(|(_, one)| *one)
     }
-}
-
-/// Declares an enum that implements [`Spelt`], from lines such as `New = "new" | "ν",`. The lexer tries
-/// the spellings of symbols in this order.
-#[macro_export]
-macro_rules! define_spellings {
-    ($(#[$meta:meta])* pub enum $name:ident {
-        $($(#[$remark:meta])* $variant:ident = $canonical:literal $(| $other:literal)*,)*
-    }) => {
-        $(#[$meta])*
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        pub enum $name {
-            $(#[doc = concat!("`", $canonical, "`")] $(#[$remark])* $variant,)*
-        }
-
-        impl $name {
-            /// The canonical spelling.
-            pub fn spelling(self) -> &'static str {
-                match self {
-                    $(Self::$variant => $canonical,)*
-                }
-            }
-        }
-
-        impl $crate::reading::Spelt for $name {
-            const SPELLINGS: &'static [(&'static str, Self)] =
-                &[$(($canonical, Self::$variant), $(($other, Self::$variant),)*)*];
-        }
-    };
 }
 
 /// A token.

@@ -6,34 +6,17 @@
 
 use std::rc::Rc;
 
-use paramcheck_certificate::data::{Certificate, Proof, pairs::Pairs};
+use paramcheck_certificate::data::{Proof, pairs::Pairs};
 use paramcheck_text::limits::Stop;
 
 use super::{MAX_ALONE, Selection, looks};
 use crate::direct::Session;
+use crate::direct::certify::Support;
 use crate::direct::error::ErrorAutomaton;
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::{self, Precision, view::View};
 use crate::strategy::{Answer, Prover};
-
-/// The views that the proof of one excluded transition rests on.
-pub(in crate::direct) struct Support {
-    /// The position of the transition among the dropped ones.
-    position: usize,
-    /// The table of its round, if it is the first to need it.
-    table: Option<Pairs>,
-    /// Positions in that table.
-    views: Vec<usize>,
-}
-
-impl Support {
-    /// Writes it where its transition stands.
-    pub(in crate::direct) fn add_to(self, certificate: &mut Certificate) {
-        let dropped = &mut certificate.dropped[self.position];
-        (dropped.pairs, dropped.views) = (self.table, self.views);
-    }
-}
 
 impl Session<'_, '_> {
     /// See [`Prover::ask_in_rounds`]. The suspects of all rounds share `effort`.

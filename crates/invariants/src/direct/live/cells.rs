@@ -15,7 +15,7 @@ use paramcheck_text::index::IndexVec;
 use super::graph::{States, members};
 use super::junction::{Fired, Junction};
 use super::outline::{Motion, Outline, Slot};
-use super::{Question, Setting};
+use super::question::{Question, Setting};
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
 use crate::intern::Numbered;
 use crate::meter::Meter;

@@ -12,10 +12,9 @@ use paramcheck_text::index::IndexVec;
 
 use super::fixpoint::Fixpoint;
 use super::graph::members;
-use super::never::Together;
 use super::outline::{Motion, Outline, Slot, Tuple};
+use super::question::{Question, Setting, Together};
 use super::ranks::Trend;
-use super::{Question, Setting};
 use crate::direct::certify::named_move;
 use crate::direct::grammar::{SymbolId, SymbolKind};
 use crate::direct::{Direct, level};

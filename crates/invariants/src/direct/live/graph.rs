@@ -3,6 +3,7 @@
 use itertools::Itertools;
 
 use paramcheck_model::component::{ComponentType, StateId, Transition};
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 
 /// A set of states.
@@ -23,15 +24,7 @@ pub(super) fn set_of(states: impl IntoIterator<Item = StateId>) -> States {
 
 /// The states of a set, ascending.
 pub(super) fn members(states: States) -> impl Iterator<Item = StateId> {
-    positions(states.into()).map(StateId::new)
-}
-
-fn positions(mut bits: u128) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let position = bits.trailing_zeros();
-        bits &= bits.checked_sub(1)?;
-        Some(position as usize)
-    })
+    ones(states).map(StateId::new)
 }
 
 /// An *edge* is a pair of different states with a transition between them.
@@ -64,7 +57,8 @@ impl Graph {
 
     /// Source and target of some edges.
     pub(super) fn ends(&self, edges: Edges) -> impl Iterator<Item = (StateId, StateId)> {
-        positions(edges).map(|edge| self.list[edge])
+        let [low, high] = [edges as u64, (edges >> 64) as u64];
+        ones(low).chain(ones(high).map(|edge| edge + 64)).map(|edge| self.list[edge])
     }
 
     /// What is reached from `start` without being in `avoided`.

@@ -13,7 +13,7 @@ use paramcheck_model::rule::{RuleId, VariableId};
 
 use super::graph::{Edges, bit, members};
 use super::outline::Outline;
-use super::{Question, Setting};
+use super::question::{Question, Setting};
 use crate::direct::grammar::{Production, SymbolId};
 use crate::firing::firings;
 use crate::meter::Meter;

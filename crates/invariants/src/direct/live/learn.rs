@@ -8,9 +8,10 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Stop;
 
 use super::cells::Cells;
+use super::certify;
 use super::fixpoint::Fixpoint;
+use super::question::{Limit, MAX_INSTANCE, Question, Setting};
 use super::ranks::Ranks;
-use super::{Limit, Question, Setting, certify};
 use crate::direct::dead::DeadInteractions;
 use crate::direct::derivation::{Derivation, component};
 use crate::direct::fixpoint::Origin;
@@ -66,7 +67,7 @@ pub(super) fn settle(
 impl Failure {
     fn new(fixpoint: &Fixpoint<'_, '_>, root: u32) -> Result<Self, Halt> {
         let (cells, question) = (&fixpoint.cells, fixpoint.cells.question);
-        if fixpoint.get(root).size as usize > super::MAX_INSTANCE {
+        if fixpoint.get(root).size as usize > MAX_INSTANCE {
             return Err(Halt::Effort);
         }
         let derivation =

@@ -13,16 +13,16 @@ use rustc_hash::FxHashSet;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, RuleId, VariableId};
+use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::{self, Marking};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::index::Idx;
 
+use super::question::{Limit, Question, Together};
 use super::safety::{Safety, with_patterns};
-use super::{Limit, Question};
-use crate::firing::{InteractionFiring, firings};
+use crate::firing::firings;
 use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
 
@@ -32,32 +32,6 @@ const MAX_ROUNDS: usize = 40;
 const MAX_MARKINGS: usize = 500;
 /// How many lists of places may be suspected.
 const MAX_SUSPECTS: usize = 20_000;
-
-/// Places of the components that variables of one node are bound to.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Together {
-    pub(super) rule: RuleId,
-    /// Ascending.
-    pub(super) places: Vec<(VariableId, TypeId, StateId)>,
-}
-
-impl Together {
-    /// The places that a firing takes.
-    pub(super) fn before(system: &System, firing: &InteractionFiring) -> Self {
-        let participants = &system.rules[firing.rule].interactions[firing.interaction].participants;
-        let places =
-            participants.iter().zip(&firing.combination).map(|(&(_, variable), &(component, id))| {
-                (variable, component, system.types[component].transitions[id].from)
-            });
-        Together { rule: firing.rule, places: places.sorted().collect() }
-    }
-
-    pub(super) fn pattern(&self, group: PatternGroupId) -> (RuleId, Pattern) {
-        let conditions =
-            self.places.iter().map(|&(variable, component, state)| (variable, vec![(component, state)]));
-        (self.rule, Pattern { group, conditions: conditions.collect() })
-    }
-}
 
 impl Question<'_> {
     /// What these invariants prove never to be together, with the proof; `None` if that is nothing.

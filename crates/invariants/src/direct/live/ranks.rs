@@ -8,9 +8,9 @@ use itertools::Itertools;
 
 use paramcheck_text::index::{Idx, IndexVec};
 
-use super::Question;
 use super::cells::Cells;
 use super::junction::{Fired, Junction};
+use super::question::Question;
 use crate::direct::grammar::{ProductionId, SymbolId};
 use crate::direct::sets::Part;
 use crate::intern::Numbered;

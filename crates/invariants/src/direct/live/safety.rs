@@ -14,8 +14,7 @@ use paramcheck_nets::instance::marking;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::graph::{States, members, set_of};
-use super::never::Together;
-use super::{Limit, Question};
+use super::question::{Limit, Question, Together};
 use crate::direct::{Direct, Outcome};
 use crate::firing::firings;
 use crate::outcome::{Halt, NoScout, Unfinished};

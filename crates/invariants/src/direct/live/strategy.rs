@@ -5,7 +5,8 @@ use paramcheck_certificate::data::live::{LiveCertificate, Precision};
 use paramcheck_model::live::{Live, Strength};
 use paramcheck_text::limits::Stop;
 
-use super::{Limit, LiveOutcome, Question, Setting, learn};
+use super::learn;
+use super::question::{Limit, LiveOutcome, Question, Setting};
 use crate::kind::InvariantKind;
 use crate::meter::within_effort;
 use crate::strategy::InvariantChoice;
