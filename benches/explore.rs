@@ -21,14 +21,15 @@ use std::fs;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
@@ -109,9 +110,9 @@ fn row(name: &str, system: &System, net: &Net) {
 
 fn explore(system: &System, net: &Net, max_states: usize) -> NetExploration {
     // Spin and stateright look for dead states too.
-    let options = SearchOptions { max_states, ..SearchOptions::default() };
+    let budget = Budget::unlimited();
     let errors = [&ErrorFormula::Deadlock];
-    explore_net(system, net, &errors, Reduction::default(), &options, &Budget::unlimited())
+    explore_net(system, net, &errors, Reduction::default(), &Limits { max_states, ..Limits::new(&budget) })
 }
 
 /// The least of one or several runs.
@@ -272,15 +273,13 @@ fn largest() {
     for count in 21.. {
         let tree = trees(&system, 2 * count).next().expect("there is an instance");
         let net = unfold(&system, &tree);
-        let options = SearchOptions { memory: Some(8 << 30), ..SearchOptions::default() };
         let start = Instant::now();
         let found = explore_net(
             &system,
             &net,
             &[&ErrorFormula::Deadlock],
             Reduction::default(),
-            &options,
-            &Budget::unlimited(),
+            &Limits { memory: Some(8 << 30), ..Limits::new(&Budget::unlimited()) },
         );
         println!(
             "{count} philosophers: {:?}, {} states, {} bits, {:.2} GiB, {:.0} s",

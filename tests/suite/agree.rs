@@ -5,7 +5,7 @@
 use paramcheck_explore::breadth_first::End;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_nets::explore::sweep::Sweep;
+use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status};
 

@@ -10,7 +10,7 @@ use paramcheck_certificate::data::{
     PredicateSet, Proof, Refuting,
 };
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::sweep::Sweep;
+use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support;

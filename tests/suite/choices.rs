@@ -6,17 +6,18 @@ use std::collections::{BTreeSet, HashMap};
 use itertools::Itertools;
 
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::collective::{Region, Side};
 use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::isomorphism::canonical_form;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -42,8 +43,13 @@ fn instance(system: &System, size: usize) -> Net {
 }
 
 fn explored(system: &System, size: usize, reduction: Reduction) -> NetExploration {
-    let options = SearchOptions { max_states: 10_000, ..SearchOptions::default() };
-    explore_net(system, &instance(system, size), &[], reduction, &options, &Budget::unlimited())
+    explore_net(
+        system,
+        &instance(system, size),
+        &[],
+        reduction,
+        &Limits { max_states: 10_000, ..Limits::new(&Budget::unlimited()) },
+    )
 }
 
 #[test]

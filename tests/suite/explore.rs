@@ -1,9 +1,10 @@
 //! Exploration of the corpus: errors are reached at the size expected, and nowhere else.
 
-use paramcheck_nets::explore::petri::MarkingLayout;
+use paramcheck_nets::system::petri::MarkingLayout;
 use std::collections::BTreeSet;
 
-use paramcheck_explore::breadth_first::{End, SearchOptions, explore};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::{End, explore};
 use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::TransitionSystem;
 use paramcheck_explore::system::{Goal, Wide};
@@ -11,19 +12,19 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::Reach as Reached;
-use paramcheck_nets::explore::goal::implies_dead;
-use paramcheck_nets::explore::petri::NetSystem;
-use paramcheck_nets::explore::search::{
-    ErrorReach, NetExploration, Reduction, explore_net, find, find_directed, find_marking,
-};
-use paramcheck_nets::explore::sweep::Sweep;
-use paramcheck_nets::explore::symmetry::Family;
-use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::sweep::Sweep;
+use paramcheck_nets::system::Reach as Reached;
+use paramcheck_nets::system::goal::implies_dead;
+use paramcheck_nets::system::petri::NetSystem;
+use paramcheck_nets::system::search::{
+    ErrorReach, NetExploration, Reduction, explore_net, find, find_directed, find_marking,
+};
+use paramcheck_nets::system::symmetry::Family;
+use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -115,8 +116,8 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     let unlimited = Budget::unlimited();
     let mut first: Option<Vec<Option<Trace>>> = None;
     for threads in [1, 2, 4] {
-        let options = SearchOptions { threads, ..SearchOptions::default() };
-        let found = explore_net(system, net, &formulas, Reduction::default(), &options, &unlimited);
+        let limits = Limits { threads, ..Limits::new(&unlimited) };
+        let found = explore_net(system, net, &formulas, Reduction::default(), &limits);
         assert_eq!(found.end, End::Exhausted, "{name}");
         assert_eq!(found.states, plain.distances.len(), "{name}");
         assert_eq!(found.transitions, plain.transitions, "{name}");
@@ -141,9 +142,9 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     // At a limit there is no answer: an error counts as not reached only if all states were explored.
     for max_states in [1, 2, plain.distances.len() - 1, plain.distances.len()] {
         for (error, (_, _, nearest)) in errors.iter().zip(&expected) {
-            let options = SearchOptions { max_states, ..SearchOptions::default() };
+            let limits = Limits { max_states, ..Limits::new(&unlimited) };
             let name = format!("{name}, {}, {max_states} states", error.name);
-            let mut found = find(system, net, &error.formula, Reduction::default(), &options, &unlimited);
+            let mut found = find(system, net, &[&error.formula], Reduction::default(), &limits);
             if let Some(trace) = found.errors.remove(0).trace {
                 assert_eq!((found.end, Some(trace.steps.len())), (End::Reached, *nearest), "{name}");
                 assert!(found.states <= max_states, "{name}");
@@ -201,10 +202,11 @@ fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach
 
 /// A marking is reached if the naive twin sees it, by a shortest way.
 fn compare_markings(net: &Net, plain: &Plain, name: &str) {
-    let (unlimited, options) = (Budget::unlimited(), SearchOptions::default());
+    let unlimited = Budget::unlimited();
+    let limits = Limits::new(&unlimited);
     for (number, (marking, distance)) in plain.distances.iter().take(5).enumerate() {
         let mut target: Marking = marking.iter().map(|&state| StateId::new(state)).collect();
-        let (reach, trace) = find_marking(None, net, &target, &options, &unlimited);
+        let (reach, trace) = find_marking(net, &target, &limits);
         let trace = trace.unwrap_or_else(|| panic!("{name}: {marking:?}"));
         assert_eq!((reach, trace.steps.len()), (Reached::Reached, *distance), "{name}");
         assert_eq!(replay(net, &trace).as_ref().ok(), Some(&target), "{name}");
@@ -213,7 +215,7 @@ fn compare_markings(net: &Net, plain: &Plain, name: &str) {
         let count = net.components()[component].state_count;
         target[component] = StateId::new((target[component].index() + 1) % count);
         let is_seen = plain.distances.contains_key(&numbers(&target));
-        let (reach, trace) = find_marking(None, net, &target, &options, &unlimited);
+        let (reach, trace) = find_marking(net, &target, &limits);
         assert_eq!((reach == Reached::Reached, trace.is_some()), (is_seen, is_seen), "{name}");
         assert!(is_seen || reach == Reached::Unreached, "{name}");
     }
@@ -232,10 +234,10 @@ fn compare_refined(net: &Net, plain: &Plain, name: &str) {
     let some = plain.distances.iter().step_by(plain.distances.len().div_ceil(MAX_COMPARED));
     let goals = some.clone().map(|(marking, _)| -> Goal<'_, Wide> {
         let state: Wide = layout.pack(&marking.iter().map(|&state| StateId::new(state)).collect());
-        Goal::new(move |other, _| Some(*other == state))
+        Goal::new(move |other, _| Some(*other == state)).optional()
     });
     let goals: Vec<_> = goals.collect();
-    let found = explore(&system, &goals, &SearchOptions::default(), &unlimited);
+    let found = explore(&system, &goals, &Limits::new(&unlimited));
     assert_eq!((found.end, found.states()), (End::Exhausted, plain.distances.len()), "{name}");
     assert_eq!(found.transitions, plain.transitions, "{name}");
     for (goal, (marking, distance)) in found.goals.iter().zip(some) {
@@ -287,8 +289,8 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
             for error in errors(&system) {
                 let name = format!("seed {seed}, {} components, {}:\n{text}\n", tree.size(), error.name);
                 let (unlimited, plain) = (Budget::unlimited(), Reduction::default());
-                let options = SearchOptions { max_states: 2_000, ..SearchOptions::default() };
-                let nearest = find(&system, &net, &error.formula, plain, &options, &unlimited);
+                let limits = Limits { max_states: 2_000, ..Limits::new(&unlimited) };
+                let nearest = find(&system, &net, &[&error.formula], plain, &limits);
                 let target = net.components().iter().map(|one| StateId::new(one.state_count - 1)).collect();
                 let found = find_directed(&system, &net, &error.formula, &target, 5_000, &unlimited).unwrap();
                 match nearest.end {
@@ -342,8 +344,8 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
     let unlimited = Budget::unlimited();
     let explore = |stubborn, symmetry, errors: &[&ErrorFormula]| {
         let runs = [1, 2].map(|threads| {
-            let options = SearchOptions { threads, ..SearchOptions::default() };
-            explore_net(system, net, errors, Reduction { stubborn, symmetry }, &options, &unlimited)
+            let limits = Limits { threads, ..Limits::new(&unlimited) };
+            explore_net(system, net, errors, Reduction { stubborn, symmetry }, &limits)
         });
         let traces = |run: &NetExploration| run.errors.iter().map(|e| e.trace.clone()).collect::<Vec<_>>();
         assert_eq!(traces(&runs[0]), traces(&runs[1]), "{name}: threads");

@@ -7,11 +7,11 @@ mod twin;
 use paramcheck_explore::answer::Incomplete;
 use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{Lasso, Outcome, Refusal, StateSpace, check, search};
-use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::fair::{Lasso, Outcome, Refusal, StateSpace, check, search};
+use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::{Budget, Stop};
 
 use paramcheck_verdict::crosscheck::{Plan, Seen, compare_liveness};

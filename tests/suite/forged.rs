@@ -11,7 +11,7 @@ use paramcheck_model::component::{StateId, Transition, TypeId};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::rule::{Atom, InteractionId, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::sweep::Sweep;
+use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{Status, Tuning, decide};

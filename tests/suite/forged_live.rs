@@ -15,9 +15,9 @@ use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::Transition;
 use paramcheck_model::live::{NamedLive, Strength};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{Outcome, search};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::fair::{Outcome, search};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::random::{Random, live as random};

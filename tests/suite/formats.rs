@@ -8,14 +8,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::backend::{esbmc, z3};
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets::system::search::{Reduction, explore_net};
 use paramcheck_nets_export::emit::Instance;
 use paramcheck_text::limits::Budget;
 
@@ -58,9 +59,14 @@ impl Explored {
         net.expanded(2_000).ok()?;
         let errors = errors(system);
         let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
-        let options = SearchOptions { max_states: MAX_STATES, ..SearchOptions::default() };
         let budget = Budget::unlimited();
-        let found = explore_net(system, &net, &formulas, Reduction::default(), &options, &budget);
+        let found = explore_net(
+            system,
+            &net,
+            &formulas,
+            Reduction::default(),
+            &Limits { max_states: MAX_STATES, ..Limits::new(&budget) },
+        );
         if found.end != End::Exhausted {
             return None;
         }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_explore::breadth_first::SearchOptions;
+use paramcheck_explore::answer::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{Reduction, find};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::search::{Reduction, find};
 use paramcheck_text::limits::Budget;
 
 use super::support::scale::assert_enough;
@@ -30,9 +30,14 @@ fn distances(system: &System, error: &NamedError) -> Option<BTreeMap<(usize, Opt
         }
         for tree in all {
             let net = unfold(system, &tree);
-            let options = SearchOptions { max_states: 100_000, ..SearchOptions::default() };
             let unlimited = Budget::unlimited();
-            let mut found = find(system, &net, &error.formula, Reduction::default(), &options, &unlimited);
+            let mut found = find(
+                system,
+                &net,
+                &[&error.formula],
+                Reduction::default(),
+                &Limits { max_states: 100_000, ..Limits::new(&unlimited) },
+            );
             let steps = found.errors.remove(0).trace.map(|trace| trace.steps.len());
             *counted.entry((size, steps)).or_default() += 1;
         }

@@ -4,11 +4,11 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

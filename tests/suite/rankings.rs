@@ -14,10 +14,10 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{Outcome, search};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::fair::{Outcome, search};
 use paramcheck_text::limits::Budget;
 
 use super::support::random::live::{self as random, questions};

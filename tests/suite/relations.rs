@@ -1,19 +1,20 @@
 //! Errors that speak of structure, in single instances: the ways to evaluate them, reductions, enumeration.
 
 use itertools::Itertools;
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{Reduction, explore_net};
-use paramcheck_nets::explore::sweep::Sweep;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::isomorphism::canonical_form;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::ground::{Ground, ground, holds, witnesses};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
+use paramcheck_nets::sweep::Sweep;
+use paramcheck_nets::system::search::{Reduction, explore_net};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
@@ -101,12 +102,16 @@ fn rows_terms_and_tables_agree_with_the_definition() {
 #[test]
 fn exchanged_markings_agree_on_the_error() {
     let mut exchanges = 0;
-    let options = SearchOptions { max_states: 1, ..SearchOptions::default() };
     for seed in seeds(100, 1_000) {
         let ((text, system), mut random) = (random::structure::system(seed), Random::new(seed));
         for (net, error) in small_nets(&system).cartesian_product(&system.errors) {
-            let found =
-                explore_net(&system, &net, &[&error.formula], SYMMETRY, &options, &Budget::unlimited());
+            let found = explore_net(
+                &system,
+                &net,
+                &[&error.formula],
+                SYMMETRY,
+                &Limits { max_states: 1, ..Limits::new(&Budget::unlimited()) },
+            );
             let check = ErrorCheck::new(&system, &net, &error.formula);
             for (family, _) in found.families.iter().cartesian_product(0..16) {
                 let before = any_marking(&net, &mut random);
@@ -143,9 +148,9 @@ fn symmetry_keeps_what_is_asked_about_and_no_more() {
         ("some a left of some b", 16),
     ] {
         let system = system(&format!("{CELL} {rules} error e = {formula};"));
-        let (net, options) = (first_net(&system, 4), SearchOptions::default());
+        let net = first_net(&system, 4);
         let found =
-            explore_net(&system, &net, &[&error(&system, "e")], SYMMETRY, &options, &Budget::unlimited());
+            explore_net(&system, &net, &[&error(&system, "e")], SYMMETRY, &Limits::new(&Budget::unlimited()));
         assert_eq!(found.states, states, "{formula}");
     }
 }

@@ -11,7 +11,7 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::summary::Plan;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::sweep::Sweep;
+use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 

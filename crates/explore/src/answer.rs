@@ -17,7 +17,8 @@ pub struct Limits<'a> {
     pub max_states: usize,
     /// The maximum number of bytes for states and tables.
     pub memory: Option<usize>,
-    /// The maximum length of runs in a breadth-first search.
+    /// The maximum length of runs in a breadth-first search. States at that distance are evaluated, but their
+    /// successors do not count as reachable.
     pub depth: Option<usize>,
     /// The cluster that shares a breadth-first search. The job's name must determine the system and the property.
     /// Each process searches for cycles by itself.

@@ -21,6 +21,7 @@
 
 use std::ops::ControlFlow;
 
+use crate::answer::Limits;
 use crate::system::{Action, Expanded, Goal, Role, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -37,37 +38,17 @@ mod visited;
 pub use direct::WORTH_SHARING;
 pub use erased::{Found, Reached, breadth_first};
 pub(crate) use erased::{Source, VIOLATION, Worker, search};
-pub use partitioned::explore_on;
 pub(crate) use visited::Visited;
 use visited::{Bucket, Coming, Part};
-
-/// What a search may do.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SearchOptions {
-    /// How many threads work; at least one does.
-    pub threads: usize,
-    /// How many states may be found: exactly this many are when there are more.
-    pub max_states: usize,
-    /// How many bytes states and tables may use.
-    pub memory: Option<usize>,
-    /// Whether to end when every goal is reached, or one could not be decided, instead of exploring on.
-    pub stops_at_goals: bool,
-}
-
-impl Default for SearchOptions {
-    fn default() -> Self {
-        SearchOptions { threads: 1, max_states: usize::MAX, memory: None, stops_at_goals: false }
-    }
-}
 
 /// Why a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     /// Every reachable state was seen.
     Exhausted,
-    /// Every goal was reached, and that was to be the end.
+    /// Every required goal was reached.
     Reached,
-    /// A goal could not be decided in some state, and was not reached by then; that was to be the end.
+    /// A required goal could not be decided in some state, and was not reached by then.
     Undecided,
     /// There are more reachable states than allowed, or one has more successors.
     StateLimit,
@@ -156,6 +137,12 @@ fn are_reached<S, R>(goals: &[Goal<'_, S>], found: &[GoalFound<R>]) -> bool {
     required.peek().is_some() && required.all(|(_, found)| found.first.is_some())
 }
 
+/// Whether a required goal is not reached, and could not be decided in some state.
+fn is_undecided<S, R>(goals: &[Goal<'_, S>], found: &[GoalFound<R>]) -> bool {
+    let mut all = goals.iter().zip(found);
+    all.any(|(goal, found)| goal.role == Role::Required && found.first.is_none() && found.undecided > 0)
+}
+
 /// Continues if `goes_on`.
 #[inline]
 fn flow(goes_on: bool) -> ControlFlow<()> {
@@ -189,8 +176,8 @@ impl<S: State> Seen<S> {
         Seen { is_cut: false, transitions: 0, dead: 0, goals }
     }
 
-    /// Evaluates the goals in a state with these steps.
-    #[inline]
+    /// Evaluates the goals in a state with these steps. A call would cost a tenth of the time of a search in a net.
+    #[inline(always)]
     fn look(&mut self, goals: &[Goal<'_, S>], state: &S, expanded: Expanded) {
         self.transitions += expanded.enabled as u64;
         self.dead += u64::from(expanded.is_dead());
@@ -210,18 +197,24 @@ impl<S: State> Seen<S> {
     }
 }
 
-/// Explores `system` and evaluates every goal of `goals` in every state.
+/// Like [`breadth_first`], but compiled for `T` and without a report of faults. It is for systems whose successors cost
+/// less than a call through a trait object.
+///
+/// In a cluster, each process gets the same result, except for [`Exploration::own_states`]. The job's name must
+/// determine `system` and `goals`, and states must be packed alike everywhere. The loss of a process ends the budget.
 pub fn explore<T: TransitionSystem>(
     system: &T,
     goals: &[Goal<'_, T::State>],
-    options: &SearchOptions,
-    budget: &Budget,
+    limits: &Limits<'_>,
 ) -> Exploration<T::State> {
+    if let Some(job) = limits.job {
+        return partitioned::explore(job, system, goals, limits);
+    }
     let mut search = Search {
         system,
         goals,
-        options,
-        budget: budget.clone(),
+        limits,
+        budget: limits.budget.clone(),
         lanes: Vec::new(),
         level: 0,
         expanded: 0,
@@ -249,7 +242,8 @@ pub fn explore<T: TransitionSystem>(
 struct Search<'a, T: TransitionSystem> {
     system: &'a T,
     goals: &'a [Goal<'a, T::State>],
-    options: &'a SearchOptions,
+    limits: &'a Limits<'a>,
+    /// The budget of `limits`; once that is exhausted, the one for evidence.
     budget: Budget,
     lanes: Vec<Lane<T::State, T::Scratch>>,
     /// The level gone through.
@@ -266,9 +260,11 @@ impl<T: TransitionSystem> Search<'_, T> {
     fn run(&mut self) -> Result<End, End> {
         self.found.visited.begin_level();
         let mut initial = Bucket::new();
-        self.system.initial().into_iter().for_each(|state| initial.push(state, None));
+        for state in self.system.initial() {
+            initial.push(state, None);
+        }
         let mut initial = [vec![initial]];
-        if !self.found.visited.insert_all(&mut initial, 1, self.options.max_states) {
+        if !self.found.visited.insert_all(&mut initial, 1, self.limits.max_states) {
             return self.judge_rest();
         }
         loop {
@@ -277,17 +273,17 @@ impl<T: TransitionSystem> Search<'_, T> {
                 return Ok(End::Exhausted);
             }
             self.found.levels = level + 1;
-            if self.system.max_depth() == Some(level) {
+            if self.limits.depth == Some(level) {
                 return self.judge_last();
             }
             // At most what this level has as successors will come: better divide early than often.
             let level_len = self.found.visited.level_len(level);
             let more = level_len.saturating_mul(self.made.max(1)).div_ceil(self.expanded.max(1));
-            let expected = self.found.visited.len().saturating_add(more).min(self.options.max_states);
+            let expected = self.found.visited.len().saturating_add(more).min(self.limits.max_states);
             self.found.visited.divide(expected);
             let coming = self.coming();
             self.found.visited.begin_level();
-            self.found.visited.reserve(coming, self.options.memory.unwrap_or(usize::MAX));
+            self.found.visited.reserve(coming, self.limits.memory.unwrap_or(usize::MAX));
             self.system.expect_more(self.found.visited.len());
             if self.is_direct() && (!self.expand_level()? || self.found.is_cut) {
                 return self.judge_rest();
@@ -321,7 +317,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let found = self.found.visited.len();
         let believed =
             found.saturating_mul(if self.found.visited.shard_count() == 1 { MAX_GROWTH } else { 1 });
-        let most = believed.min(self.options.max_states.saturating_sub(found));
+        let most = believed.min(self.limits.max_states.saturating_sub(found));
         let mut growth = level / last;
         let slower = (growth / (last / before)).min(1.0);
         for number in 0..MAX_LEVELS_AHEAD {
@@ -343,7 +339,7 @@ impl<T: TransitionSystem> Search<'_, T> {
 
     /// Whether nothing more is to be found but the greatest states of this level.
     fn is_over(&self) -> bool {
-        self.options.stops_at_goals && are_reached(self.goals, &self.found.goals)
+        are_reached(self.goals, &self.found.goals)
     }
 
     /// Whether the search ends after a level.
@@ -351,11 +347,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         if self.is_over() {
             return Err(End::Reached);
         }
-        let is_undecided = |goal: &GoalFound<T::State>| goal.first.is_none() && goal.undecided > 0;
-        match self.options.stops_at_goals && self.found.goals.iter().any(is_undecided) {
-            true => Err(End::Undecided),
-            false => Ok(()),
-        }
+        if is_undecided(self.goals, &self.found.goals) { Err(End::Undecided) } else { Ok(()) }
     }
 
     /// Visits the level at which runs end.
@@ -463,7 +455,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let (system, goals, budget, visited) = (self.system, self.goals, &self.budget, &self.found.visited);
         let states: usize = self.lanes.iter().flat_map(|lane| &lane.parts).map(Part::len).sum();
         let work = states * (self.system.hints().weight + 8);
-        let threads = if work < WORTH_THREADS { 1 } else { self.options.threads };
+        let threads = if work < WORTH_THREADS { 1 } else { self.limits.threads };
         let used = self.lanes.iter().take_while(|lane| !lane.parts.is_empty()).count();
         parallel::each(threads, &mut self.lanes[..used], |lane| {
             lane.buckets.resize_with(visited.shard_count(), Bucket::new);
@@ -493,13 +485,13 @@ impl<T: TransitionSystem> Search<'_, T> {
             self.budget.check().map_err(End::Stopped)?;
         }
         let visited = &mut self.found.visited;
-        if let Some(limit) = self.options.memory
+        if let Some(limit) = self.limits.memory
             && visited.bytes_with(&buckets) + waiting > limit
         {
             return Err(End::Stopped(Stop::Memory));
         }
-        let threads = if length * 4 < WORTH_THREADS { 1 } else { self.options.threads };
-        let fits = visited.insert_all(&mut buckets, threads, self.options.max_states);
+        let threads = if length * 4 < WORTH_THREADS { 1 } else { self.limits.threads };
+        let fits = visited.insert_all(&mut buckets, threads, self.limits.max_states);
         self.found.peak_bytes = self.found.peak_bytes.max(visited.bytes() + waiting);
         for (lane, buckets) in self.lanes.iter_mut().zip(buckets) {
             lane.buckets = buckets;

@@ -3,7 +3,7 @@
 //! Every process runs the same call on the same model. They meet in *rounds*, in each of which every worker sends
 //! one parcel to every worker. A [`Cluster`] carries the parcels, and [`Checkpoints`] keep finished levels; sockets
 //! and files are the crate `distributed`'s. A [`Job`] is one piece of work that all do together, such as the search
-//! of [`explore_on`](super::breadth_first::explore_on).
+//! of [`breadth_first`](super::breadth_first::breadth_first).
 //!
 //! Invariant: parcels meet only if their [`Stamp`]s are equal. Processes that have gone different ways, because
 //! a limit ended something in one of them, get no answer rather than half of another question's.

@@ -14,6 +14,7 @@
 use std::ops::Range;
 
 use crate::system::{Packed, State};
+use paramcheck_text::bits::ones;
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -436,6 +437,7 @@ impl Cubes {
     }
 
     /// How many groups of conditions there are.
+    #[inline]
     pub fn groups(&self) -> usize {
         self.groups.len()
     }
@@ -457,10 +459,8 @@ impl Cubes {
     #[inline]
     pub fn holding<S: State>(&self, state: &S, mut each: impl FnMut(usize)) {
         for number in 0..self.groups.len() {
-            let mut holding = self.holding_in(number, state);
-            while holding != 0 {
-                each(number * 64 + holding.trailing_zeros() as usize);
-                holding &= holding - 1;
+            for bit in ones(self.holding_in(number, state)) {
+                each(number * 64 + bit);
             }
         }
     }

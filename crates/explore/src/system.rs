@@ -119,12 +119,6 @@ pub trait TransitionSystem: Sync {
         self.successors(from, None, scratch, &mut |_, _| ControlFlow::Continue(()))
     }
 
-    /// The maximum length of its runs, if there is one. States at that distance are evaluated, but their successors
-    /// do not count as reachable.
-    fn max_depth(&self) -> Option<usize> {
-        None
-    }
-
     /// Called between levels with the number of states found, so that a large search can prepare more.
     fn expect_more(&self, _found: usize) {}
 

@@ -9,8 +9,8 @@ use paramcheck_emulation::triple::{
 };
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_nets::system::trace::Trace;
 use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
 

@@ -2,11 +2,11 @@
 //! stand for (paper, sections 2.1 and 2.2).
 //!
 //! [`unfold`] makes a [`net::Net`] of a rewriting tree, [`enumerate`] lists rewriting trees by size, [`term`]
-//! prints and reads them, [`path`] names the position of a component in one, [`select`] selects some of them.
+//! prints and reads them, [`path`] names the position of a component in one.
 //! [`isomorphism`] decides which nets are the same, [`census`] counts them. [`marking`] evaluates error
 //! formulas in markings. A [`collective`] is an interaction with `all` or `some`, [`choices`] are its transitions.
 //! [`structure`] has the relations between components that errors may speak of.
-//! Which markings are reachable is left to `explore`; nothing here searches.
+//! Which markings are reachable is left to [`system`](crate::system); nothing here searches.
 
 pub mod census;
 pub mod choices;
@@ -16,7 +16,6 @@ pub mod isomorphism;
 pub mod marking;
 pub mod net;
 pub mod path;
-pub mod select;
 pub mod structure;
 pub mod term;
 pub mod unfold;

@@ -25,7 +25,7 @@ use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::goal::implies_dead;
+use paramcheck_nets::system::goal::implies_dead;
 use paramcheck_text::limits::Stop;
 
 use super::{Candidate, Reach, Tuning, Unresolved};

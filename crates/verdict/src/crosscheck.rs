@@ -4,18 +4,18 @@
 //! liveness property. Agreement proves nothing, but a contradiction is a bug. Exploration is not trusted either: a
 //! trace that would convict an engine is replayed first.
 
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::{Outcome, StateSpace};
-use paramcheck_nets::explore::search::{Reduction, find};
-use paramcheck_nets::explore::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};
-use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::marking::evaluate;
-use paramcheck_nets::instance::select::Selection;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};
+use paramcheck_nets::system::fair::{Outcome, StateSpace};
+use paramcheck_nets::system::search::{Reduction, find};
+use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_text::limits::Budget;
 
 use crate::live::{LiveVerdict, granted, search_instance};
@@ -72,10 +72,9 @@ impl Observation {
 /// Explores every instance of `system` with up to `plan.max_size` components completely, and finds out which
 /// reach which of `errors`.
 pub fn sweep(system: &System, errors: &[NamedError], plan: &Plan, budget: &Budget) -> Observation {
-    let options = SearchOptions { threads: plan.threads, ..SearchOptions::default() };
-    let formulas = errors.iter().map(|error| &error.formula);
+    let formulas = errors.iter().map(|error| &error.formula).collect();
     let mut sweep =
-        Sweep::new(system, &Selection::Sizes(1..=plan.max_size), formulas, options).within(plan.max_states);
+        Sweep::new(system, formulas, 1..=plan.max_size, plan.max_states).with_threads(plan.threads);
     let mut smallest: Vec<Option<Box<ReachedError>>> = errors.iter().map(|_| None).collect();
     let length = |tree: &_, trace: &Trace| (RewritingTree::size(tree), trace.steps.len());
     while let Some(instance) = sweep.next_within(budget) {
@@ -150,8 +149,7 @@ pub fn compare_liveness(
         Status::Violated(violated) => (Status::Violated(violated.tree.size()), granted),
         Status::Unknown(unknown) => (Status::Unknown(unknown.explored.up_to_size), granted),
     };
-    let sizes = Selection::Sizes(1..=plan.max_size);
-    let mut sweep = Sweep::new(system, &sizes, [], SearchOptions::default()).within(plan.max_states);
+    let mut sweep = Sweep::new(system, Vec::new(), 1..=plan.max_size, plan.max_states);
     while let Some(ExploredInstance { tree, net, .. }) = sweep.next_within(budget) {
         let space = &mut StateSpace::new(&net, plan.max_states);
         let smallest = match search_instance(system, &net, space, live, fairness, budget)? {
@@ -205,9 +203,8 @@ fn check_length(
     budget: &Budget,
 ) -> Result<(), Bug> {
     let (name, net, claimed) = (&error.name, unfold(system, &violated.tree), violated.trace.steps.len());
-    let options =
-        SearchOptions { threads: plan.threads, max_states: plan.max_states, ..SearchOptions::default() };
-    let mut found = find(system, &net, &error.formula, Reduction::default(), &options, budget);
+    let limits = Limits { threads: plan.threads, max_states: plan.max_states, ..Limits::new(budget) };
+    let mut found = find(system, &net, &[&error.formula], Reduction::default(), &limits);
     let Some(trace) = found.errors.pop().and_then(|error| error.trace) else {
         let unreached = || Bug::new(format!("the instance of the counterexample does not reach `{name}`"));
         return if found.end == End::Exhausted { Err(unreached()) } else { Ok(()) };

@@ -53,7 +53,7 @@ pub mod verifiers;
 
 pub use finding::{Finding, Proof, Rechecked};
 pub use paramcheck_invariants::strategy::InvariantChoice;
-pub use paramcheck_nets::explore::Reach;
+pub use paramcheck_nets::system::Reach;
 pub use recheck::recheck;
 pub use reconcile::reconcile;
 pub use rewriting::{decide, proof_by};
@@ -70,9 +70,9 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::record::QueryRecord;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::sweep::ReachedError;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::sweep::ReachedError;
 use paramcheck_text::limits::{Budget, Outcome};
 
 /// The answer to one question, with its evidence.

@@ -19,8 +19,8 @@ use paramcheck_invariants::direct::live::{Limit, LiveOutcome};
 use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::Lasso;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::fair::Lasso;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::recheck::accepted;

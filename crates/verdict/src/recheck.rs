@@ -7,9 +7,9 @@ use paramcheck_certificate::check::Rejection;
 use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::trace::{Trace, replay};
 use paramcheck_nets::instance::marking::evaluate;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_text::limits::Stop;
 
 /// Checks that `trace` is a firing sequence of `net`, an instance of `system`, to a marking in `error`.

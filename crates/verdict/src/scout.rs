@@ -1,22 +1,23 @@
 //! The scout of the engines and the judge of their candidates: exploration of concrete instances for one
 //! question.
 
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_invariants::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_invariants::outcome::Scout;
 use paramcheck_invariants::strategy::QUICK_STATES;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::search::{Reduction, find, find_directed, reachable};
-use paramcheck_nets::explore::sweep::{ReachedError, Sweep};
-use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::choices::Role;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
 use paramcheck_nets::instance::marking::{self, Marking};
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{NotUnfolded, check_tree, try_unfold};
+use paramcheck_nets::sweep::{ReachedError, Sweep};
+use paramcheck_nets::system::Reach;
+use paramcheck_nets::system::search::{Reduction, find, find_directed, reachable};
+use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Candidate, Explored};
@@ -119,8 +120,8 @@ impl<'a> Explorer<'a> {
         reduction: Reduction,
         max_states: usize,
     ) -> Result<Reach, Stop> {
-        let options = SearchOptions { max_states, threads: self.threads, ..SearchOptions::default() };
-        let mut found = find(self.system, net, &self.error.formula, reduction, &options, self.budget);
+        let limits = Limits { max_states, threads: self.threads, ..Limits::new(self.budget) };
+        let mut found = find(self.system, net, &[&self.error.formula], reduction, &limits);
         let reach = found.reach(0);
         match found.errors.pop().and_then(|error| error.trace) {
             Some(trace) => self.found(tree, net, trace, true),

@@ -12,10 +12,10 @@ use paramcheck_invariants::strategy::QUICK_STATES;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::{check_tree, try_unfold};
+use paramcheck_nets::system::search::reachable;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::vacuity::Open;

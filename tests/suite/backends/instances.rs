@@ -4,13 +4,14 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{Reduction, explore_net};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets::system::search::{Reduction, explore_net};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
@@ -73,9 +74,13 @@ fn check_examples(backend: &dyn Backend) {
             (1..=MAX_COMPONENTS).filter_map(|size| Some((size, trees(&system, size).take(size).last()?)));
         for (size, tree) in [instances.next(), instances.next_back()].into_iter().flatten() {
             let net = unfold_within(&system, &tree, 20_000).unwrap();
-            let options = SearchOptions { max_states: MAX_STATES, ..SearchOptions::default() };
-            let found =
-                explore_net(&system, &net, &formulas, Reduction::default(), &options, &Budget::unlimited());
+            let found = explore_net(
+                &system,
+                &net,
+                &formulas,
+                Reduction::default(),
+                &Limits { max_states: MAX_STATES, ..Limits::new(&Budget::unlimited()) },
+            );
             if found.end != End::Exhausted {
                 continue;
             }

@@ -4,8 +4,8 @@
 use itertools::Itertools;
 
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
-use paramcheck_nets::explore::runs::strength;
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::system::runs::strength;
 use paramcheck_text::index::Idx;
 
 use super::Case;

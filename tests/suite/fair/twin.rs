@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
-use paramcheck_nets::explore::runs::strength;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_nets::system::runs::strength;
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
 

@@ -7,8 +7,8 @@ use itertools::Itertools;
 use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net, NetTransition};
+use paramcheck_nets::system::search::reachable;
 use paramcheck_text::limits::Budget;
 
 /// How the rule is read.

@@ -8,8 +8,8 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::{runs::strength, search};
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_nets::system::{runs::strength, search};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 

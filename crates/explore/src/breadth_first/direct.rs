@@ -37,7 +37,7 @@ impl<T: TransitionSystem> Search<'_, T> {
             self.found.add(self.level, seen);
             self.found.peak_bytes = self.found.peak_bytes.max(self.found.visited.bytes());
             self.budget.progress.set(self.found.visited.len() as u64);
-            if !self.found.visited.keep(self.options.max_states) {
+            if !self.found.visited.keep(self.limits.max_states) {
                 return Ok(false);
             }
             match refused.map_err(End::Stopped)? {
@@ -52,9 +52,9 @@ impl<T: TransitionSystem> Search<'_, T> {
 
     /// Makes the successors of some states.
     fn expand_some(&mut self, seen: &mut Seen<T::State>) -> Result<Option<Refused>, Stop> {
-        let Search { system, goals, options, budget, level, expanded, made, scratch, found, .. } = self;
-        let memory = options.memory.unwrap_or(usize::MAX);
-        let mut intake = found.visited.intake(*level, options.max_states, memory);
+        let Search { system, goals, limits, budget, level, expanded, made, scratch, found, .. } = self;
+        let memory = limits.memory.unwrap_or(usize::MAX);
+        let mut intake = found.visited.intake(*level, limits.max_states, memory);
         let weight = system.hints().weight + goals.iter().map(|goal| goal.weight).sum::<usize>();
         let mut work = WORK_PER_CHECK;
         for _ in 0..BATCH {

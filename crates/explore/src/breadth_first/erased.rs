@@ -1,12 +1,12 @@
 //! Breadth-first search for any language, compiled once for each width of states.
 //!
 //! The language is called through a trait object, which costs a few nanoseconds per successor. Only a system whose
-//! successors are cheaper than that should instantiate [`explore_on`] itself.
+//! successors are cheaper than that should instantiate [`explore`] itself.
 
 use std::marker::PhantomData;
 use std::ops::ControlFlow;
 
-use super::{End, Exploration, SearchOptions, explore_on};
+use super::{End, Exploration, explore};
 use crate::answer::{Fault, Incomplete, Limits, Run, run_along};
 use crate::system::{Action, Expanded, FaultId, Goal, Halt, Hints, Packed, Role, State, TransitionSystem};
 use paramcheck_text::limits::Stop;
@@ -151,7 +151,6 @@ impl<T: TransitionSystem> Worker for (&T, T::Scratch) {
 struct Narrow<'a, S> {
     source: &'a dyn Source,
     hints: Hints,
-    depth: Option<usize>,
     state: PhantomData<fn() -> S>,
 }
 
@@ -194,10 +193,6 @@ impl<'a, S: State> TransitionSystem for Narrow<'a, S> {
         self.hints
     }
 
-    fn max_depth(&self) -> Option<usize> {
-        self.depth
-    }
-
     fn expect_more(&self, found: usize) {
         self.source.expect_more(found);
     }
@@ -220,8 +215,8 @@ pub(crate) fn search(source: &dyn Source, mut goals: Vec<Goal<'_, Packed>>, limi
         Goal::of_halt(|halt| halt == Halt::NoRoom).counted(),
         Goal::of_halt(|halt| matches!(halt, Halt::Stopped(_))).counted(),
     ]);
-    let (hints, depth) = (source.hints(), limits.depth);
-    crate::with_width!(hints.words, S => search_as::<S>(&Narrow { source, hints, depth, state: PhantomData }, &goals, limits))
+    let hints = source.hints();
+    crate::with_width!(hints.words, S => search_as::<S>(&Narrow { source, hints, state: PhantomData }, &goals, limits))
 }
 
 fn search_as<S: State + 'static>(
@@ -229,11 +224,10 @@ fn search_as<S: State + 'static>(
     goals: &[Goal<'_, Packed>],
     limits: &Limits<'_>,
 ) -> Reached {
-    let Limits { threads, max_states, memory, job, budget, .. } = *limits;
+    let Limits { threads, budget, .. } = *limits;
     let widen = |state: &S| Packed::from_words(system.words(state));
     let narrow: Vec<Goal<'_, S>> = goals.iter().map(|goal| goal.through(widen)).collect();
-    let options = SearchOptions { threads, max_states, memory, stops_at_goals: true };
-    let found = explore_on(job, system, &narrow, &options, budget);
+    let found = explore(system, &narrow, limits);
     let own_goals = goals.len() - 5;
     let mut is_trace_lost = false;
     let mut results: Vec<Found> = Vec::new();

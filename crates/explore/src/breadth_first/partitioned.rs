@@ -5,13 +5,14 @@
 //! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
 //! A checkpoint is a whole level with the tally of those before it.
 //!
-//! A search that no limit ends finds the same numbers and traces as [`explore`]. At the limit of states, the level
+//! A search that no limit ends finds the same numbers and traces as one by a single process. At the limit of states, the level
 //! that does not fit is only looked through for goals ([`beyond`]).
 
 use super::backwards::predecessor;
 use super::{
-    End, Exploration, GoalFound, SearchOptions, Seen, Step, Visited, are_reached, explore, far_more, parallel,
+    End, Exploration, GoalFound, Seen, Step, Visited, are_reached, far_more, is_undecided, parallel,
 };
+use crate::answer::Limits;
 use crate::cluster::{Checkpoints, Job, Stamp};
 use crate::system::{Goal, Role, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
@@ -39,34 +40,28 @@ pub(super) struct Share<S> {
     pub(super) traces: Vec<Option<Vec<Step<S>>>>,
 }
 
-/// As [`explore`], together with the other processes of `job` where there is one. Each gets the same result, but
-/// for [`Exploration::own_states`]. `options.memory` is divided among the workers of this process. The loss of a
-/// process ends `budget` too, and with it what this one would go on to do alone.
+/// Explores `system` together with the other processes of `job`. The memory is divided among the workers of this one.
 ///
-/// The name of `job` must determine `system` and `goals`, and states must be packed alike everywhere. A system
-/// that gives too few successors, for any reason but the end of `budget`, must say so by a
-/// [`Halt`](crate::system::Halt). Nothing else that it notes by the way reaches other processes, or a run
-/// that resumes.
-pub fn explore_on<T: TransitionSystem>(
-    job: Option<Job<'_>>,
+/// A system that gives too few successors, for any reason but the end of the budget, must report a
+/// [`Halt`](crate::system::Halt). Nothing else that it notes reaches other processes, or a run that resumes.
+pub(super) fn explore<T: TransitionSystem>(
+    job: Job<'_>,
     system: &T,
     goals: &[Goal<'_, T::State>],
-    options: &SearchOptions,
-    budget: &Budget,
+    limits: &Limits<'_>,
 ) -> Exploration<T::State> {
-    let Some(job) = job else { return explore(system, goals, options, budget) };
     let initial = system.initial();
     let width = initial.first().map_or(1, |state| state.words().len());
     let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
-    let shape = job.shape();
-    let question = (width, hash, system.max_depth(), goals.len(), options.stops_at_goals);
+    let (shape, budget) = (job.shape(), limits.budget);
+    let are_required: Vec<_> = goals.iter().map(|goal| goal.role == Role::Required).collect();
+    let question = (width, hash, limits.depth, are_required);
     let job = job.part((shape.processes, shape.workers, question));
-    let memory = options.memory.map(|bytes| bytes / shape.workers);
+    let memory = limits.memory.map(|bytes| bytes / shape.workers);
     let partitions =
         (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();
     let tally = Tally::new(goals.len());
-    let mut search =
-        Search { job, system, goals, options, budget, partitions, level: 0, tally, evaluated: 0 };
+    let mut search = Search { job, system, goals, limits, budget, partitions, level: 0, tally, evaluated: 0 };
     let end = search.run(initial).unwrap_or_else(End::Stopped);
     let found = search.finish(end);
     if found.end == End::Stopped(Stop::Lost) {
@@ -79,7 +74,7 @@ struct Search<'a, T: TransitionSystem> {
     job: Job<'a>,
     system: &'a T,
     goals: &'a [Goal<'a, T::State>],
-    options: &'a SearchOptions,
+    limits: &'a Limits<'a>,
     budget: &'a Budget,
     partitions: Vec<Partition<T::State>>,
     /// The level gone through.
@@ -96,7 +91,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         // One that was killed may have kept a level less than the others.
         let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
         let kept = self.job.meet(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
-        let kept = kept.unwrap_or(0) as usize;
+        let kept = kept.ok_or(Stop::Lost)? as usize;
         match checkpoints.filter(|_| kept > 0) {
             Some(checkpoints) => self.resume(checkpoints, kept)?,
             None => self.partitions.iter_mut().for_each(|one| one.start(&initial, self.job.shape())),
@@ -124,7 +119,7 @@ impl<T: TransitionSystem> Search<'_, T> {
 
     /// Reads so many levels, or those within the limit of states; the last of them is still to be gone through.
     fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
-        let (job, max_states, budget) = (self.job.name, self.options.max_states, self.budget);
+        let (job, max_states, budget) = (self.job.name, self.limits.max_states, self.budget);
         let mut read: Vec<_> = self.partitions.iter_mut().map(|one| (one, Ok(Vec::new()))).collect();
         parallel::each(read.len(), &mut read, |(one, tally)| {
             *tally = one.load(checkpoints, job, levels, max_states, budget)
@@ -146,16 +141,18 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// all were evaluated.
     fn go_through_level(&mut self) -> Result<bool, Stop> {
         let Search { job, system, goals, budget, level, .. } = *self;
-        self.partitions.iter_mut().for_each(|one| one.visited.begin_level());
+        for one in &mut self.partitions {
+            one.visited.begin_level();
+        }
         system.expect_more(self.tally.states);
         let (threads, mut states) = (self.threads(), self.tally.states);
         // Twice what one machine allows itself: it has come to the limit in another order.
-        let (more, mut at_limit) = (far_more(self.options.max_states as u64).saturating_mul(2), 0);
+        let (more, mut at_limit) = (far_more(self.limits.max_states as u64).saturating_mul(2), 0);
         loop {
-            let fits = states <= self.options.max_states;
-            let keeps = fits && system.max_depth() != Some(level);
+            let fits = states <= self.limits.max_states;
+            let keeps = fits && self.limits.depth != Some(level);
             parallel::each(threads, &mut self.partitions, |one| {
-                one.expand((system, goals), level, job.shape(), keeps, budget);
+                one.expand(system, goals, level, job.shape(), keeps, budget);
             });
             let sent = self.partitions.iter_mut().map(|one| std::mem::take(&mut one.parcels)).collect();
             let got = job.cluster.exchange(Stamp { job: job.name, level: Some(level) }, sent, budget)?;
@@ -163,7 +160,9 @@ impl<T: TransitionSystem> Search<'_, T> {
             if news.is_stopped {
                 return Ok(false);
             }
-            self.partitions.iter_mut().zip(got).for_each(|(one, parcels)| one.parcels = parcels);
+            for (one, parcels) in self.partitions.iter_mut().zip(got) {
+                one.parcels = parcels;
+            }
             parallel::each(threads, &mut self.partitions, Partition::take_in);
             states = news.states;
             budget.progress.set(states as u64);
@@ -180,7 +179,9 @@ impl<T: TransitionSystem> Search<'_, T> {
     fn add_up(&mut self) -> Result<(), Stop> {
         // Asked after the work: a system may give too few successors once the budget has ended.
         let mut own = Tally { stop: self.budget.check().err(), ..Tally::new(self.goals.len()) };
-        self.partitions.iter_mut().for_each(|one| own.add(one.tally(self.level)));
+        for one in &mut self.partitions {
+            own.add(one.tally(self.level));
+        }
         let all = self.sum("tally", &own)?;
         (self.tally.states, self.tally.peak_bytes) = (0, 0);
         self.tally.add(all);
@@ -200,14 +201,13 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Why the search ends after a level, if it does.
     fn conclusion(&self) -> Option<End> {
         let Tally { stop, is_cut, states, ref goals, .. } = self.tally;
-        let ending = if self.options.stops_at_goals { &goals[..] } else { &[] };
-        if are_reached(self.goals, ending) {
+        if are_reached(self.goals, goals) {
             Some(End::Reached)
         } else if let Some(stop) = stop {
             Some(End::Stopped(stop))
-        } else if ending.iter().any(|goal| goal.first.is_none() && goal.undecided > 0) {
+        } else if is_undecided(self.goals, goals) {
             Some(End::Undecided)
-        } else if is_cut || states > self.options.max_states {
+        } else if is_cut || states > self.limits.max_states {
             Some(End::StateLimit)
         } else {
             (states == self.evaluated).then_some(End::Exhausted)
@@ -243,7 +243,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let partitions = self.partitions.into_iter().map(|one| one.visited).collect();
         let levels = self.level + usize::from(states > 0);
         let states = if end == End::Reached { self.evaluated } else { states };
-        let share = Some(Share { partitions, states: states.min(self.options.max_states), traces });
+        let share = Some(Share { partitions, states: states.min(self.limits.max_states), traces });
         Exploration {
             end,
             transitions,

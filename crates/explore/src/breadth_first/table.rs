@@ -18,15 +18,18 @@ const WIDTH: usize = 16;
 pub(super) struct Hash(pub(super) u64);
 
 impl Hash {
+    #[inline]
     pub(super) fn shard(self, shard_bits: u32) -> usize {
         (self.0 & ((1 << shard_bits) - 1)) as usize
     }
 
+    #[inline]
     fn line(self, lines: usize) -> usize {
         (((self.0 >> 32) * lines as u64) >> 32) as usize
     }
 
     /// Never 0, which is what a free entry has.
+    #[inline]
     fn tag(self) -> u64 {
         (self.0 >> 10 & 0xff).max(1)
     }
@@ -93,6 +96,7 @@ impl Table {
     }
 
     /// How many entries it may have.
+    #[inline]
     pub(super) fn most(&self) -> usize {
         self.lines.len() * WIDTH / 8 * 7
     }
@@ -140,6 +144,7 @@ impl Table {
         number
     }
 
+    #[inline]
     fn after(&self, line: usize) -> usize {
         if line + 1 == self.lines.len() { 0 } else { line + 1 }
     }

@@ -3,7 +3,47 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::*;
+use crate::cluster::Job;
 use crate::system::Hints;
+
+/// The limits of a search without its budget and job, which differ between processes.
+#[derive(Clone, Copy)]
+pub(super) struct Options {
+    pub threads: usize,
+    pub max_states: usize,
+    pub memory: Option<usize>,
+    pub depth: Option<usize>,
+    /// Whether the goals are required.
+    pub stops_at_goals: bool,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Options { threads: 1, max_states: usize::MAX, memory: None, depth: None, stops_at_goals: false }
+    }
+}
+
+pub(super) fn explore_on<T: TransitionSystem>(
+    job: Option<Job<'_>>,
+    system: &T,
+    goals: &[Goal<'_, T::State>],
+    options: &Options,
+    budget: &Budget,
+) -> Exploration<T::State> {
+    let Options { threads, max_states, memory, depth, stops_at_goals } = *options;
+    let goals = goals.iter().map(|goal| goal.through(T::State::clone));
+    let goals: Vec<_> = goals.map(|goal| if stops_at_goals { goal } else { goal.optional() }).collect();
+    super::explore(system, &goals, &Limits { threads, max_states, memory, depth, job, ..Limits::new(budget) })
+}
+
+fn explore<T: TransitionSystem>(
+    system: &T,
+    goals: &[Goal<'_, T::State>],
+    options: &Options,
+    budget: &Budget,
+) -> Exploration<T::State> {
+    explore_on(None, system, goals, options, budget)
+}
 
 /// Two numbers below `side`; actions add 1 to one of them, or take 1 from it, or exchange the two.
 struct Grid {
@@ -146,7 +186,7 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
 fn an_exploration_is_what_the_textbook_says() {
     for side in [1, 2, 20, 120, 260] {
         let grid = Grid { side, tells: side == 120, weight: 1 };
-        check(&grid, &explore(&grid, &goals(&ASKS), &SearchOptions::default(), &Budget::unlimited()));
+        check(&grid, &explore(&grid, &goals(&ASKS), &Options::default(), &Budget::unlimited()));
     }
 }
 
@@ -154,7 +194,7 @@ fn an_exploration_is_what_the_textbook_says() {
 fn threads_change_nothing() {
     let grid = Grid { side: 560, tells: false, weight: 1 };
     let run = |threads, max_states| {
-        let options = SearchOptions { threads, max_states, ..SearchOptions::default() };
+        let options = Options { threads, max_states, ..Options::default() };
         explore(&grid, &goals(&ASKS), &options, &Budget::unlimited())
     };
     let all = distances(&grid).len();
@@ -181,7 +221,7 @@ fn states_are_taken_in_one_by_one_as_in_batches() {
         [(40, usize::MAX), (40, 700), (150, usize::MAX), (150, 20_000), (560, usize::MAX)]
     {
         let run = |weight, threads| {
-            let options = SearchOptions { threads, max_states, ..SearchOptions::default() };
+            let options = Options { threads, max_states, ..Options::default() };
             explore(&Grid { side, tells: false, weight }, &goals(&ASKS), &options, &Budget::unlimited())
         };
         let (one, other) = (run(1, 1), run(1_000, 2));
@@ -250,7 +290,7 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
             Goal::new(move |state: &[u64; 1], _| Some((far..far + 7).contains(&state[0]))),
             Goal::of_dead(|_| true),
         ];
-        let options = SearchOptions { threads, ..SearchOptions::default() };
+        let options = Options { threads, ..Options::default() };
         let found = explore(&system, &questions, &options, &Budget::unlimited());
         assert_eq!((found.end, found.visited.len(), found.dead), (End::Exhausted, all, 1));
         assert!(found.visited.shard_count() > 1);
@@ -268,7 +308,7 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
     }
     for max_states in [all - 1, (1 << 20) + 1] {
         let run = |weight, threads| {
-            let options = SearchOptions { threads, max_states, ..SearchOptions::default() };
+            let options = Options { threads, max_states, ..Options::default() };
             explore(&Burst { way, many, more, weight }, &[], &options, &Budget::unlimited())
         };
         let (one, other, batches) = (run(1, 1), run(1, 3), run(1_000, 2));
@@ -284,7 +324,7 @@ fn the_limit_of_states_is_exact() {
     let grid = Grid { side: 30, tells: false, weight: 1 };
     let all = distances(&grid);
     for max_states in [0, 1, 2, 3, 17, all.len() - 1, all.len(), all.len() + 1] {
-        let options = SearchOptions { max_states, ..SearchOptions::default() };
+        let options = Options { max_states, ..Options::default() };
         let found = explore(&grid, &goals(&ASKS), &options, &Budget::unlimited());
         assert_eq!(found.visited.len(), max_states.min(all.len()));
         let is_whole = max_states >= all.len();
@@ -315,7 +355,7 @@ fn the_limit_of_states_is_kept_when_the_budget_ends() {
             }
             Some(false)
         };
-        let options = SearchOptions { max_states, ..SearchOptions::default() };
+        let options = Options { max_states, ..Options::default() };
         let found = explore(&comb, &[Goal::new(ask)], &options, &budget);
         assert!(found.visited.len() <= max_states, "{} of {max_states}", found.visited.len());
     }
@@ -325,13 +365,13 @@ fn the_limit_of_states_is_kept_when_the_budget_ends() {
 fn goals_end_a_search_where_wanted() {
     let grid = Grid { side: 200, tells: false, weight: 1 };
     let whole = distances(&grid).len();
-    let options = SearchOptions { stops_at_goals: true, ..SearchOptions::default() };
+    let options = Options { stops_at_goals: true, ..Options::default() };
     let run = |asks: &[Ask]| explore(&grid, &goals(asks), &options, &Budget::unlimited());
     let reached = run(&ASKS[..2]);
     assert_eq!(reached.end, End::Reached);
     assert!(reached.visited.len() < whole);
     // The last level is complete: the greatest state is reported.
-    let full = explore(&grid, &goals(&ASKS), &SearchOptions::default(), &Budget::unlimited());
+    let full = explore(&grid, &goals(&ASKS), &Options::default(), &Budget::unlimited());
     assert_eq!(reached.goals[0].first, full.goals[0].first);
     assert_eq!(reached.goals[1].first, full.goals[1].first);
     assert_eq!(run(&[ASKS[0], ASKS[2]]).end, End::Exhausted);
@@ -348,19 +388,19 @@ fn goals_end_a_search_where_wanted() {
 #[test]
 fn memory_and_budget_end_a_search() {
     let grid = Grid { side: 300, tells: false, weight: 1 };
-    let whole = explore(&grid, &[], &SearchOptions::default(), &Budget::unlimited());
+    let whole = explore(&grid, &[], &Options::default(), &Budget::unlimited());
     for memory in [0, 1_000, 100_000, whole.peak_bytes - whole.peak_bytes / 3] {
-        let options = SearchOptions { memory: Some(memory), ..SearchOptions::default() };
+        let options = Options { memory: Some(memory), ..Options::default() };
         let found = explore(&grid, &[], &options, &Budget::unlimited());
         assert_eq!(found.end, End::Stopped(Stop::Memory));
         // The initial states are always there.
         assert!(found.peak_bytes <= memory.max(256), "{} of {memory}", found.peak_bytes);
     }
-    let enough = SearchOptions { memory: Some(2 * whole.peak_bytes), ..SearchOptions::default() };
+    let enough = Options { memory: Some(2 * whole.peak_bytes), ..Options::default() };
     assert_eq!(explore(&grid, &[], &enough, &Budget::unlimited()).end, End::Exhausted);
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Interrupted);
-    let stopped = explore(&grid, &goals(&ASKS), &SearchOptions::default(), &budget);
+    let stopped = explore(&grid, &goals(&ASKS), &Options::default(), &budget);
     assert_eq!(stopped.end, End::Stopped(Stop::Interrupted));
     assert_eq!(stopped.visited.len(), 2);
 }
@@ -376,11 +416,11 @@ fn all_that_was_found_when_a_search_ends_is_looked_at() {
         assert_eq!(found.goals[0].count, found.dead);
     };
     for memory in [0, 1_000, 100_000] {
-        let options = SearchOptions { memory: Some(memory), ..SearchOptions::default() };
+        let options = Options { memory: Some(memory), ..Options::default() };
         check(&explore(&grid, &goals(&ASKS[..1]), &options, &Budget::unlimited()), Stop::Memory);
     }
     for threads in [1, 4] {
-        let options = SearchOptions { threads, ..SearchOptions::default() };
+        let options = Options { threads, ..Options::default() };
         for distance in [0, 10, 100] {
             // The end comes while states as far as this are looked at.
             let budget = Budget::unlimited();
@@ -405,7 +445,7 @@ fn a_goal_among_the_last_states_found_is_reached() {
         // Neither is an initial state.
         Some(state[0] == 1)
     };
-    let options = SearchOptions { stops_at_goals: true, ..SearchOptions::default() };
+    let options = Options { stops_at_goals: true, ..Options::default() };
     let found = explore(&grid, &[Goal::new(ask)], &options, &budget);
     assert_eq!(found.end, End::Reached);
     assert_eq!(found.goals[0].first, Some((1, [1])));
@@ -452,7 +492,7 @@ impl TransitionSystem for Long {
 
 #[test]
 fn states_may_have_many_words() {
-    let found = explore(&Long(7), &[], &SearchOptions::default(), &Budget::unlimited());
+    let found = explore(&Long(7), &[], &Options::default(), &Budget::unlimited());
     assert_eq!((found.visited.len(), found.dead, found.levels), (4_usize.pow(7), 1, 22));
     // Three quarters of the states can go on in each word.
     assert_eq!(found.transitions, 7 * 3 * 4_u64.pow(6));

@@ -32,6 +32,7 @@ const CROWDED: usize = 4;
 /// An action that leads to a state, plus 1, if it is small enough; else 0.
 pub(super) type Last = u16;
 
+#[inline]
 pub(super) fn last(action: u32) -> Last {
     // A greatest action that is too large to be kept is as good as none: it must only be one that is true.
     Last::try_from(action.saturating_add(1)).unwrap_or(0)
@@ -266,6 +267,7 @@ fn mapped<T>() -> Vec<T> {
     array
 }
 
+#[inline]
 fn grown_states(capacity: usize) -> usize {
     capacity + capacity / 32 + 8
 }
@@ -355,7 +357,9 @@ impl<S: State> Visited<S> {
         if count >= MIN_LARGE_SEARCH && (count + coming.all).saturating_mul(each) < bytes / 2 {
             let Coming { next, soon, all } = coming;
             let coming = Coming { next: next / shards, soon: soon / shards, all: all / shards };
-            self.shards.iter_mut().for_each(|shard| shard.reserve(coming));
+            for shard in &mut self.shards {
+                shard.reserve(coming);
+            }
         }
     }
 
@@ -418,8 +422,7 @@ impl<S: State> Visited<S> {
     /// Whether the state is at this level.
     pub(super) fn is_in_level(&self, state: &S, level: usize) -> bool {
         let shard = &self.shards[self.shard_of(state)];
-        let position = shard.table.find(Hash(state.hash()), |position| shard.states[position] == *state);
-        position.is_ok_and(|position| shard.level(level).contains(&position))
+        shard.find(state, Hash(state.hash())).is_ok_and(|position| shard.level(level).contains(&position))
     }
 
     /// Adds what is new in `buckets`, each of which holds one list of states per shard, in their order. False

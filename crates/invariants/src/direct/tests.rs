@@ -8,11 +8,11 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::search;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

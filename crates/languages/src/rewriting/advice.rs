@@ -10,11 +10,10 @@ use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::history::History;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::symmetry::is_symmetric;
 use paramcheck_nets::instance::enumerate::{nearest_sizes, trees_within};
-use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::instance::unfold::try_unfold;
+use paramcheck_nets::instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_nets::system::symmetry::is_symmetric;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::advice::{
     self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion,

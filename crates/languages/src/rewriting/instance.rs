@@ -22,8 +22,8 @@ use paramcheck_interface::{
 };
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::atoms::{Atoms, NoComponent};
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::atoms::{Atoms, NoComponent};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use paramcheck_text::limits::Budget;

@@ -11,9 +11,9 @@ use paramcheck_invariants::record::{Finding, QueryRecord};
 use paramcheck_invariants::strategy::Subject;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::goal::implies_dead;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net};
 use paramcheck_nets::instance::term::print_term;
+use paramcheck_nets::system::goal::implies_dead;
 use paramcheck_verdict::{Candidate, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict};
 use serde_json::json;
 

@@ -98,7 +98,9 @@ impl Offers {
         *self.known.entry((counter, ready)).or_insert_with_key(|(_, ready)| {
             let offer = OfferId(self.next);
             self.next += 1;
-            ready.iter().for_each(|&location| locations[location].offers.push(offer));
+            for &location in ready.iter() {
+                locations[location].offers.push(offer);
+            }
             offer
         })
     }

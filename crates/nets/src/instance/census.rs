@@ -4,10 +4,10 @@ use std::ops::RangeInclusive;
 
 use rustc_hash::FxHashMap;
 
+use crate::instance::enumerate::Guide;
 use crate::instance::isomorphism::{CanonicalForm, canonical_form};
 use crate::instance::net::Net;
-use crate::instance::select::Selection;
-use crate::instance::unfold::NotUnfolded;
+use crate::instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::limits::{Budget, Phase};
@@ -37,27 +37,28 @@ impl SizeCount {
     }
 }
 
-/// Goes through the instances of `system` in `selection`, in its order, and calls `each` with tree, net, and
+/// Goes through the instances of `system` with `sizes` components, and calls `each` with tree, net, and
 /// which net it is among those of its size that are not isomorphic, from 1 in the order of their first
 /// occurrence (`None` where that takes too much work). Returns a count for every size gone through, and
 /// whether these are all, or why it ended early.
 pub fn census(
     system: &System,
-    selection: &Selection,
+    mut sizes: RangeInclusive<usize>,
     budget: &Budget,
     mut each: impl FnMut(&RewritingTree, &Net, Option<usize>),
 ) -> (Vec<SizeCount>, Result<(), NotUnfolded>) {
     budget.progress.enter(Phase::Listing);
-    let mut sizes: Vec<SizeCount> = Vec::new();
-    let mut total = 0;
-    let end = selection.by_size(system).try_for_each(|part| {
-        sizes.push(SizeCount::none(part.size()));
-        let Some(count) = sizes.last_mut() else { return Ok(()) };
+    let guide = Guide::new(system, *sizes.end(), budget);
+    let (mut counts, mut total) = (Vec::new(), 0);
+    let end = sizes.try_for_each(|size| {
+        counts.push(SizeCount::none(size));
+        let Some(count) = counts.last_mut() else { unreachable!("a count was just added") };
         // Checked here too: most sizes may have no tree at all.
         budget.check()?;
         let mut classes = Classes::default();
-        let mut nets = part.nets();
-        while let Some((tree, net)) = nets.next_within(budget)? {
+        let mut trees = guide.as_ref().map_err(|stop| *stop)?.trees(size);
+        while let Some(tree) = trees.next_within(budget)? {
+            let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget)?;
             let class = classes.class(system, &net, budget);
             budget.check()?;
             count.trees += 1;
@@ -72,7 +73,7 @@ pub fn census(
         count.is_complete = true;
         Ok(())
     });
-    (sizes, end)
+    (counts, end)
 }
 
 /// Which nets of one size are isomorphic. The first is compared with nothing, and nothing is found out about
@@ -121,7 +122,9 @@ fn widen(range: &mut Option<RangeInclusive<usize>>, number: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::instance::enumerate::trees;
     use crate::instance::tests::token_ring;
+    use crate::instance::unfold::unfold;
     use paramcheck_model::lower::load;
     use paramcheck_text::limits::Stop;
 
@@ -139,8 +142,7 @@ mod tests {
         // direction, the numbers of necklaces (OEIS A000031).
         let system = ring();
         let mut seen = 0;
-        let selection = Selection::Sizes(1..=8);
-        let (sizes, end) = census(&system, &selection, &Budget::unlimited(), |_, _, class| {
+        let (sizes, end) = census(&system, 1..=8, &Budget::unlimited(), |_, _, class| {
             assert!(class.is_some());
             seen += 1;
         });
@@ -160,7 +162,7 @@ mod tests {
     fn a_census_that_is_ended_says_so() {
         let budget = Budget::unlimited();
         let mut seen = 0;
-        let (sizes, end) = census(&token_ring(), &Selection::Sizes(1..=100), &budget, |_, _, class| {
+        let (sizes, end) = census(&token_ring(), 1..=100, &budget, |_, _, class| {
             assert_eq!(class, Some(1));
             seen += 1;
             if seen == 3 {
@@ -177,11 +179,7 @@ mod tests {
     fn the_first_of_a_size_has_number_one_though_nothing_is_known_about_it() {
         // All nodes look the same: a form can't be had without a search, which a stopped budget ends.
         let system = ring();
-        let [two, three, four] = [2, 3, 4].map(|size| {
-            let (selection, budget) = (Selection::Sizes(size..=size), Budget::unlimited());
-            let found = selection.by_size(&system).next().unwrap().nets().next_within(&budget);
-            found.unwrap().unwrap().1
-        });
+        let [two, three, four] = [2, 3, 4].map(|size| unfold(&system, &trees(&system, size).next().unwrap()));
         let (unlimited, stopped) = (Budget::unlimited(), Budget::unlimited());
         stopped.switch.stop(Stop::Interrupted);
         let mut classes = Classes::default();

@@ -179,7 +179,7 @@ impl<'a> Trees<'a> {
     fn new(system: &'a System, size: usize, sizes: Rc<Sizes>) -> Self {
         Trees {
             system,
-            nothing: Rc::new(SizeSet::only(sizes.bound(), 0)),
+            nothing: Rc::new(SizeSet::zero(sizes.bound())),
             sizes,
             size,
             frames: Vec::new(),

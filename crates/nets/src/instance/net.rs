@@ -81,7 +81,9 @@ pub struct NetTransition {
 impl NetTransition {
     /// Makes its moves in `marking`, in which it is enabled.
     pub fn apply(&self, marking: &mut Marking) {
-        self.moves.iter().for_each(|one| marking[one.component] = one.to);
+        for one in &self.moves {
+            marking[one.component] = one.to;
+        }
     }
 
     /// The marking after it, where it is enabled in `marking`.

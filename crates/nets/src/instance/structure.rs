@@ -44,7 +44,9 @@ impl Signature {
     /// That of `errors` together.
     pub fn of<'a>(errors: impl IntoIterator<Item = &'a ErrorFormula>) -> Signature {
         let mut signature = Signature::default();
-        errors.into_iter().flat_map(ErrorFormula::structural_formulas).for_each(|one| signature.add(one));
+        for formula in errors.into_iter().flat_map(ErrorFormula::structural_formulas) {
+            signature.add(formula);
+        }
         signature
     }
 
@@ -147,7 +149,9 @@ impl Relations {
             subtree: subtrees[node].clone(),
         });
         let mut positions: IndexVec<ComponentId, Position> = positions.collect();
-        bindings.document_order.iter().enumerate().for_each(|(rank, &id)| positions[id].rank = rank);
+        for (rank, &id) in bindings.document_order.iter().enumerate() {
+            positions[id].rank = rank;
+        }
         let nearest = signature.bounds().map(|bound| {
             let above = ancestors(net, |node| head(node) == bound).into_iter().enumerate();
             (bound, above.map(|(node, above)| if head(node) == bound { Some(node) } else { above }).collect())
@@ -208,7 +212,9 @@ fn ancestors(net: &Net, counts: impl Fn(usize) -> bool) -> Vec<Option<usize>> {
     let mut nearest = vec![None; net.tree().nodes.len()];
     for (position, node) in net.tree().nodes.iter().enumerate() {
         let inherited = if counts(position) { Some(position) } else { nearest[position] };
-        node.children.iter().for_each(|&child| nearest[child] = inherited);
+        for &child in &node.children {
+            nearest[child] = inherited;
+        }
     }
     nearest
 }

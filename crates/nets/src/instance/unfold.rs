@@ -22,6 +22,9 @@ mod collective;
 #[cfg(test)]
 mod tests;
 
+/// The maximum number of transitions of an instance that is selected by its size.
+pub const MAX_TRANSITIONS: usize = 10_000_000;
+
 /// What makes a [`RewritingTree`] none of a system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum TreeError {

@@ -1,8 +1,8 @@
 //! The reachable marking that looks most like a candidate.
 
-use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::ComponentId;
+use paramcheck_nets::system::search::reachable;
 use paramcheck_text::limits::Budget;
 
 use crate::Candidate;

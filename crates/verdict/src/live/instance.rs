@@ -5,8 +5,8 @@
 use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::fair::{self, Lasso, Outcome, Refusal, StateSpace};
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::fair::{self, Lasso, Outcome, Refusal, StateSpace};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Decides whether `net`, an instance of `system` with the state space `space`, has `live` under `fairness`.

@@ -9,10 +9,9 @@ use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::{Outcome, StateSpace};
 use paramcheck_nets::instance::enumerate::{Trees, trees_within};
-use paramcheck_nets::instance::select::MAX_TRANSITIONS;
-use paramcheck_nets::instance::unfold::try_unfold;
+use paramcheck_nets::instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_nets::system::fair::{Outcome, StateSpace};
 
 use super::LiveViolated;
 use super::instance::recheck;

@@ -116,7 +116,7 @@ impl<'a> Task<'a, '_> {
         drop(goals);
         let incomplete = match reached.incomplete {
             Some(reason) => Some(incomplete(reason, limits.max_states)),
-            // The search ends at an undecided goal, which only an exhausted budget causes.
+            // Only an exhausted budget leaves a goal undecided.
             None if reached.goals.iter().any(|goal| goal.undecided > 0) => {
                 Some(budget.check().err().unwrap_or(Stop::Time).into())
             }

@@ -1,15 +1,15 @@
 //! A trace that is changed in any way is no violation.
 
 use super::recheck;
-use paramcheck_explore::breadth_first::SearchOptions;
+use paramcheck_explore::answer::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{Reduction, explore_net};
-use paramcheck_nets::explore::trace::Trace;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_nets::system::search::{Reduction, explore_net};
+use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::Budget;
 
 const RING: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
@@ -29,8 +29,7 @@ fn example() -> (System, Net, [NamedError; 2], Trace) {
         &net,
         &[&moved.formula],
         Reduction::default(),
-        &SearchOptions::default(),
-        &Budget::unlimited(),
+        &Limits::new(&Budget::unlimited()),
     );
     let mut trace = start.errors[0].trace.clone().unwrap();
     let step = net.step(&trace.markings[0], 0).unwrap();

@@ -6,13 +6,14 @@ use std::path::Path;
 
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_emulation::triple::{CounterId, LocationId};
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::{ErrorReach, NetExploration, Reduction, explore_net, reachable};
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
+use paramcheck_nets::system::search::{ErrorReach, NetExploration, Reduction, explore_net, reachable};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
@@ -63,8 +64,7 @@ pub(super) fn explored() -> Vec<Explored> {
 
 /// Explores all of an instance.
 fn explore(name: &str, model: &System, net: &Net, errors: &[&ErrorFormula]) -> NetExploration {
-    let (reduction, options) = (Reduction::default(), SearchOptions::default());
-    let found = explore_net(model, net, errors, reduction, &options, &Budget::unlimited());
+    let found = explore_net(model, net, errors, Reduction::default(), &Limits::new(&Budget::unlimited()));
     assert_eq!(found.end, End::Exhausted, "{name}");
     assert!(found.errors.iter().all(|error| error.undecided == 0), "{name}");
     found

@@ -20,7 +20,7 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Ends a search that has evaluated a whole level, and has no room for all of the next.
     pub(super) fn look_beyond(&mut self) -> Result<End, Stop> {
         // No state of the next level is within the limit.
-        if self.evaluated >= self.tally.states.min(self.options.max_states) {
+        if self.evaluated >= self.tally.states.min(self.limits.max_states) {
             return Ok(End::StateLimit);
         }
         let mut own = Tally::new(self.goals.len());
@@ -28,7 +28,9 @@ impl<T: TransitionSystem> Search<'_, T> {
         parallel::each(self.threads(), &mut looks, |(visited, found)| {
             *found = Tally::of(self.level + 1, self.witnesses(visited));
         });
-        looks.into_iter().for_each(|(_, found)| own.add(found));
+        for (_, found) in looks {
+            own.add(found);
+        }
         let all = self.sum("beyond", &Tally { stop: self.budget.check().err(), ..own })?;
         // A system may give too few successors once the budget has ended: its states then seem dead.
         all.stop.map_or(Ok(()), Err)?;
@@ -50,7 +52,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let Search { system, goals, budget, .. } = *self;
         let open: Vec<usize> = self.tally.goals.iter().positions(|goal| goal.first.is_none()).collect();
         let weight = system.hints().weight + open.iter().map(|&goal| goals[goal].weight).sum::<usize>();
-        let most = far_more(self.tally.transitions.max(self.options.max_states as u64));
+        let most = far_more(self.tally.transitions.max(self.limits.max_states as u64));
         let (mut outer, mut inner) = (T::Scratch::default(), T::Scratch::default());
         let mut seen = Seen::new(goals.len());
         let (mut work, mut goes_on) = (0, !open.is_empty());

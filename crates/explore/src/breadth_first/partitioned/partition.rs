@@ -90,7 +90,8 @@ impl<S: State> Partition<S> {
     /// Evaluates the next states of a level, and fills the parcels; `keeps` their successors or not.
     pub(super) fn expand<T: TransitionSystem<State = S>>(
         &mut self,
-        (system, goals): (&T, &[Goal<'_, S>]),
+        system: &T,
+        goals: &[Goal<'_, S>],
         level: usize,
         shape: Shape,
         keeps: bool,

@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use itertools::{Itertools, iproduct};
 
 use super::*;
+use crate::breadth_first::tests::{Options, explore_on};
 use crate::cluster::{self, Cluster, Parcel, Shape, simulate};
 use crate::system::{Expanded, Halt, Hints, Wide};
 use crate::with_width;
@@ -22,13 +23,12 @@ struct Graph<S> {
     width: usize,
     /// A state whose successors are left out.
     cut_at: Option<S>,
-    max_depth: Option<usize>,
     made: AtomicUsize,
 }
 
 impl<S: State> Graph<S> {
     fn new(seed: u64, nodes: u64, bits: u32, width: usize) -> Self {
-        Graph { seed, nodes, bits, width, cut_at: None, max_depth: None, made: 0.into() }
+        Graph { seed, nodes, bits, width, cut_at: None, made: 0.into() }
     }
 
     fn state(&self, node: u64, bits: u64) -> S {
@@ -71,10 +71,6 @@ impl<S: State> TransitionSystem for Graph<S> {
         Expanded::complete((self.bits - bits.count_ones() + edges) as usize)
     }
 
-    fn max_depth(&self) -> Option<usize> {
-        self.max_depth
-    }
-
     fn hints(&self) -> Hints {
         Hints { words: self.width, spare_bits: 0, weight: 1 }
     }
@@ -113,12 +109,12 @@ fn report<S: State>(graph: &Graph<S>, found: &Exploration<S>) -> Report<S> {
     }
 }
 
-fn search<S: State>(job: Option<Job<'_>>, graph: &Graph<S>, options: SearchOptions) -> Report<S> {
+fn search<S: State>(job: Option<Job<'_>>, graph: &Graph<S>, options: Options) -> Report<S> {
     report(graph, &explore_on(job, graph, &goals(), &options, &Budget::unlimited()))
 }
 
 fn plain() -> Report<[u64; 1]> {
-    let found = search(None, &small(), SearchOptions::default());
+    let found = search(None, &small(), Options::default());
     assert!(found.states > 200 && found.traces[..2].iter().all(Option::is_some), "{found:?}");
     found
 }
@@ -204,7 +200,7 @@ impl Checkpoints for Process<'_> {
 }
 
 /// The search of the small graph by three processes from `stores`, and how many rounds it took.
-fn resumed(stores: &[Store; 3], options: SearchOptions) -> (Report<[u64; 1]>, usize) {
+fn resumed(stores: &[Store; 3], options: Options) -> (Report<[u64; 1]>, usize) {
     let all = simulate(3, 2, |cluster| {
         let process = Process::new(cluster, stores);
         (search(Some(Job::of(&process)), &small(), options), process.rounds())
@@ -212,9 +208,9 @@ fn resumed(stores: &[Store; 3], options: SearchOptions) -> (Report<[u64; 1]>, us
     all.into_iter().all_equal_value().unwrap()
 }
 
-fn assert_same<S: State + Debug>(graph: &Graph<S>, processes: usize, workers: usize) {
+fn assert_same<S: State + Debug>(graph: &Graph<S>, depth: Option<usize>, processes: usize, workers: usize) {
     let find = |job: Option<Job<'_>>| {
-        explore_on(job, graph, &goals(), &SearchOptions::default(), &Budget::unlimited())
+        explore_on(job, graph, &goals(), &Options { depth, ..Options::default() }, &Budget::unlimited())
     };
     let (alone, stores) = (find(None), Default::default());
     // The second time from the checkpoints of the first.
@@ -232,13 +228,13 @@ fn all_shapes_and_widths_find_what_one_machine_finds() {
     for (seed, (processes, workers, width, nodes)) in
         (0..).zip(iproduct!(1..=3, 1..=3, [1, 2, 3, 7], [3, 200]))
     {
-        with_width!(width, S => assert_same(&Graph::<S>::new(seed, nodes, seed as u32 % 5, width), processes, workers));
+        with_width!(width, S => assert_same(&Graph::<S>::new(seed, nodes, seed as u32 % 5, width), None, processes, workers));
     }
 }
 
 #[test]
 fn a_search_ends_at_its_goals_with_the_same_counts_and_traces() {
-    let options = SearchOptions { stops_at_goals: true, ..SearchOptions::default() };
+    let options = Options { stops_at_goals: true, ..Options::default() };
     for (range, end) in [(0..2, End::Reached), (1..2, End::Reached), (2..3, End::Undecided)] {
         let find = |job: Option<Job<'_>>| {
             report(
@@ -257,7 +253,7 @@ fn large_levels_take_several_rounds_and_shards_and_keep_the_sleep_set_rule() {
     let find = |max_states, stores| {
         let all = simulate(2, 1, |cluster| {
             let (process, options) =
-                (Process::new(cluster, stores), SearchOptions { max_states, ..SearchOptions::default() });
+                (Process::new(cluster, stores), Options { max_states, ..Options::default() });
             let found = explore_on(Some(Job::of(&process)), &graph, &[], &options, &Budget::unlimited());
             assert!(process.stamps.lock().unwrap().windows(2).any(|pair| pair[0] == pair[1]));
             assert!(found.share.as_ref().unwrap().partitions[0].shard_count() > 1);
@@ -272,7 +268,7 @@ fn large_levels_take_several_rounds_and_shards_and_keep_the_sleep_set_rule() {
 
 #[test]
 fn a_search_that_ends_at_any_round_is_resumed_to_the_same_result() {
-    let (plain, options) = (plain(), SearchOptions::default());
+    let (plain, options) = (plain(), Options::default());
     let (_, rounds) = resumed(&Default::default(), options);
     for (round, stop) in iproduct!(0..rounds, [Stop::Time, Stop::Lost]) {
         let stores = Default::default();
@@ -297,7 +293,7 @@ fn a_search_that_ends_at_any_round_is_resumed_to_the_same_result() {
 #[test]
 fn the_limit_of_states_is_exact_and_may_be_raised() {
     let (plain, stores) = (plain(), Default::default());
-    let within = |max_states| resumed(&stores, SearchOptions { max_states, ..SearchOptions::default() }).0;
+    let within = |max_states| resumed(&stores, Options { max_states, ..Options::default() }).0;
     for max_states in [0, 1, 100, plain.states - 1, 50] {
         let found = within(max_states);
         assert_eq!((found.end, found.states), (End::StateLimit, max_states));
@@ -308,9 +304,9 @@ fn the_limit_of_states_is_exact_and_may_be_raised() {
 #[test]
 fn levels_that_were_kept_change_no_answer_within_a_lower_limit() {
     let stores = Default::default();
-    let states = resumed(&stores, SearchOptions::default()).0.states;
+    let states = resumed(&stores, Options::default()).0.states;
     for max_states in (0..12).chain((12..states).step_by(states / 10)) {
-        let options = SearchOptions { max_states, ..SearchOptions::default() };
+        let options = Options { max_states, ..Options::default() };
         assert_eq!(resumed(&stores, options).0, resumed(&Default::default(), options).0, "{max_states}");
     }
 }
@@ -321,7 +317,7 @@ fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
     for (seed, stops_at_goals) in iproduct!(0..6, [false, true]) {
         let graph = Graph::<[u64; 1]>::new(seed, 60, seed as u32 % 3, 1);
         let find = |job: Option<Job<'_>>, max_states| {
-            let options = SearchOptions { max_states, stops_at_goals, ..SearchOptions::default() };
+            let options = Options { max_states, stops_at_goals, ..Options::default() };
             report(&graph, &explore_on(job, &graph, &goals()[..2], &options, &Budget::unlimited()))
         };
         let whole = find(None, usize::MAX);
@@ -345,15 +341,15 @@ fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
 
 #[test]
 fn bounded_runs_reach_the_levels_up_to_the_bound() {
-    let whole = explore(&small(), &[], &SearchOptions::default(), &Budget::unlimited());
+    let whole = explore_on(None, &small(), &[], &Options::default(), &Budget::unlimited());
     for depth in 0..whole.levels + 1 {
-        let graph = Graph { max_depth: Some(depth), ..small() };
+        let graph = small();
         let max_states = (0..=depth).map(|level| whole.visited.level_len(level)).sum();
-        let found = search(None, &graph, SearchOptions { max_states, ..SearchOptions::default() });
+        let found = search(None, &graph, Options { max_states, depth: Some(depth), ..Options::default() });
         assert_eq!((found.end, found.states), (End::Exhausted, max_states));
         let near = plain().traces.into_iter().map(|trace| trace.filter(|trace| trace.len() <= depth + 1));
         assert!(near.eq(found.traces));
-        assert_same(&graph, 2, 2);
+        assert_same(&graph, Some(depth), 2, 2);
     }
 }
 
@@ -363,10 +359,8 @@ fn full_memory_in_one_process_ends_all() {
     for bytes in (0..8_000).step_by(200) {
         let stores = Default::default();
         let all = simulate(3, 2, |cluster| {
-            let options = SearchOptions {
-                memory: (cluster.shape().process == 1).then_some(bytes),
-                ..SearchOptions::default()
-            };
+            let options =
+                Options { memory: (cluster.shape().process == 1).then_some(bytes), ..Options::default() };
             search(Some(Job::of(&Process::new(cluster, &stores))), &small(), options)
         });
         let found = all.into_iter().all_equal_value().unwrap();
@@ -374,14 +368,14 @@ fn full_memory_in_one_process_ends_all() {
             assert_eq!(found.end, End::Stopped(Stop::Memory));
             levels.push(found.counts.2);
         }
-        assert_eq!(resumed(&stores, SearchOptions::default()).0, plain);
+        assert_eq!(resumed(&stores, Options::default()).0, plain);
     }
     assert!(levels.iter().unique().count() > 2, "{levels:?}");
 }
 
 #[test]
 fn successors_left_out_in_one_process_end_all_and_are_not_kept() {
-    let (plain, options) = (plain(), SearchOptions::default());
+    let (plain, options) = (plain(), Options::default());
     for (_, state) in plain.traces[0].clone().unwrap() {
         let stores = Default::default();
         let all = simulate(3, 2, |cluster| {
@@ -401,7 +395,7 @@ fn successors_left_out_in_one_process_end_all_and_are_not_kept() {
 fn different_jobs_get_no_answer_and_end_what_follows() {
     let all = simulate(3, 1, |cluster| {
         let (job, budget) = (Job::of(cluster).part(cluster.shape().process == 2), Budget::unlimited());
-        (explore_on(Some(job), &small(), &goals(), &SearchOptions::default(), &budget).end, budget.check())
+        (explore_on(Some(job), &small(), &goals(), &Options::default(), &budget).end, budget.check())
     });
     assert_eq!(all, [(End::Stopped(Stop::Lost), Err(Stop::Lost)); 3]);
 }
@@ -409,7 +403,7 @@ fn different_jobs_get_no_answer_and_end_what_follows() {
 #[test]
 fn who_withdraws_gives_the_others_the_reason() {
     simulate(3, 2, |cluster| {
-        let (job, options) = (Job::of(cluster), SearchOptions::default());
+        let (job, options) = (Job::of(cluster), Options::default());
         match cluster.shape().process {
             1 => job.withdraw(Stop::Memory, &Budget::unlimited()),
             _ => assert_eq!(search(Some(job.part(1)), &small(), options).end, End::Stopped(Stop::Memory)),

@@ -15,9 +15,9 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, VariableId};
 use paramcheck_model::system::System;
-use paramcheck_nets::explore::search::reachable;
 use paramcheck_nets::instance::marking::{self, Marking};
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::search::reachable;
 use paramcheck_text::index::Idx;
 
 use super::question::{Limit, Question, Together};

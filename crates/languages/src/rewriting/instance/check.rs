@@ -6,7 +6,7 @@
 
 use paramcheck_driver::text::plural;
 use paramcheck_explore::answer::Incomplete;
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::breadth_first::End;
 use paramcheck_interface::{
     Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
     Scope, Status, Trace, Unknown,
@@ -14,18 +14,18 @@ use paramcheck_interface::{
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::live::{Fairness, NamedLive};
 use paramcheck_model::property::{Atom, Property as LtlProperty};
-use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::fair::{Outcome, StateSpace};
-use paramcheck_nets::explore::search::{explore_net_on, find_marking};
-use paramcheck_nets::explore::trace::replay;
 use paramcheck_nets::instance::structure::Signature;
+use paramcheck_nets::system::Reach;
+use paramcheck_nets::system::fair::{Outcome, StateSpace};
+use paramcheck_nets::system::search::{explore_net, find, find_marking};
+use paramcheck_nets::system::trace::replay;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{self, Budget, Phase};
 use paramcheck_verdict::instance::check_ltl;
 use paramcheck_verdict::live::{below, level, search_instance, strongest};
 use paramcheck_verdict::{Status as Found, recheck};
 
-use super::explore::{job, limit, reduction, search_options, stop_or_state_limit, undecided, withdraw};
+use super::explore::{limit, reduction, search_limits, stop_or_state_limit, undecided, withdraw};
 use super::select::Selected;
 use super::{Instance, InstanceModel, Target, missing_component, starvation};
 use crate::concrete::Engine;
@@ -144,15 +144,11 @@ impl<'a> Engine<'a, InstanceModel> {
             return;
         }
         let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
-        let (job, wanted) = (job(&self.options, instance), reduction(&self.options));
-        let search = |stops_at_goals| {
-            let options = SearchOptions { stops_at_goals, ..search_options(&self.options) };
-            explore_net_on(job, &core.system, net, &formulas, wanted, &options, budget)
-        };
-        let mut found = search(true);
+        let (limits, wanted) = (search_limits(&self.options, instance, budget), reduction(&self.options));
+        let mut found = find(&core.system, net, &formulas, wanted, &limits);
         // A condition that cannot be evaluated in one state has ended the search for all of them.
         if found.end == End::Undecided {
-            found = search(false);
+            found = explore_net(&core.system, net, &formulas, wanted, &limits);
         }
         for (position, ((error, task), reach)) in open.into_iter().zip(&found.errors).enumerate() {
             if wanted.stubborn && !wanted.sound_for(&[&error.formula]).stubborn {
@@ -189,14 +185,14 @@ impl<'a> Engine<'a, InstanceModel> {
         instance: &Instance,
         budget: &Budget,
     ) -> Result<Finding, Bug> {
-        let (job, options) = (job(&self.options, instance), search_options(&self.options));
-        match find_marking(job, &instance.net, &target.marking, &options, budget) {
+        let limits = search_limits(&self.options, instance, budget);
+        match find_marking(&instance.net, &target.marking, &limits) {
             (_, Some(sequence)) if replay(&instance.net, &sequence).as_ref() == Ok(&target.marking) => {
                 instance.recorder(&self.model.core).run(property, &sequence, None).map(violated)
             }
             (_, Some(_)) => Err(Bug::new(format!("the trace to `{}` does not reach it", target.name))),
             (Reach::Unreached, None) => Ok(Finding::Proved(0)),
-            (_, None) => Ok(Finding::Unknown(stop_or_state_limit(budget, options.max_states))),
+            (_, None) => Ok(Finding::Unknown(stop_or_state_limit(budget, limits.max_states))),
         }
     }
 

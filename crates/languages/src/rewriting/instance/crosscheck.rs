@@ -4,8 +4,8 @@ use paramcheck_driver::text::plural;
 use paramcheck_interface::{
     Answer, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Verdict,
 };
-use paramcheck_nets::explore::Reach;
-use paramcheck_nets::explore::sweep::SizeTotal;
+use paramcheck_nets::sweep::SizeTotal;
+use paramcheck_nets::system::Reach;
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_verdict::crosscheck::{Plan, Seen, compare, compare_liveness, sweep};
 

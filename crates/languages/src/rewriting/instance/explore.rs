@@ -3,13 +3,14 @@
 use std::time::Instant;
 
 use itertools::Itertools;
-use paramcheck_explore::breadth_first::{End, SearchOptions};
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::cluster::Job;
 use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
-use paramcheck_nets::explore::search::{NetExploration, Reduction, explore_net_on};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::NotUnfolded;
+use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::select::not_enumerated;
@@ -53,15 +54,15 @@ pub(super) fn explore(
             }
         };
         budget.progress.enter(Phase::Exploring);
-        let (job, search) = (job(options, &instance), search_options(options));
-        let found = explore_net_on(job, system, &instance.net, &[], reduction(options), &search, budget);
+        let limits = search_limits(options, &instance, budget);
+        let found = explore_net(system, &instance.net, &[], reduction(options), &limits);
         each(StateSpace {
             scope: instance.scope(core),
             states: found.states.to_string(),
             transitions: Some(found.transitions.to_string()),
             deadlocks: Some(found.dead.saturating_sub(found.terminated).to_string()),
             depth: Some(found.depth),
-            incomplete: limit(found.end, search.max_states),
+            incomplete: limit(found.end, limits.max_states),
             details: details(&instance.net, &found),
             elapsed: start.elapsed(),
         });
@@ -95,12 +96,18 @@ fn details(net: &Net, found: &NetExploration) -> Vec<Detail> {
     details
 }
 
-pub(super) fn search_options(options: &Options<'_>) -> SearchOptions {
-    SearchOptions {
+/// The limits of a search in one instance.
+pub(super) fn search_limits<'a>(
+    options: &Options<'a>,
+    instance: &Instance,
+    budget: &'a Budget,
+) -> Limits<'a> {
+    Limits {
         threads: options.threads,
         max_states: options.state_limit(),
         memory: options.memory.and_then(|bytes| usize::try_from(bytes).ok()),
-        stops_at_goals: false,
+        job: options.cluster.map(|cluster| Job::of(cluster).part(&instance.tree)),
+        ..Limits::new(budget)
     }
 }
 
@@ -109,11 +116,6 @@ pub(super) fn reduction(options: &Options<'_>) -> Reduction {
         stubborn: matches!(options.reduction, Some("stubborn" | "all")),
         symmetry: matches!(options.reduction, Some("symmetry" | "all")),
     }
-}
-
-/// The cluster's job for the searches of one instance.
-pub(super) fn job<'a>(options: &Options<'a>, instance: &Instance) -> Option<Job<'a>> {
-    options.cluster.map(|cluster| Job::of(cluster).part(&instance.tree))
 }
 
 /// Informs the other processes of the cluster that this one will not join their next search.

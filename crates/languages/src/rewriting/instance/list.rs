@@ -8,7 +8,6 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::census::{self, census};
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::path::Paths;
-use paramcheck_nets::instance::select;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
@@ -37,7 +36,7 @@ pub(in crate::rewriting) fn list(
         }
     };
     let mut listed = Vec::new();
-    let (counts, end) = census(system, &select::Selection::Sizes(sizes), budget, |tree, net, class| {
+    let (counts, end) = census(system, sizes, budget, |tree, net, class| {
         if listed.len() < limit {
             listed.push(entry(system, tree, net, class));
         }

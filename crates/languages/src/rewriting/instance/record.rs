@@ -6,11 +6,11 @@ use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::live::{Live, NamedLive};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::explore::fair::Lasso;
-use paramcheck_nets::explore::trace::Trace as FiringSequence;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::term::print_term;
+use paramcheck_nets::system::fair::Lasso;
+use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::limits::Budget;
 
 use super::semantics::Reference;

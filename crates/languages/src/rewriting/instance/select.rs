@@ -12,10 +12,9 @@ use paramcheck_nets::instance::enumerate::{
 };
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::select::MAX_TRANSITIONS;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::term::parse_term;
-use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_nets::instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;

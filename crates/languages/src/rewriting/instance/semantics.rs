@@ -12,11 +12,11 @@ use paramcheck_interface::{
 };
 use paramcheck_model::component::{ComponentType, StateId};
 use paramcheck_model::live::{Live, Places};
-use paramcheck_nets::explore::fair::{self, Lasso, Refusal};
-use paramcheck_nets::explore::trace::Trace as FiringSequence;
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Move, NetTransition};
 use paramcheck_nets::instance::term::print_term;
+use paramcheck_nets::system::fair::{self, Lasso, Refusal};
+use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::instance::{InstanceRun, judge};

@@ -149,7 +149,9 @@ impl Shapes {
         let calls = Calls::new(system);
         let mut component: IndexVec<PredicateId, usize> = system.predicates.iter().map(|_| 0).collect();
         for (number, members) in calls.components.iter().enumerate() {
-            members.iter().for_each(|&member| component[member] = number);
+            for &member in members {
+                component[member] = number;
+            }
         }
         let mut branches = vec![false; calls.components.len()];
         for rule in system.rules.iter() {

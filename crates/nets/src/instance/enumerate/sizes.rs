@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use fixedbitset::FixedBitSet;
 use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_text::graph;
@@ -10,74 +11,54 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 /// A set of sizes up to a bound.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct SizeSet {
-    /// Size s is in the set where bit s is 1.
-    words: Vec<u64>,
-    bound: usize,
-}
+pub(super) struct SizeSet(FixedBitSet);
 
 impl SizeSet {
     fn empty(bound: usize) -> SizeSet {
-        SizeSet { words: vec![0; bound / 64 + 1], bound }
+        SizeSet(FixedBitSet::with_capacity(bound.saturating_add(1)))
     }
 
-    pub(super) fn only(bound: usize, size: usize) -> SizeSet {
+    /// The set whose only size is 0.
+    pub(super) fn zero(bound: usize) -> SizeSet {
         let mut set = SizeSet::empty(bound);
-        set.insert(size);
+        set.0.insert(0);
         set
     }
 
-    fn insert(&mut self, size: usize) {
-        if size <= self.bound {
-            self.words[size / 64] |= 1 << (size % 64);
-        }
-    }
-
     pub(super) fn contains(&self, size: usize) -> bool {
-        size <= self.bound && self.words[size / 64] >> (size % 64) & 1 == 1
+        self.0.contains(size)
     }
 
-    /// The sizes, ascending.
-    fn iter(&self) -> impl Iterator<Item = usize> + '_ {
-        self.words.iter().enumerate().flat_map(|(word, &bits)| {
-            let mut bits = bits;
-            std::iter::from_fn(move || {
-                let bit = (bits != 0).then_some(bits.trailing_zeros() as usize)?;
-                bits &= bits - 1;
-                Some(word * 64 + bit)
-            })
-        })
-    }
-
-    fn len(&self) -> usize {
-        self.words.iter().map(|word| word.count_ones() as usize).sum()
-    }
-
-    /// Adds the sizes of `other`, each greater by `by`; true where that adds anything.
+    /// Adds the sizes of `other`, each greater by `by`, a word at a time. Returns whether any is new.
     fn add_shifted(&mut self, other: &SizeSet, by: usize) -> bool {
-        let (skip, shift) = (by / 64, by % 64);
-        let mut is_changed = false;
-        let last = self.words.len() - 1;
-        for position in skip..=last {
+        const BITS: usize = usize::BITS as usize;
+        let (skip, shift, bound) = (by / BITS, by % BITS, self.0.len() - 1);
+        let (words, sources, mut is_changed) = (self.0.as_mut_slice(), other.0.as_slice(), false);
+        for position in skip..=bound / BITS {
             let source = position - skip;
-            let mut word = other.words[source] << shift;
+            let mut word = sources[source] << shift;
             if shift > 0 && source > 0 {
-                word |= other.words[source - 1] >> (64 - shift);
+                word |= sources[source - 1] >> (BITS - shift);
             }
-            if position == last {
-                word &= u64::MAX >> (63 - self.bound % 64);
+            if position == bound / BITS {
+                word &= usize::MAX >> (BITS - 1 - bound % BITS);
             }
-            is_changed |= word & !self.words[position] != 0;
-            self.words[position] |= word;
+            is_changed |= word & !words[position] != 0;
+            words[position] |= word;
         }
         is_changed
     }
 
+    /// The two sets, the one with fewer sizes first.
+    fn by_count<'a>(&'a self, other: &'a SizeSet) -> (&'a SizeSet, &'a SizeSet) {
+        if self.0.count_ones(..) <= other.0.count_ones(..) { (self, other) } else { (other, self) }
+    }
+
     /// The sums of one size of each set, up to the bound, which is the same for both.
     pub(super) fn sum(&self, other: &SizeSet) -> SizeSet {
-        let (few, many) = if self.len() <= other.len() { (self, other) } else { (other, self) };
-        let mut result = SizeSet::empty(self.bound);
-        for size in few.iter() {
+        let (few, many) = self.by_count(other);
+        let mut result = SizeSet::empty(self.0.len() - 1);
+        for size in few.0.ones() {
             result.add_shifted(many, size);
         }
         result
@@ -85,8 +66,8 @@ impl SizeSet {
 
     /// Whether `total` is the sum of one size of each set.
     pub(super) fn sums_to(&self, other: &SizeSet, total: usize) -> bool {
-        let (few, many) = if self.len() <= other.len() { (self, other) } else { (other, self) };
-        few.iter().take_while(|&size| size <= total).any(|size| many.contains(total - size))
+        let (few, many) = self.by_count(other);
+        few.0.ones().take_while(|&size| size <= total).any(|size| many.contains(total - size))
     }
 }
 
@@ -111,7 +92,7 @@ impl Sizes {
             system.predicates.iter().map(|_| SizeSet::empty(bound)).collect();
         let children = |predicates: &IndexVec<PredicateId, SizeSet>, rule: RuleId| {
             let calls = system.rules[rule].predicate_atoms();
-            calls.fold(SizeSet::only(bound, 0), |sum, call| sum.sum(&predicates[call.predicate]))
+            calls.fold(SizeSet::zero(bound), |sum, call| sum.sum(&predicates[call.predicate]))
         };
         let created = |rule: RuleId| system.rules[rule].instance_atoms().count();
         let calls = Calls::new(system);
@@ -119,7 +100,9 @@ impl Sizes {
         for members in &calls.components {
             let rules = members.iter().flat_map(|&member| &system.predicates[member].rules);
             let mut waiting: VecDeque<RuleId> = rules.copied().collect();
-            waiting.iter().for_each(|&rule| waits[rule] = true);
+            for &rule in &waiting {
+                waits[rule] = true;
+            }
             while let Some(id) = waiting.pop_front() {
                 step()?;
                 waits[id] = false;

@@ -11,6 +11,7 @@ use crate::instance::net::{ComponentId, Marking, Net};
 use paramcheck_model::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId};
 use paramcheck_model::error::wsks::{MAX_VARIABLES, Order, Variable};
 use paramcheck_model::system::System;
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};
 
 /// How many subformulas are looked at for one marking.
@@ -183,14 +184,11 @@ impl Evaluation<'_> {
 
     fn some_component(&mut self, variable: Variable, body: SubformulaId, wanted: bool) -> Option<bool> {
         for (word, all) in self.rows.everybody.iter().enumerate() {
-            let mut left = all & self.possible(body, Query { variable, word, wanted, inner: 0 })?;
-            while left != 0 {
-                self.values[variable.index()] =
-                    ComponentId::new(word * BITS + left.trailing_zeros() as usize);
+            for bit in ones(all & self.possible(body, Query { variable, word, wanted, inner: 0 })?) {
+                self.values[variable.index()] = ComponentId::new(word * BITS + bit);
                 if !self.rows.has_quantifier[body] || self.holds(body)? == wanted {
                     return Some(true);
                 }
-                left &= left - 1;
             }
         }
         Some(false)

@@ -7,12 +7,12 @@
 
 mod check;
 
-use crate::explore::petri::{MarkingLayout, NetSystem};
-use crate::explore::runs::{
+use crate::instance::net::{ComponentId, Net};
+use crate::system::petri::{MarkingLayout, NetSystem};
+use crate::system::runs::{
     FIRES, IS_SERVED, Labels, MAX_STEPS, Obligation, REQUESTS, Runs, SERVES, Strengths, trace_of,
 };
-use crate::explore::trace::Trace;
-use crate::instance::net::{ComponentId, Net};
+use crate::system::trace::Trace;
 use paramcheck_explore::answer::{Answer, Incomplete, Limits, Order, Run};
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
 use paramcheck_explore::closed::closed_set;

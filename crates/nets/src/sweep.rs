@@ -1,21 +1,20 @@
-//! A sweep: all instances of a selection explored, the smallest first.
+//! A sweep: all instances of some sizes explored, the smallest first.
 //!
 //! [`Sweep`] makes one instance after the other and explores it. It is an iterator whose steps may each have
 //! a budget of their own ([`Sweep::next_within`]). It ends in one [`End`]: all instances are explored, or the
 //! reason why not. Meanwhile it adds up what was found per size. What a sweep is for is the caller's.
 
 use std::ops::RangeInclusive;
-use std::time::{Duration, Instant};
 
-use crate::explore::Reach;
-use crate::explore::search::{NetExploration, Reduction, explore_net_among};
-use crate::explore::trace::Trace;
+use crate::instance::enumerate::{Trees, trees_within};
 use crate::instance::net::Net;
-use crate::instance::select::{Nets, Part, Selection};
 use crate::instance::structure::Signature;
-use crate::instance::unfold::NotUnfolded;
-use paramcheck_explore::breadth_first::{End, SearchOptions};
-use paramcheck_explore::cluster::Job;
+use crate::instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
+use crate::system::Reach;
+use crate::system::search::{NetExploration, Reduction, Until, explore_until};
+use crate::system::trace::Trace;
+use paramcheck_explore::answer::Limits;
+use paramcheck_explore::breadth_first::End;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -46,8 +45,6 @@ pub struct ExploredInstance {
     pub net: Net,
     /// What was found.
     pub found: NetExploration,
-    /// How long it took to make and to explore it.
-    pub elapsed: Duration,
 }
 
 /// What was found in the instances of one size together.
@@ -62,16 +59,8 @@ pub struct SizeTotal {
     pub exhausted: usize,
     /// Markings found.
     pub states: usize,
-    /// How often a transition is enabled in them.
-    pub transitions: u64,
-    /// In how many none is enabled.
-    pub dead: u64,
-    /// In how many of these every component may rest.
-    pub terminated: u64,
     /// Per error whether some instance reaches it, as far as was explored.
     pub reached: Vec<Reach>,
-    /// Wall-clock time.
-    pub elapsed: Duration,
     /// Whether these are all instances of the size, explored to their end.
     pub is_complete: bool,
 }
@@ -80,85 +69,64 @@ pub struct SizeTotal {
 pub struct Sweep<'a> {
     system: &'a System,
     errors: Vec<&'a ErrorFormula>,
-    /// The errors that decide which instances differ, and what can be reduced.
-    among: Vec<&'a ErrorFormula>,
     signature: Signature,
     reduction: Reduction,
-    job: Option<Job<'a>>,
-    /// How each instance is explored. May be changed from one to the next.
-    pub options: SearchOptions,
-    /// How many markings may still be found in all instances together.
+    until: Until,
+    threads: usize,
+    /// The number of markings that may still be found, in all instances together.
     left: usize,
-    /// The sizes that are left, and the instances that are left of the size before these.
-    parts: Box<dyn Iterator<Item = Part<'a>> + 'a>,
-    instances: Option<Nets<'a>>,
-    /// When the size began.
-    begin: Instant,
+    /// The sizes that have not been started.
+    remaining: RangeInclusive<usize>,
+    /// The trees that are left of the current size.
+    trees: Option<Trees<'a>>,
     sizes: Vec<SizeTotal>,
     extra_work: usize,
     end: Option<End>,
 }
 
 impl<'a> Sweep<'a> {
-    /// A sweep over the instances of `system` in `selection`. Each is explored by `options`, for all `errors`
-    /// at once. It ends early at the first one that is not explored to its end.
+    /// A sweep over the instances of `system` with `sizes` components, for all `errors` at once. It ends early after
+    /// `max_states` markings in all instances together.
     pub fn new(
         system: &'a System,
-        selection: &Selection,
-        errors: impl IntoIterator<Item = &'a ErrorFormula>,
-        options: SearchOptions,
+        errors: Vec<&'a ErrorFormula>,
+        sizes: RangeInclusive<usize>,
+        max_states: usize,
     ) -> Sweep<'a> {
-        let errors: Vec<_> = errors.into_iter().collect();
         Sweep {
             system,
             signature: Signature::of(errors.iter().copied()),
-            among: errors.clone(),
             errors,
             reduction: Reduction::default(),
-            job: None,
-            options,
-            left: usize::MAX,
-            parts: Box::new(selection.by_size(system)),
-            instances: None,
-            begin: Instant::now(),
+            until: Until::Exhausted,
+            threads: 1,
+            left: max_states,
+            remaining: sizes,
+            trees: None,
             sizes: Vec::new(),
             extra_work: 0,
             end: None,
         }
     }
 
-    /// A search of all instances with `sizes` components for one that reaches `error`. It ends there, or when
-    /// it can't be decided whether a marking is one, or after `max_states` markings in all instances
-    /// together.
+    /// Like [`Sweep::new`], but it also ends when `error` is reached, or cannot be decided in some marking.
     pub fn search(
         system: &'a System,
         error: &'a ErrorFormula,
         sizes: RangeInclusive<usize>,
         max_states: usize,
     ) -> Sweep<'a> {
-        let options = SearchOptions { stops_at_goals: true, ..SearchOptions::default() };
-        Sweep::new(system, &Selection::Sizes(sizes), [error], options).within(max_states)
+        Sweep { until: Until::Reached, ..Sweep::new(system, vec![error], sizes, max_states) }
     }
 
-    /// The same, but at most `max_states` markings in all instances together.
-    pub fn within(self, max_states: usize) -> Sweep<'a> {
-        Sweep { left: max_states, ..self }
+    /// Sets the number of threads that explore each instance.
+    pub fn with_threads(self, threads: usize) -> Sweep<'a> {
+        Sweep { threads, ..self }
     }
 
-    /// The same, with the instances and reductions of a sweep for `all` errors, of which its own are some.
-    pub fn among(self, all: impl IntoIterator<Item = &'a ErrorFormula>) -> Sweep<'a> {
-        let among: Vec<_> = all.into_iter().collect();
-        Sweep { signature: Signature::of(among.iter().copied()), among, ..self }
-    }
-
-    /// The same, each instance reduced as far as that is sound for the errors.
+    /// Reduces each instance as far as that is sound for the errors.
     pub fn reduced(self, reduction: Reduction) -> Sweep<'a> {
         Sweep { reduction, ..self }
-    }
-
-    /// The same, each instance together with the other processes of `job` where there is one.
-    pub fn on(self, job: Option<Job<'a>>) -> Sweep<'a> {
-        Sweep { job, ..self }
     }
 
     /// Why it ended: [`End::Exhausted`] where every instance was explored to its end. `None` before.
@@ -193,14 +161,7 @@ impl<'a> Sweep<'a> {
         if self.end.is_some() {
             return None;
         }
-        let next = self.advance(budget);
-        if let Some(size) = self.sizes.last_mut() {
-            size.elapsed = self.begin.elapsed();
-        }
-        next.unwrap_or_else(|end| {
-            if let (Some(job), End::Stopped(stop)) = (self.job, end) {
-                job.withdraw(stop, budget);
-            }
+        self.advance(budget).unwrap_or_else(|end| {
             self.end = Some(end);
             None
         })
@@ -209,7 +170,7 @@ impl<'a> Sweep<'a> {
     /// Goes on to the first instance that reaches the first error.
     pub fn find(&mut self, budget: &Budget) -> Option<Box<ReachedError>> {
         loop {
-            let ExploredInstance { tree, net, mut found, .. } = self.next_within(budget)?;
+            let ExploredInstance { tree, net, mut found } = self.next_within(budget)?;
             if let Some(trace) = found.errors.first_mut()?.trace.take() {
                 return Some(Box::new(ReachedError { tree, net, trace, is_shortest: true }));
             }
@@ -221,27 +182,22 @@ impl<'a> Sweep<'a> {
         loop {
             // Checked here too: most sizes may have no tree at all, and many small instances may never reach
             // a check within one of them.
-            let Some(instances) = &mut self.instances else {
-                let part = self.parts.next().ok_or(End::Exhausted)?;
-                self.begin = Instant::now();
-                self.sizes.push(SizeTotal::new(part.size(), self.errors.len()));
-                self.instances = Some(part.nets().distinguished_by(self.signature.clone()));
+            let (Some(trees), Some(size)) = (&mut self.trees, self.sizes.last_mut()) else {
+                let size = self.remaining.next().ok_or(End::Exhausted)?;
+                let reached = vec![Reach::Unreached; self.errors.len()];
+                self.sizes.push(SizeTotal { size, reached, ..SizeTotal::default() });
                 budget.check().map_err(End::Stopped)?;
+                let trees = trees_within(self.system, size, budget).map_err(End::Stopped)?;
+                self.trees = Some(trees.distinguished_by(&self.signature));
                 continue;
             };
-            let start = Instant::now();
-            let next = instances.next_within(budget)?;
-            let Some(size) = self.sizes.last_mut() else { return Err(End::Exhausted) };
-            let Some((tree, net)) = next else {
-                (size.is_complete, size.elapsed) = (true, self.begin.elapsed());
-                self.instances = None;
+            let Some(tree) = trees.next_within(budget).map_err(End::Stopped)? else {
+                (size.is_complete, self.trees) = (true, None);
                 continue;
             };
-            let max_states = self.options.max_states.min(self.left);
-            let options = SearchOptions { max_states, ..self.options };
-            let job = self.job.map(|job| job.part(&tree));
-            let errors = (&self.errors[..], &self.among[..]);
-            let found = explore_net_among(job, self.system, &net, errors, self.reduction, &options, budget);
+            let net = try_unfold(self.system, &tree, MAX_TRANSITIONS, budget)?;
+            let limits = Limits { threads: self.threads, max_states: self.left, ..Limits::new(budget) };
+            let found = explore_until(self.until, self.system, &net, &self.errors, self.reduction, &limits);
             if found.end != End::Exhausted {
                 self.end = Some(found.end);
                 if found.states == 0 {
@@ -256,23 +212,16 @@ impl<'a> Sweep<'a> {
                 self.extra_work += found.states * net.components().len();
             }
             size.add(&found);
-            return Ok(Some(ExploredInstance { tree, net, found, elapsed: start.elapsed() }));
+            return Ok(Some(ExploredInstance { tree, net, found }));
         }
     }
 }
 
 impl SizeTotal {
-    fn new(size: usize, errors: usize) -> SizeTotal {
-        SizeTotal { size, reached: vec![Reach::Unreached; errors], ..SizeTotal::default() }
-    }
-
     fn add(&mut self, found: &NetExploration) {
         self.instances += 1;
         self.exhausted += usize::from(found.end == End::Exhausted);
         self.states += found.states;
-        self.transitions += found.transitions;
-        self.dead += found.dead;
-        self.terminated += found.terminated;
         for (known, reach) in self.reached.iter_mut().zip(&found.errors) {
             *known = reach.so_far().max(*known);
         }

@@ -11,18 +11,19 @@
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
-use crate::explore::redundant::After;
-use crate::explore::stubborn::{self, Stubborn};
-use crate::explore::symmetry::Symmetry;
 use crate::instance::choices::Choices;
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
+use crate::system::redundant::After;
+use crate::system::stubborn::{self, Stubborn};
+use crate::system::symmetry::Symmetry;
 use paramcheck_explore::breadth_first::{Step, WORTH_SHARING};
 use paramcheck_explore::lift::lift;
 use paramcheck_explore::pack::{Cubes, FieldId, Layout, Value};
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_model::component::StateId;
 use paramcheck_temporal::system::{End, Run};
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -55,7 +56,9 @@ impl MarkingLayout for Layout {
 
     fn pack<S: State>(&self, marking: &Marking) -> S {
         let mut state = S::zero(self.words());
-        marking.enumerate().for_each(|(component, &value)| self.set(&mut state, component, value));
+        for (component, &value) in marking.enumerate() {
+            self.set(&mut state, component, value);
+        }
         state
     }
 
@@ -279,10 +282,8 @@ impl<'a, S: State> NetSystem<'a, S> {
         for group in 0..groups {
             let enabled = self.enabled.holding_in(group, state);
             count += enabled.count_ones() as usize;
-            let mut left = enabled & fired.get(group).unwrap_or(&u64::MAX);
-            while left != 0 {
-                let transition = group * 64 + left.trailing_zeros() as usize;
-                left &= left - 1;
+            for bit in ones(enabled & fired.get(group).unwrap_or(&u64::MAX)) {
+                let transition = group * 64 + bit;
                 each(transition as Action, state.changed(&self.deltas[transition]))?;
             }
         }

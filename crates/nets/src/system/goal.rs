@@ -4,10 +4,10 @@
 //! Formulas over components are evaluated by [`ErrorCheck`], as is all that has no quicker form; it is the
 //! definition that the quick forms are tested against.
 
-use crate::explore::petri::MarkingLayout;
 use crate::instance::marking::ErrorCheck;
 use crate::instance::net::{ComponentId, Net, PatternOccurrence};
 use crate::instance::structure::rows_suffice;
+use crate::system::petri::MarkingLayout;
 use paramcheck_explore::pack::Value;
 use paramcheck_explore::pack::{Condition, Cubes, Layout};
 use paramcheck_explore::system::{Goal, State};

@@ -5,11 +5,11 @@
 
 use std::ops::ControlFlow;
 
-use crate::explore::atoms::Atoms;
-use crate::explore::petri::{self, MarkingLayout, NetSystem};
-use crate::explore::trace::Trace;
 use crate::instance::choices::Choices;
 use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
+use crate::system::atoms::Atoms;
+use crate::system::petri::{self, MarkingLayout, NetSystem};
+use crate::system::trace::Trace;
 use paramcheck_explore::answer::{Limits, Report, Run};
 use paramcheck_explore::breadth_first::Reached;
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
@@ -88,24 +88,27 @@ pub(super) enum Labels<'a> {
 
 /// A net with labels. A listed transition's action is its number; the enabled choices of a marking follow.
 #[derive(Clone, Copy)]
-pub(super) struct Runs<'a> {
-    pub system: &'a NetSystem<'a, Packed>,
-    pub labels: Labels<'a>,
+pub struct Runs<'a> {
+    pub(super) system: &'a NetSystem<'a, Packed>,
+    pub(super) labels: Labels<'a>,
     /// If present, runs start in those of these markings in which the obligation begins.
-    pub starts: Option<(&'a Reached, &'a Obligation)>,
+    pub(super) starts: Option<(&'a Reached, &'a Obligation)>,
 }
 
 /// A unit of fairness.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) enum Unit {
+pub enum Unit {
+    /// A component.
     Component(ComponentId),
+    /// A listed transition.
     Listed(NetTransitionId),
+    /// A choice of a collective.
     Choice(Box<NetTransition>),
 }
 
 /// Buffers that are reused from one marking to the next.
 #[derive(Default)]
-pub(super) struct Scratch {
+pub struct Scratch {
     net: petri::Scratch,
     /// For each collective, its enabled choices.
     choices: Vec<Choices>,
@@ -237,7 +240,12 @@ impl Labelled for Runs<'_> {
     }
 }
 
-impl Runs<'_> {
+impl<'a> Runs<'a> {
+    /// The runs of `system` with the `atoms` of an LTL property of its net. Each component has this `strength`.
+    pub fn new(system: &'a NetSystem<'a, Packed>, atoms: &'a Atoms<'a>, strength: Strength) -> Self {
+        Runs { system, labels: Labels::Ltl(atoms, strength), starts: None }
+    }
+
     /// The strength of a transition, as a liveness property's fairness declares it.
     fn declared_strength(&self, unit: &Unit) -> live::Strength {
         match (self.labels, unit) {
@@ -259,7 +267,7 @@ impl Runs<'_> {
 pub fn check_ltl(atoms: &Atoms<'_>, strength: Strength, limits: &Limits<'_>) -> Result<Report, Stop> {
     let layout = Layout::of_net(atoms.net());
     let system = &NetSystem::new(atoms.net(), &layout, limits.budget)?;
-    Ok(ltl(&Runs { system, labels: Labels::Ltl(atoms, strength), starts: None }, atoms.formula(), limits))
+    Ok(ltl(&Runs::new(system, atoms, strength), atoms.formula(), limits))
 }
 
 /// A counterexample of a search in the runs of `net` as a trace, with the number of steps before its cycle if it has

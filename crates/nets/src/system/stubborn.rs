@@ -16,9 +16,9 @@
 //!
 //! Only dead markings are kept, and not their distances. The set of a marking depends on the marking alone.
 
-use crate::explore::petri::MarkingLayout;
 use crate::instance::choices::{Member, Roles};
 use crate::instance::net::{ComponentId, Move, Net};
+use crate::system::petri::MarkingLayout;
 use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::State;
 use paramcheck_model::component::StateId;

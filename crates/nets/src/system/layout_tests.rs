@@ -1,11 +1,11 @@
 //! Tests of packing, and of conditions against their definition.
 
-use crate::explore::petri::MarkingLayout;
 use crate::instance::enumerate::trees;
 use crate::instance::marking::Marking;
 use crate::instance::net::{ComponentId, Net};
 use crate::instance::tests::{RuleParts, component, system};
 use crate::instance::unfold::unfold;
+use crate::system::petri::MarkingLayout;
 use paramcheck_explore::pack::{Condition, Cubes, FieldId, Layout, Value};
 use paramcheck_explore::system::State;
 use paramcheck_explore::system::Wide;

@@ -174,10 +174,13 @@ impl Concurrency {
         others.extend(after.clone());
         let mut has_changed = false;
         for place in after {
+            if others.is_subset(&self.rows[place]) {
+                continue;
+            }
+            has_changed = true;
             let mut new = others.clone();
             new.difference_with(&self.rows[place]);
             for other in new.ones() {
-                has_changed = true;
                 self.rows[place].insert(other);
                 self.rows[other].insert(place);
             }

@@ -1,8 +1,8 @@
 //! Tests of the sweep over instances on the token ring.
 
 use super::*;
-use crate::explore::trace::replay;
 use crate::instance::tests::token_ring;
+use crate::system::trace::replay;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count};
 use paramcheck_text::index::Idx;
@@ -54,7 +54,7 @@ fn limits_leave_what_was_explored() {
 #[test]
 fn each_step_has_a_budget_of_its_own() {
     let system = token_ring();
-    let mut sweep = Sweep::new(&system, &Selection::Sizes(2..=4), [], SearchOptions::default());
+    let mut sweep = Sweep::new(&system, Vec::new(), 2..=4, usize::MAX);
     let first = sweep.next_within(&Budget::unlimited()).expect("the ring of two");
     assert_eq!((first.tree.size(), first.found.states, sweep.end()), (2, 2, None));
     let stopped = Budget::unlimited();

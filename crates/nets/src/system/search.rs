@@ -1,22 +1,23 @@
 //! Exploration of one instance: the engine applied to its net.
 //!
-//! [`explore_net`] chooses how markings are packed, prepares the error formulas, runs the engine and turns
-//! what it found into markings and traces of the net. [`find`] is the short form for one error, [`reachable`]
-//! lists the markings.
+//! [`explore_net`] chooses how markings are packed, prepares the error formulas, runs the engine and turns its result
+//! into markings and traces of the net. [`find`] ends at the errors, and [`reachable`] lists the markings.
+//!
+//! The engine is compiled here once for each width of states, because a successor of a net costs less than a call
+//! through a trait object. Reduced nets share that code: see [`NetSystem`].
 
-use crate::explore::Reach;
-use crate::explore::distance::Distances;
-use crate::explore::goal::{depends_on_order, goal, implies_dead, termination};
-use crate::explore::petri::{MarkingLayout, NetSystem};
-use crate::explore::stubborn::Stubborn;
-use crate::explore::symmetry::{Family, Symmetry};
-use crate::explore::trace::Trace;
 use crate::instance::marking::Marking;
 use crate::instance::net::{Net, NetTransitionId};
+use crate::system::Reach;
+use crate::system::distance::Distances;
+use crate::system::goal::{depends_on_order, goal, implies_dead, termination};
+use crate::system::petri::{MarkingLayout, NetSystem};
+use crate::system::stubborn::Stubborn;
+use crate::system::symmetry::{Family, Symmetry};
+use crate::system::trace::Trace;
 use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::best_first::{Directed, best_first};
-use paramcheck_explore::breadth_first::{End, Exploration, SearchOptions, Step, breadth_first, explore_on};
-use paramcheck_explore::cluster::Job;
+use paramcheck_explore::breadth_first::{End, Step, breadth_first, explore};
 use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::{Goal, Packed, State};
 use paramcheck_explore::with_width;
@@ -76,16 +77,17 @@ pub struct NetExploration {
 }
 
 impl NetExploration {
-    /// Nothing found of `errors` errors, for the reason `end`.
-    pub(crate) fn nothing(end: End, errors: usize) -> Self {
+    /// The result of a search for `errors` errors whose budget was exhausted before it began. Informs the cluster.
+    fn withdrawn(stop: Stop, errors: usize, limits: &Limits<'_>) -> Self {
+        limits.job.inspect(|job| job.withdraw(stop, limits.budget));
         NetExploration {
-            end,
+            end: End::Stopped(stop),
             states: 0,
             transitions: 0,
             dead: 0,
             terminated: 0,
             depth: 0,
-            errors: (0..errors).map(|_| ErrorReach { count: 0, undecided: 0, trace: None }).collect(),
+            errors: vec![ErrorReach { count: 0, undecided: 0, trace: None }; errors],
             bits: 0,
             peak_bytes: 0,
             reduction: Reduction::default(),
@@ -126,106 +128,100 @@ impl ErrorReach {
     }
 }
 
-/// Explores `net`, an instance of `system`, and evaluates every formula of `errors` in every marking.
-/// The result is the same for any number of threads.
+/// The point at which a search ends, unless it reaches a limit first.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Until {
+    /// All markings are found.
+    Exhausted,
+    /// All errors are reached, or one cannot be decided.
+    Reached,
+}
+
+/// Explores `net`, an instance of `system`, and evaluates every formula of `errors` in every marking. The result is
+/// the same for any number of threads. The name of a cluster's job must determine `net`.
 pub fn explore_net(
     system: &System,
     net: &Net,
     errors: &[&ErrorFormula],
     reduction: Reduction,
-    options: &SearchOptions,
-    budget: &Budget,
+    limits: &Limits<'_>,
 ) -> NetExploration {
-    explore_net_on(None, system, net, errors, reduction, options, budget)
+    explore_until(Until::Exhausted, system, net, errors, reduction, limits)
 }
 
-/// As [`explore_net`], together with the other processes of `job` where there is one. Its name must determine `net`.
-pub fn explore_net_on(
-    job: Option<Job<'_>>,
+/// Like [`explore_net`], but ends when all `errors` are reached, or when one cannot be decided in some marking.
+pub fn find(
     system: &System,
     net: &Net,
     errors: &[&ErrorFormula],
     reduction: Reduction,
-    options: &SearchOptions,
-    budget: &Budget,
+    limits: &Limits<'_>,
 ) -> NetExploration {
-    explore_net_among(job, system, net, (errors, errors), reduction, options, budget)
+    explore_until(Until::Reached, system, net, errors, reduction, limits)
 }
 
-/// As [`explore_net_on`] for `all` errors, which decide what can be reduced. Only `errors` are evaluated.
-pub(super) fn explore_net_among(
-    job: Option<Job<'_>>,
+/// [`explore_net`] or [`find`].
+pub(crate) fn explore_until(
+    until: Until,
     system: &System,
     net: &Net,
-    (errors, all): (&[&ErrorFormula], &[&ErrorFormula]),
+    errors: &[&ErrorFormula],
     reduction: Reduction,
-    options: &SearchOptions,
-    budget: &Budget,
+    limits: &Limits<'_>,
 ) -> NetExploration {
-    let job = job.map(|job| job.part(("errors", errors, all, reduction)));
-    let unprepared = |stop| {
-        job.inspect(|job| job.withdraw(stop, budget));
-        NetExploration::nothing(End::Stopped(stop), errors.len())
-    };
-    let layout = Layout::of_net(net);
-    let mut reduction = reduction.sound_for(all);
-    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, &layout, all, budget)).transpose();
-    let symmetry = match symmetry {
-        Ok(symmetry) => symmetry.filter(|symmetry| !symmetry.families().is_empty()),
-        Err(stop) => return unprepared(stop),
-    };
-    reduction.symmetry = symmetry.is_some();
-    let mut options = *options;
-    if errors.iter().any(|formula| depends_on_order(net, formula)) {
-        options.threads = 1;
-    }
-    let task = Task { job, system, net, layout: &layout, errors, reduction, symmetry, options, budget };
+    let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
+    let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
+    let (limits, layout) = (&Limits { job, threads, ..*limits }, &Layout::of_net(net));
+    let task = Task { until, system, net, layout, errors, reduction: reduction.sound_for(errors), limits };
     let explored = with_width!(layout.words(), S => task.explore::<S>());
-    explored.unwrap_or_else(unprepared)
+    explored.unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
 }
 
-/// What is to be explored.
+/// The arguments of [`explore_until`].
+#[derive(Clone, Copy)]
 struct Task<'a> {
-    job: Option<Job<'a>>,
+    until: Until,
     system: &'a System,
     net: &'a Net,
     layout: &'a Layout,
     errors: &'a [&'a ErrorFormula],
     reduction: Reduction,
-    symmetry: Option<Symmetry>,
-    options: SearchOptions,
-    budget: &'a Budget,
+    limits: &'a Limits<'a>,
 }
 
 impl Task<'_> {
-    /// `Err` where the budget ended before the net was prepared.
-    fn explore<S: State>(&self) -> Result<NetExploration, Stop> {
-        let net = NetSystem::<S>::new(self.net, self.layout, self.budget)?.within(self.options.max_states);
-        let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(self.errors.len() + 1);
-        for formula in self.errors {
-            self.budget.check()?;
-            goals.push(goal(self.system, self.net, self.layout, formula));
+    /// Fails if the budget is exhausted before the net is prepared.
+    fn explore<S: State>(self) -> Result<NetExploration, Stop> {
+        let Task { until, system, net, layout, errors, reduction, limits } = self;
+        let budget = limits.budget;
+        let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, layout, errors, budget));
+        let symmetry = symmetry.transpose()?.filter(|symmetry| !symmetry.families().is_empty());
+        let families = symmetry.as_ref().map_or_else(Vec::new, |symmetry| symmetry.families().to_vec());
+        let reduction = Reduction { symmetry: symmetry.is_some(), ..reduction };
+        let plain = NetSystem::<S>::new(net, layout, budget)?.within(limits.max_states);
+        let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(errors.len() + 1);
+        for formula in errors {
+            budget.check()?;
+            let goal = goal(system, net, layout, formula);
+            goals.push(if until == Until::Reached { goal } else { goal.optional() });
         }
-        if !self.options.stops_at_goals {
-            goals.push(termination(self.system, self.net, self.layout));
+        if until == Until::Exhausted {
+            goals.push(termination(system, net, layout).counted());
         }
-        let stubborn = self.reduction.stubborn.then(|| Stubborn::new(self.net, self.budget)).transpose()?;
-        let net = net.reduced(stubborn, self.symmetry.clone());
-        let found = explore_on(self.job, &net, &goals, &self.options, self.budget);
-        let found = of_net(&net, &found, self.errors.len(), self.options.threads);
-        let families = self.symmetry.as_ref().map_or_else(Vec::new, |found| found.families().to_vec());
-        Ok(NetExploration { reduction: self.reduction, families, ..found })
+        let stubborn = reduction.stubborn.then(|| Stubborn::new(net, budget)).transpose()?;
+        let found = run(&plain.reduced(stubborn, symmetry), &goals, errors.len(), limits);
+        Ok(NetExploration { reduction, families, ..found })
     }
 }
 
-/// What was found, in terms of the net. The first `errors` goals are errors; one that may follow is
-/// termination.
-fn of_net<S: State>(
+/// Runs the engine. The first `errors` goals are errors; one that may follow is termination.
+fn run<S: State>(
     system: &NetSystem<'_, S>,
-    found: &Exploration<S>,
+    goals: &[Goal<'_, S>],
     errors: usize,
-    threads: usize,
+    limits: &Limits<'_>,
 ) -> NetExploration {
+    let (found, threads) = (explore(system, goals, limits), limits.threads);
     let reach = (0..errors).map(|number| {
         let goal = &found.goals[number];
         let trace = found.trace_to_goal(system, number, threads).and_then(|path| trace_of(system, path));
@@ -260,55 +256,26 @@ fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<T
     Some(Trace { steps: steps.collect::<Option<_>>()?, markings })
 }
 
-/// Searches the reachable markings of `net`, an instance of `system`, breadth first for one in `error`. It
-/// ends when one is reached, or when it can't be decided whether one is.
-pub fn find(
-    system: &System,
-    net: &Net,
-    error: &ErrorFormula,
-    reduction: Reduction,
-    options: &SearchOptions,
-    budget: &Budget,
-) -> NetExploration {
-    let options = SearchOptions { stops_at_goals: true, ..*options };
-    explore_net(system, net, &[error], reduction, &options, budget)
-}
-
-/// Searches the reachable markings of `net` breadth first for `target`, a marking of it: whether it is reached,
-/// and by which shortest way. The name of `job`, where there is one, must determine `net`.
-pub fn find_marking(
-    job: Option<Job<'_>>,
-    net: &Net,
-    target: &Marking,
-    options: &SearchOptions,
-    budget: &Budget,
-) -> (Reach, Option<Trace>) {
+/// Searches breadth first for `target`, a marking of `net`. Returns whether it is reached, and a shortest trace. The
+/// name of a cluster's job must determine `net`.
+pub fn find_marking(net: &Net, target: &Marking, limits: &Limits<'_>) -> (Reach, Option<Trace>) {
     let layout = Layout::of_net(net);
-    let options = SearchOptions { stops_at_goals: true, ..*options };
-    let found =
-        with_width!(layout.words(), S => to_marking::<S>(job, net, &layout, target, &options, budget));
-    // Where the budget ended before the net was prepared, nothing is known.
-    found.unwrap_or_else(|stop| {
-        job.inspect(|job| job.withdraw(stop, budget));
-        (Reach::Undecided, None)
-    })
+    let found = with_width!(layout.words(), S => to_marking::<S>(net, &layout, target, limits));
+    let mut found = found.unwrap_or_else(|stop| NetExploration::withdrawn(stop, 1, limits));
+    (found.reach(0), found.errors[0].trace.take())
 }
 
 fn to_marking<S: State>(
-    job: Option<Job<'_>>,
     net: &Net,
     layout: &Layout,
     target: &Marking,
-    options: &SearchOptions,
-    budget: &Budget,
-) -> Result<(Reach, Option<Trace>), Stop> {
-    let system = NetSystem::<S>::new(net, layout, budget)?.within(options.max_states);
+    limits: &Limits<'_>,
+) -> Result<NetExploration, Stop> {
+    let system = NetSystem::<S>::new(net, layout, limits.budget)?.within(limits.max_states);
     let target: S = layout.pack(target);
-    let job = job.map(|job| job.part(("marking", target.words())));
+    let job = limits.job.map(|job| job.part(("marking", target.words())));
     let goals = [Goal::new(move |state: &S, _| Some(*state == target))];
-    let found = explore_on(job, &system, &goals, options, budget);
-    let mut found = of_net(&system, &found, 1, options.threads);
-    Ok((found.reach(0), found.errors[0].trace.take()))
+    Ok(run(&system, &goals, 1, &Limits { job, ..*limits }))
 }
 
 /// Searches the reachable markings of `net`, an instance of `system`, for one in `error`: those first that look

@@ -1,8 +1,7 @@
 //! The state spaces of instances, searched by the crate `explore`.
 //!
 //! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
-//! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance, and
-//! [`sweep`] for all instances of given sizes.
+//! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.
 //!
 //! [`runs`] adds atoms and units of fairness, for LTL properties ([`atoms`]) and liveness properties ([`fair`]).
 //! [`trace`] replays firing sequences by the plain semantics. Exploration alone proves nothing about all sizes.
@@ -18,7 +17,6 @@ mod redundant;
 pub mod runs;
 pub mod search;
 mod stubborn;
-pub mod sweep;
 pub mod symmetry;
 pub mod trace;
 

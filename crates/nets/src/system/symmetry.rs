@@ -18,7 +18,7 @@
 //! Sound whatever is found, for a representative is always made by automorphisms. How many are found only
 //! decides how many markings are saved.
 
-use crate::explore::petri::MarkingLayout;
+use crate::system::petri::MarkingLayout;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::instance::net::{ComponentId, Net};
@@ -156,15 +156,16 @@ struct Finder<'a> {
 
 impl<'a> Finder<'a> {
     fn new(system: &System, net: &'a Net, errors: &[&ErrorFormula], step: Pace<'_>) -> Result<Self, Stop> {
-        let mut groups = FxHashSet::default();
-        errors.iter().for_each(|formula| pattern_groups(formula, &mut groups));
         let transitions = net.transitions().iter().map(|transition| {
             (
                 ItemKind::Step,
                 transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
             )
         });
-        let patterns = net.patterns().iter().filter(|pattern| groups.contains(&pattern.group));
+        let patterns = net
+            .patterns()
+            .iter()
+            .filter(|pattern| errors.iter().any(|formula| mentions(formula, pattern.group)));
         let patterns = patterns.map(|pattern| {
             let numbers = |states: &[StateId]| states.iter().map(|state| state.index()).collect();
             (
@@ -191,7 +192,9 @@ impl<'a> Finder<'a> {
         for (number, item) in items.iter_mut().enumerate() {
             step()?;
             item.1.sort_unstable();
-            item.1.iter().for_each(|(component, _)| items_of[*component].push(number));
+            for (component, _) in &item.1 {
+                items_of[*component].push(number);
+            }
             *counts.entry(item.clone()).or_insert(0) += 1;
         }
         let family_of = net.components().iter().map(|_| None).collect();
@@ -453,19 +456,15 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// The groups of patterns in a formula.
-fn pattern_groups(formula: &ErrorFormula, groups: &mut FxHashSet<PatternGroupId>) {
+/// Whether `formula` refers to this group of patterns.
+fn mentions(formula: &ErrorFormula, group: PatternGroupId) -> bool {
     match formula {
-        ErrorFormula::Pattern(group) => {
-            groups.insert(*group);
-        }
-        ErrorFormula::Not(inner) => pattern_groups(inner, groups),
-        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
-            parts.iter().for_each(|part| pattern_groups(part, groups));
-        }
+        ErrorFormula::Pattern(own) => *own == group,
+        ErrorFormula::Not(inner) => mentions(inner, group),
+        ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(|part| mentions(part, group)),
         ErrorFormula::Deadlock
         | ErrorFormula::Count(_)
         | ErrorFormula::Components(_)
-        | ErrorFormula::Structure(_) => {}
+        | ErrorFormula::Structure(_) => false,
     }
 }

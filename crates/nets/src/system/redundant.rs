@@ -28,7 +28,8 @@ mod tests;
 /// With more transitions, none is left out after another: a table of all pairs would be too large.
 const MAX_PAIRED: usize = 4096;
 
-/// Per transition u the transitions to be fired after it.
+/// For each transition, the transitions to be fired after it. A row has one mask for each group of
+/// [`Cubes`](paramcheck_explore::pack::Cubes), so that the hot loop needs one conjunction per group.
 #[derive(Clone, Debug)]
 pub(super) struct After {
     /// The words of a transition: one for every 64 transitions.
@@ -61,7 +62,9 @@ impl After {
             // That a transition can be undone is known from all that may happen in between.
             let inverses = if net.roles().is_empty() { inverse::redundant(net, budget)? } else { Vec::new() };
             for second in inverses {
-                net.transitions().indices().for_each(|first| after.leave_out(first, second));
+                for first in net.transitions().indices() {
+                    after.leave_out(first, second);
+                }
             }
         }
         Ok(after)

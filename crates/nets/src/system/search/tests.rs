@@ -1,11 +1,10 @@
 //! Tests of the search on systems built by hand.
 
 use super::*;
-use crate::explore::trace::replay;
 use crate::instance::enumerate::trees;
 use crate::instance::tests::{RuleParts, component, system, token_ring};
 use crate::instance::unfold::unfold;
-use paramcheck_explore::breadth_first::explore;
+use crate::system::trace::replay;
 use paramcheck_explore::system::Wide;
 use paramcheck_text::limits::StopSwitch;
 
@@ -34,13 +33,12 @@ fn search(
     budget: &Budget,
 ) -> NetExploration {
     let layout = Layout::of_net(net);
-    let options = SearchOptions { max_states, stops_at_goals: true, ..SearchOptions::default() };
+    let limits = Limits { max_states, ..Limits::new(budget) };
     let goals: [Goal<'_, Wide>; 1] = [Goal::new(|state: &Wide, _| goal(&layout.unpack(state)))];
     let Ok(system) = NetSystem::new(net, &layout, budget) else {
-        return NetExploration::nothing(End::Stopped(budget.check().unwrap_err()), 1);
+        return NetExploration::withdrawn(budget.check().unwrap_err(), 1, &limits);
     };
-    let found = explore(&system, &goals, &options, budget);
-    of_net(&system, &found, 1, 1)
+    run(&system, &goals, 1, &limits)
 }
 
 /// The trace to the goal of [`search`].
@@ -117,19 +115,12 @@ fn an_ended_budget_ends_every_way_of_preparing() {
     for (stubborn, symmetry) in [(false, false), (false, true), (true, false), (true, true)] {
         let reduction = Reduction { stubborn, symmetry };
         let errors = [&ErrorFormula::Deadlock];
-        let found = explore_net(&system, &net, &errors, reduction, &SearchOptions::default(), &budget);
+        let found = explore_net(&system, &net, &errors, reduction, &Limits::new(&budget));
         assert_eq!((found.end, found.states), (End::Stopped(Stop::Memory), 0));
         // Nothing is known of the error, and nothing else is claimed.
         assert_eq!(found.errors.len(), 1);
         assert!(found.errors[0].trace.is_none());
-        let found = find(
-            &system,
-            &net,
-            &ErrorFormula::Deadlock,
-            Reduction::default(),
-            &SearchOptions::default(),
-            &budget,
-        );
+        let found = find(&system, &net, &errors, Reduction::default(), &Limits::new(&budget));
         assert_eq!(
             (found.end, found.states, found.reach(0)),
             (End::Stopped(Stop::Memory), 0, Reach::Undecided)

@@ -9,9 +9,9 @@ use rustc_hash::FxHashSet;
 use thiserror::Error;
 
 use super::Lasso;
-use crate::explore::runs::{MAX_STEPS, strength};
-use crate::explore::trace::{ReplayError, replay};
 use crate::instance::net::{ComponentId, Marking, Net, NetTransition};
+use crate::system::runs::{MAX_STEPS, strength};
+use crate::system::trace::{ReplayError, replay};
 use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
