@@ -511,6 +511,7 @@ impl<S: State, M> Lane<S, M> {
         keeps: bool,
     ) {
         let Lane { parts, done, scratch, buckets, seen, stopped } = self;
+        let buckets = buckets.as_mut_slice();
         // So that the budget is looked at before the first state too.
         let mut work = WORK_PER_CHECK;
         let weight = system.hints().weight + goals.iter().map(|goal| goal.weight).sum::<usize>();
@@ -532,30 +533,17 @@ impl<S: State, M> Lane<S, M> {
                 }
                 // A state may have many successors, and these be large.
                 let mut words = 0;
-                let mut may_go_on = |next: &S| {
+                let mut keep = |action, next: S| {
                     words += next.words().len();
                     if words >= WORDS_PER_CHECK {
-                        words = 0;
-                        *stopped = stopped.or(budget.check().err());
+                        (words, *stopped) = (0, stopped.or(budget.check().err()));
                     }
-                    stopped.is_none()
+                    buckets[visited.shard_of(&next)].push(next, Some(action));
+                    flow(stopped.is_none())
                 };
-                let expanded = match (keeps, &mut buckets[..]) {
-                    (false, _) => system.count(state, scratch),
-                    (true, [bucket]) => system.successors(state, last, scratch, &mut |action, next| {
-                        let goes_on = may_go_on(&next);
-                        if goes_on {
-                            bucket.push(next, Some(action));
-                        }
-                        flow(goes_on)
-                    }),
-                    (true, buckets) => system.successors(state, last, scratch, &mut |action, next| {
-                        let goes_on = may_go_on(&next);
-                        if goes_on {
-                            buckets[visited.shard_of(&next)].push(next, Some(action));
-                        }
-                        flow(goes_on)
-                    }),
+                let expanded = match keeps {
+                    true => system.successors(state, last, scratch, &mut keep),
+                    false => system.count(state, scratch),
                 };
                 if stopped.is_some() {
                     return;

@@ -10,7 +10,7 @@ use paramcheck_nets::system::petri::{MarkingLayout, NetSystem};
 use paramcheck_nets::system::runs::Runs;
 use paramcheck_text::limits::Budget;
 
-use crate::support::system;
+use crate::suite::support::system;
 
 /// Users that compete for a lock. The states `inside` and `taken` need the top bits of their fields.
 const LOCK: &str = "

@@ -4,7 +4,8 @@ use super::{Exploration, Step, Visited, flow, parallel};
 use crate::system::{State, TransitionSystem};
 
 impl<S: State> Exploration<S> {
-    /// The trace to the state that the goal with this number was first reached in, if it was.
+    /// The trace to the state in which a goal was first reached, through the greatest predecessor each time. Returns
+    /// `None` if it was not reached, or if the system no longer gives successors because its budget is exhausted.
     pub fn trace_to_goal<T>(&self, system: &T, goal: usize, threads: usize) -> Option<Vec<Step<S>>>
     where
         T: TransitionSystem<State = S>,
@@ -13,18 +14,9 @@ impl<S: State> Exploration<S> {
             return share.traces.get(goal)?.clone();
         }
         let (level, state) = self.goals.get(goal)?.first.as_ref()?;
-        self.trace(system, *level, state, threads)
-    }
-
-    /// The trace to a state of a level, from an initial state: through the greatest predecessor each time.
-    /// `None` if the system no longer gives successors, because its budget is exhausted.
-    fn trace<T>(&self, system: &T, level: usize, state: &S, threads: usize) -> Option<Vec<Step<S>>>
-    where
-        T: TransitionSystem<State = S>,
-    {
-        let mut steps = Vec::with_capacity(level + 1);
+        let mut steps = Vec::with_capacity(*level + 1);
         let mut target = state.clone();
-        for before in (0..level).rev() {
+        for before in (0..*level).rev() {
             let (state, action) = predecessor(&self.visited, system, before, &target, threads)?;
             steps.push((Some(action), std::mem::replace(&mut target, state)));
         }

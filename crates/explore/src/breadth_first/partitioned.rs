@@ -5,8 +5,8 @@
 //! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
 //! A checkpoint is a whole level with the tally of those before it.
 //!
-//! A search that no limit ends finds the same numbers and traces as one by a single process. At the limit of states, the level
-//! that does not fit is only looked through for goals ([`beyond`]).
+//! A search that no limit ends finds the same numbers and traces as a single process. At the limit of states,
+//! the level that does not fit is only looked through for goals ([`beyond`]).
 
 use super::backwards::predecessor;
 use super::{

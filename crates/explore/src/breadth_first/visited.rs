@@ -163,7 +163,7 @@ impl<S: State> Shard<S> {
         self.lasts.push(last);
         if self.states.len() > self.table.most() {
             self.table = Table::new(0);
-            self.fill_table(self.states.len());
+            self.fill(lines_for(self.states.len()));
         }
     }
 
@@ -188,11 +188,6 @@ impl<S: State> Shard<S> {
             self.states.reserve_exact(grown_states(self.states.len()) - self.states.len());
         }
         self.states.push(state);
-    }
-
-    /// A table with room for more than `states` states, with those there are.
-    fn fill_table(&mut self, states: usize) {
-        self.fill(lines_for(states));
     }
 
     /// A table with `lines` lines, enough for the states there are, with these.
@@ -475,7 +470,7 @@ impl<S: State> Visited<S> {
             excess -= given;
         }
         for shard in &mut self.shards {
-            shard.fill_table(shard.states.len());
+            shard.fill(lines_for(shard.states.len()));
         }
         false
     }

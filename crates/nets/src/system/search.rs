@@ -172,46 +172,38 @@ pub(crate) fn explore_until(
     let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
     let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
     let (limits, layout) = (&Limits { job, threads, ..*limits }, &Layout::of_net(net));
-    let task = Task { until, system, net, layout, errors, reduction: reduction.sound_for(errors), limits };
-    let explored = with_width!(layout.words(), S => task.explore::<S>());
+    let explored = with_width!(layout.words(), S => explore_as::<S>(until, system, net, layout, errors, reduction, limits));
     explored.unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
 }
 
-/// The arguments of [`explore_until`].
-#[derive(Clone, Copy)]
-struct Task<'a> {
+/// [`explore_until`] with states of type `S`. Fails if the budget is exhausted before the net is prepared.
+fn explore_as<S: State>(
     until: Until,
-    system: &'a System,
-    net: &'a Net,
-    layout: &'a Layout,
-    errors: &'a [&'a ErrorFormula],
+    system: &System,
+    net: &Net,
+    layout: &Layout,
+    errors: &[&ErrorFormula],
     reduction: Reduction,
-    limits: &'a Limits<'a>,
-}
-
-impl Task<'_> {
-    /// Fails if the budget is exhausted before the net is prepared.
-    fn explore<S: State>(self) -> Result<NetExploration, Stop> {
-        let Task { until, system, net, layout, errors, reduction, limits } = self;
-        let budget = limits.budget;
-        let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, layout, errors, budget));
-        let symmetry = symmetry.transpose()?.filter(|symmetry| !symmetry.families().is_empty());
-        let families = symmetry.as_ref().map_or_else(Vec::new, |symmetry| symmetry.families().to_vec());
-        let reduction = Reduction { symmetry: symmetry.is_some(), ..reduction };
-        let plain = NetSystem::<S>::new(net, layout, budget)?.within(limits.max_states);
-        let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(errors.len() + 1);
-        for formula in errors {
-            budget.check()?;
-            let goal = goal(system, net, layout, formula);
-            goals.push(if until == Until::Reached { goal } else { goal.optional() });
-        }
-        if until == Until::Exhausted {
-            goals.push(termination(system, net, layout).counted());
-        }
-        let stubborn = reduction.stubborn.then(|| Stubborn::new(net, budget)).transpose()?;
-        let found = run(&plain.reduced(stubborn, symmetry), &goals, errors.len(), limits);
-        Ok(NetExploration { reduction, families, ..found })
+    limits: &Limits<'_>,
+) -> Result<NetExploration, Stop> {
+    let budget = limits.budget;
+    let symmetry = reduction.symmetry.then(|| Symmetry::new(system, net, layout, errors, budget));
+    let symmetry = symmetry.transpose()?.filter(|symmetry| !symmetry.families().is_empty());
+    let families = symmetry.as_ref().map_or_else(Vec::new, |symmetry| symmetry.families().to_vec());
+    let reduction = Reduction { symmetry: symmetry.is_some(), ..reduction.sound_for(errors) };
+    let plain = NetSystem::<S>::new(net, layout, budget)?.within(limits.max_states);
+    let mut goals: Vec<Goal<'_, S>> = Vec::with_capacity(errors.len() + 1);
+    for formula in errors {
+        budget.check()?;
+        let goal = goal(system, net, layout, formula);
+        goals.push(if until == Until::Reached { goal } else { goal.optional() });
     }
+    if until == Until::Exhausted {
+        goals.push(termination(system, net, layout).counted());
+    }
+    let stubborn = reduction.stubborn.then(|| Stubborn::new(net, budget)).transpose()?;
+    let found = run(&plain.reduced(stubborn, symmetry), &goals, errors.len(), limits);
+    Ok(NetExploration { reduction, families, ..found })
 }
 
 /// Runs the engine. The first `errors` goals are errors; one that may follow is termination.

@@ -130,7 +130,7 @@ fn states_whose_presence_decides() {
     for (formula, spoken, sufficient) in cases {
         let system = users("free", &format!("error e = {formula};"));
         let formula = &system.error_named("e").expect("an error").formula;
-        let names = |states: std::collections::BTreeSet<super::State>| {
+        let names = |states: std::collections::BTreeSet<super::LocalState>| {
             let name = |(owner, state)| system.types[owner].states[state].name.clone();
             states.into_iter().map(name).collect::<Vec<_>>().join(" ")
         };

@@ -228,7 +228,8 @@ fn all_shapes_and_widths_find_what_one_machine_finds() {
     for (seed, (processes, workers, width, nodes)) in
         (0..).zip(iproduct!(1..=3, 1..=3, [1, 2, 3, 7], [3, 200]))
     {
-        with_width!(width, S => assert_same(&Graph::<S>::new(seed, nodes, seed as u32 % 5, width), None, processes, workers));
+        let bits = seed as u32 % 5;
+        with_width!(width, S => assert_same(&Graph::<S>::new(seed, nodes, bits, width), None, processes, workers));
     }
 }
 
