@@ -13,6 +13,7 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use paramcheck_emulation::question::Question;
+use paramcheck_emulation::table::plural;
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::{self, Legend};
 use paramcheck_model::error::print::print_formula;
@@ -130,18 +131,16 @@ impl Instance<'_> {
     /// What a text begins with, without marks of comments: the model, the instance, the errors.
     fn heading(&self, with_errors: bool) -> String {
         let net = self.net;
-        let count =
-            |number: usize, what: &str| format!("{number} {what}{}", if number == 1 { "" } else { "s" });
-        let mut transitions = count(net.transitions().len(), "transition");
+        let mut transitions = plural(net.transitions().len(), "transition");
         if !net.collectives().is_empty() {
-            transitions += &format!(", {}", count(net.collectives().len(), "collective"));
+            transitions += &format!(", {}", plural(net.collectives().len(), "collective"));
         }
         let mut text = format!(
             "model:     {}, system {}\ninstance:  {}, {}, {}; {}\n",
             self.model,
             self.system.name(),
-            count(net.components().len(), "component"),
-            count(net.place_count(), "place"),
+            plural(net.components().len(), "component"),
+            plural(net.place_count(), "place"),
             transitions,
             print_term(self.system, self.tree),
         );

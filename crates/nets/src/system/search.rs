@@ -172,8 +172,9 @@ pub(crate) fn explore_until(
     let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
     let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
     let (limits, layout) = (&Limits { job, threads, ..*limits }, &Layout::of_net(net));
-    let explored = with_width!(layout.words(), S => explore_as::<S>(until, system, net, layout, errors, reduction, limits));
-    explored.unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
+    let explore = with_width!(layout.words(), S => explore_as::<S>);
+    explore(until, system, net, layout, errors, reduction, limits)
+        .unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
 }
 
 /// [`explore_until`] with states of type `S`. Fails if the budget is exhausted before the net is prepared.
