@@ -2,6 +2,8 @@
 
 mod nets;
 mod persistence;
+mod process;
+mod rcheck;
 mod toy;
 
 use itertools::Itertools;

@@ -25,6 +25,9 @@ pub struct Limits<'a> {
     pub job: Option<Job<'a>>,
     /// The order in which cycles and closed sets are searched.
     pub order: Order,
+    /// Whether the states in the report of [`ltl`](crate::ltl::ltl) include the *frontier*: the targets of steps that
+    /// the automaton does not follow.
+    pub counts_frontier: bool,
     /// The time limit and interrupts.
     pub budget: &'a Budget,
 }
@@ -33,7 +36,7 @@ impl<'a> Limits<'a> {
     /// One thread, and no limit but `budget`.
     pub fn new(budget: &'a Budget) -> Self {
         let order = Order::DepthFirst;
-        Limits { threads: 1, max_states: usize::MAX, memory: None, depth: None, job: None, order, budget }
+        Limits { threads: 1, max_states: usize::MAX, memory: None, depth: None, job: None, order, counts_frontier: false, budget }
     }
 }
 

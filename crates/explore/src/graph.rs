@@ -248,14 +248,15 @@ impl<'a> Graph<'a> {
         Ok(Answer::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
     }
 
-    /// The number of the system's states in the pairs.
+    /// The number of the system's states in the pairs and in the frontier.
     fn states(&self) -> usize {
         let product = self.cursor.product;
         let pairs = (0..self.table.len() as u32).map(|number| self.table.get(number));
-        if !pairs.clone().any(|pair| product.has_history(pair)) {
+        let frontier = product.take_frontier();
+if frontier.is_empty() && !pairs.clone().any(|pair| product.has_history(pair)) {
             return self.table.len();
         }
-        let mut states = pairs.map(|pair| product.state(pair)).peekable();
+        let mut states = pairs.map(|pair| product.state(pair)).chain(frontier).peekable();
         let mut distinct = Table::new(states.peek().map_or(1, |state| state.words().len()));
         for state in states {
             distinct.number(state.words(), state.hash(), usize::MAX);

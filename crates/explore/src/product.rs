@@ -5,10 +5,12 @@
 //! step together with a transition that reads its letter. A dead state repeats, by an edge without an action.
 
 use std::ops::Range;
+use std::sync::{Mutex, PoisonError};
 
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::{self, Letter, holds};
 use paramcheck_temporal::system::End;
+use rustc_hash::FxHashSet;
 
 use crate::answer::Run;
 use crate::labelled::{AnyLabelled, AtomKind, FairUnit, Labelled, Stepper, Strength};
@@ -22,6 +24,8 @@ pub struct Product<'a> {
     pub(crate) monitor: &'a dyn Monitor,
     /// They are the first units; at most [`IN_WORD`].
     pub(crate) assumptions: &'a [Assumption],
+    /// The targets of the steps that the monitor did not follow, if they are recorded.
+    pub(crate) frontier: Option<Mutex<FxHashSet<Packed>>>,
     keeps_last: bool,
     step_atoms: Letter,
     last_atoms: Vec<Atom>,
@@ -72,6 +76,7 @@ impl<'a> Product<'a> {
             system,
             monitor,
             assumptions: &[],
+frontier: None,
             keeps_last,
             step_atoms: step_atoms(kinds),
             last_atoms,
@@ -97,6 +102,12 @@ impl<'a> Product<'a> {
             }
         }
         pairs
+    }
+
+    /// Takes the states of the frontier that were recorded so far.
+    pub(crate) fn take_frontier(&self) -> FxHashSet<Packed> {
+        let Some(frontier) = &self.frontier else { return FxHashSet::default() };
+        std::mem::take(&mut *frontier.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     fn field_bits(&self) -> usize {
@@ -269,7 +280,7 @@ impl Cursor<'_> {
         let (state, at) = (product.state(pair), product.at(pair));
         let has_step_atoms = product.step_atoms.iter().any(|word| *word != 0);
         let mut assumed = read(product, at, letter, moves);
-        if moves.is_empty() && !has_step_atoms {
+        if moves.is_empty() && !has_step_atoms && product.frontier.is_none() {
             return;
         }
         let mut enabled = Summary { marks: IS_EDGE, weak: 0, ..Summary::EMPTY };
@@ -293,8 +304,11 @@ impl Cursor<'_> {
                 }
                 assumed = read(product, at, step_letter, moves);
             }
-            for &(to, marks) in moves.iter() {
-                product.push_pair(&mut edges.targets, target, to, step.atoms);
+            if let Some(frontier) = product.frontier.as_ref().filter(|_| moves.is_empty()) {
+let target = Packed::from_words(&target[..product.state_words]);
+frontier.lock().unwrap_or_else(PoisonError::into_inner).insert(target);
+}
+for &(to, marks) in moves.iter() { product.push_pair(&mut edges.targets, target, to, step.atoms);
                 let summary = Summary { marks, taken: taken | assumed.taken, ..assumed };
                 edges.list.push(Edge { action: Some(step.action), summary, taken: begin..edges.taken.len() });
             }

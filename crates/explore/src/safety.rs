@@ -56,9 +56,10 @@ fn without_repeats(mut run: Run) -> Run {
     run
 }
 
-/// The number of the system's states in the pairs of all processes.
+/// The number of the system's states in the pairs and frontiers of all processes.
 fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -> Result<usize, Stop> {
-    let own = vec![u64::from(reached.own_states().any(|pair| product.has_history(pair)))];
+    let frontier = product.take_frontier();
+let own = vec![u64::from(!frontier.is_empty() || reached.own_states().any(|pair| product.has_history(pair)))];
     let all = match limits.job {
         Some(job) => job.part("history").gather(Ok(own), limits.budget)?.concat(),
         None => own,
@@ -68,7 +69,7 @@ fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -
     }
     distinct(
         limits.job.map(|job| job.part("states")),
-        reached.own_states().map(|pair| product.state(pair)),
+        reached.own_states().map(|pair| product.state(pair)).chain(frontier),
         limits.budget,
     )
 }

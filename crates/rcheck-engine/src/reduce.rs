@@ -91,7 +91,7 @@ impl Space<'_> {
 pub struct Reducer<'a> {
     engine: &'a Engine<'a>,
     classes: Classes,
-    /// The number of states in the largest search that was exhaustive.
+    /// The number of states that the largest exhaustive search has generated.
     pub states: usize,
     /// An upper bound on the number of states in any search.
     pub most_states: usize,
@@ -128,7 +128,9 @@ impl<'a> Reducer<'a> {
         // A search that is not shared may end differently in each process, so later ones are not shared either.
         let job = limits.job.filter(|_| !self.is_alone);
         let job = job.map(|job| job.part((property.identity(), &space.classes().members)));
-        let (formula, limits) = (property.formula(), &Limits { job, ..*limits });
+        let (formula, limits) = (property.formula(), &Limits { job, counts_frontier: true, ..*limits });
+        // A cache would make the threads of a safety search take turns. Properties share none, because an atom without
+        // a value is a fault of its state, which must not affect other properties.
         let report = if is_safety(formula) {
             ltl(checked, formula, limits)
         } else {

@@ -9,7 +9,7 @@
 //!   bisimilar to the process ([`ProcessChecks::is_faithful`]), and the states are an inductive invariant of the
 //!   triples that contains no bad state. If the first cannot be shown, the reference semantics decides alone, and
 //!   its proofs need no recheck. A proof of `eventually` or `ltl` counts as rechecked only if the reference checker
-//!   has repeated it as well.
+//!   has repeated it as well; otherwise it is a [`StatesRechecked`](crate::Proof::StatesRechecked).
 //! - *Proved* by another verifier: its word, and reported as that.
 
 use paramcheck_emulation::triple::NotEncoded;

@@ -210,11 +210,23 @@ fn a_wrong_packed_step_is_found() {
 #[test]
 fn temporal_proofs_are_rechecked_if_states_are_few() {
     let text = scheduler(3) + "check some = eventually did a2; check often = ltl G F did a1; check deadlock;";
-    for (max_lts_states, temporal) in [(MAX_LTS_STATES, Proof::Rechecked), (10, Proof::Explored)] {
+    for (max_lts_states, temporal) in [(MAX_LTS_STATES, Proof::Rechecked), (10, Proof::StatesRechecked)] {
         let found = decide(None, &text, &Setup { max_lts_states, ..Setup::default() });
         for (finding, expected) in found.checks.iter().zip([temporal, temporal, Proof::Rechecked]) {
             assert!(matches!(finding.status, Ok(Status::Proved(proof)) if proof == expected), "{finding:?}");
         }
+    }
+}
+
+#[test]
+fn the_triples_of_a_temporal_proof_are_rechecked_however_many_states_there_are() {
+    let text = "A = a.b.A; B = c.B; system A | B; check never = ltl G !did b;";
+    for verdict in with_fault(text, |structure| {
+        let dropped = of_b(structure);
+        let kept = structure.triples.enumerate().filter(|(id, _)| !dropped.contains(id));
+        structure.triples = kept.map(|(_, triple)| triple.clone()).collect::<IndexVec<_, _>>();
+    }) {
+        assert!(is_rejected(&verdict), "{verdict:?}");
     }
 }
 

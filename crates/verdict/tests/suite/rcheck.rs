@@ -134,6 +134,33 @@ fn a_proof_about_few_states_is_rechecked() {
 }
 
 #[test]
+fn a_proof_counts_the_successors_of_the_states_that_it_searched() {
+    let chain = "{n = 0} c! (true)()[n := 1] + {n = 1} c! (true)()[n := 2] + {n = 2} c! (true)()[n := 3]";
+    for (spec, states) in [
+        ("one-n = 0", 2),
+        ("F one-n = 1", 3),
+        ("(one-n = 0) W (one-n = 1)", 3),
+        ("F <<chan = c>> true", 2),
+        ("G F one-n = 3", 4),
+    ] {
+        let system = one("n : 0..3", "n = 0", chain, &format!("SPEC {spec}"));
+        let goals = [Goal::Spec(0, Fairness::None)];
+        let outcomes = decide(&system, &goals, &Options::default(), &Budget::unlimited()).unwrap();
+        assert_eq!((word(&outcomes[0]), outcomes[0].states), ("holds", states), "{spec}");
+    }
+}
+
+#[test]
+fn a_violation_comes_before_a_missing_value_in_any_order() {
+    for (first, second) in [(0, 2), (2, 0)] {
+        let choice = format!("{{n = 1}} c! (true)()[n := {first}] + {{n = 1}} c! (true)()[n := {second}]");
+        let specs = "SPEC G (2 / one-n) != 1; SPEC G (2 / one-n) > 0";
+        let decision = decided(&one("n : 0..2", "n = 1", &choice, specs), Fairness::None);
+        assert_eq!(decision.answers.iter().map(word).collect::<Vec<_>>(), ["violated", "unknown"]);
+    }
+}
+
+#[test]
 fn limits_are_answers() {
     let system =
         one("n : int", "n = 0", "{true} c! (true)()[n := n + 1]", "SPEC G one-n >= 0; SPEC G one-n < 9");
